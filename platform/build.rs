@@ -1,11 +1,11 @@
-//! Tells `src/main.rs` where the console and PhoneKit are. For `cargo install` and other release builds,
-//! it first builds them if `cargo xtask` has not.
+//! Passes the paths of the console and PhoneKit to `src/main.rs`. For `cargo install` and other
+//! release builds, it first builds them if `cargo xtask` has not.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use yunling_web_build::install::{Assets, SKIP, is_for_deployment};
+use yunling_web_build::install::{Assets, SKIP_ENV_VAR, is_for_deployment};
 use yunling_web_build::{console, phonekit, sources};
 
 fn main() {
@@ -26,8 +26,8 @@ fn run() -> Result<(), Box<dyn Error>> {
     // Every rerun recompiles the whole package, so development builds watch nothing else.
     println!("cargo::rerun-if-changed=build.rs");
     if is_for_deployment(root, &env::var("PROFILE")?) {
-        println!("cargo::rerun-if-env-changed={SKIP}");
-        if env::var_os(SKIP).is_none_or(|skip| skip != "1") {
+        println!("cargo::rerun-if-env-changed={SKIP_ENV_VAR}");
+        if env::var_os(SKIP_ENV_VAR).is_none_or(|skip| skip != "1") {
             for folder in [console::SOURCES, phonekit::SOURCES] {
                 for file in sources::files(&root.join(folder))? {
                     println!("cargo::rerun-if-changed={}", file.display());

@@ -1,5 +1,5 @@
-//! The machine's own limit: a loop that sends one packet for each call every 20 ms and reads one,
-//! and does nothing else. No media plane with a socket for each call can cost less than this.
+//! The machine's baseline: a loop that only sends and reads one packet per call every 20 ms. No
+//! media plane with a socket per call can cost less.
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
@@ -7,24 +7,24 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result};
 use serde_json::json;
 
-use crate::told;
+use crate::control;
 
-/// Slots of a frame, as the media plane has them.
+/// Time slots per frame, as in the media plane.
 const SLOTS: usize = 10;
 const SLOT: Duration = Duration::from_millis(2);
-/// A header and 20 ms of G.711.
+/// An RTP header and 20 ms of G.711.
 const PACKET_LEN: usize = 172;
 
 /// Arguments of `bare`. It prints `ready` and runs until its standard input ends.
 #[derive(clap::Args)]
 pub(crate) struct Bare {
-    /// Where its sockets are bound
+    /// The address to bind the sockets to
     #[arg(long)]
     address: IpAddr,
-    /// Where the packets go
+    /// The destination of the packets
     #[arg(long)]
     callee: SocketAddr,
-    /// How many calls it stands for
+    /// The number of calls to simulate
     #[arg(long)]
     calls: u32,
 }
@@ -37,14 +37,14 @@ impl Bare {
             socket.set_nonblocking(true)?;
             sockets.push(socket);
         }
-        let orders = told::lines();
-        told::tell(&json!({ "at": "ready" }));
+        let commands = control::lines();
+        control::emit(&json!({ "at": "ready" }));
         let mut packet = [0x55; PACKET_LEN];
         packet[..2].copy_from_slice(&[0x80, 8]);
         let start = Instant::now();
-        let mut heard = [0; 2_048];
+        let mut buffer = [0; 2_048];
         for slot in 0_u32.. {
-            if orders.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected) {
+            if commands.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected) {
                 break;
             }
             let due = start + SLOT * slot;
@@ -52,9 +52,9 @@ impl Bare {
             let [.., s0, s1] = (slot / SLOTS as u32).to_be_bytes();
             packet[2..4].copy_from_slice(&[s0, s1]);
             for socket in sockets.iter().skip(slot as usize % SLOTS).step_by(SLOTS) {
-                // Whatever is lost shows in the callee's figures.
+                // Lost packets show in the callee's stats.
                 let _ = socket.send_to(&packet, self.callee);
-                let _ = socket.recv(&mut heard);
+                let _ = socket.recv(&mut buffer);
             }
         }
         Ok(())

@@ -1,5 +1,5 @@
-//! The engine alone with conversations: dials both parties or all three of each, lets them hear one
-//! another as soon as all have answered, records them if it is told to.
+//! Conversation load on the engine alone. Dials the two or three parties of each conversation,
+//! bridges them once all have answered, and optionally records them.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -14,49 +14,49 @@ use serde_json::json;
 use tokio::sync::{Notify, mpsc};
 use yunling_switch::Switch;
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpWhy, LegId, Owner, Peer,
-    Recording, RecordingId, TerminationKind, Transport, TrunkEvent,
+    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpReason, LegId, Owner,
+    Peer, Recording, RecordingId, TerminationKind, Transport, TrunkEvent,
 };
 
-use crate::{engine, told};
+use crate::{control, engine};
 
-/// How long the last answers and the last ends may take.
-const PATIENCE: Duration = Duration::from_secs(40);
+/// The time allowed for the last calls to be answered, and to end.
+const TIMEOUT: Duration = Duration::from_secs(40);
 
-/// Arguments of `bridge`. It waits for a line `go` before it dials, prints `up` when all
-/// conversations are, hangs up at a line `end`, and prints `ended` with its figures. Then it waits
-/// for the end of its standard input.
+/// Arguments of `bridge`. It dials after the command `go`, and prints `up` when all conversations
+/// are connected. It hangs up after `end`, and prints `ended` with its results. It exits when
+/// standard input closes.
 #[derive(clap::Args)]
 pub(crate) struct Bridge {
-    /// Where SIP and RTP are bound
+    /// The address to bind SIP and RTP to
     #[arg(long)]
     address: SocketAddr,
     /// The first party's SIP address
     #[arg(long)]
     callers: SocketAddr,
-    /// The others'
+    /// The other parties' SIP address
     #[arg(long)]
     callees: SocketAddr,
-    /// How many conversations
+    /// The number of conversations
     #[arg(long)]
     conversations: u32,
-    /// Conversations begun a second
+    /// Conversations started per second
     #[arg(long)]
     per_s: f64,
-    /// Parties of each: 2, or 3 whose voices are mixed
+    /// Parties per conversation: 2, or 3 with mixed audio
     #[arg(long, default_value_t = 2)]
     parties: u8,
-    /// A folder to record all conversations in
+    /// A directory to record all conversations in
     #[arg(long)]
     record: Option<PathBuf>,
 }
 
-/// What became of the conversations.
-struct Tally {
+/// Drives the conversations and counts their outcomes.
+struct Tracker {
     switch: OnceLock<Switch>,
     parties: u8,
-    record: Option<PathBuf>,
-    /// Parties of each that have answered.
+    record_dir: Option<PathBuf>,
+    /// The number of parties that have answered, per conversation.
     answered: Vec<AtomicU8>,
     up: AtomicU32,
     ended: AtomicU32,
@@ -65,42 +65,42 @@ struct Tally {
     received_packets: AtomicU64,
     lost_packets: AtomicU64,
     failures: Mutex<BTreeMap<String, u32>>,
-    moved: Notify,
+    changed: Notify,
 }
 
-impl Tally {
+impl Tracker {
     fn send(&self, command: Command) {
-        let taken = self.switch.get().is_some_and(|switch| switch.send(command).is_ok());
-        if !taken {
-            self.failed("command queue full");
+        let accepted = self.switch.get().is_some_and(|switch| switch.send(command).is_ok());
+        if !accepted {
+            self.count_failure("command queue full");
         }
     }
 
-    fn failed(&self, why: &str) {
-        *self.failures.lock().entry(why.to_owned()).or_default() += 1;
+    fn count_failure(&self, reason: &str) {
+        *self.failures.lock().entry(reason.to_owned()).or_default() += 1;
     }
 
-    /// Everybody hears the others.
+    /// Makes every party hear the others, and starts recording if enabled.
     fn connect(&self, number: u64) {
         let legs: Vec<LegId> = (0..self.parties).map(|party| leg(number, party)).collect();
         for leg in &legs {
             let others = legs.iter().filter(|other| *other != leg).cloned().collect();
-            self.send(Command::Hear { leg: leg.clone(), others });
+            self.send(Command::Hear { leg: leg.clone(), sources: others });
         }
-        if let Some(folder) = &self.record {
+        if let Some(dir) = &self.record_dir {
             self.send(Command::Record(Box::new(Recording {
                 id: RecordingId(number),
                 owner: Owner(number),
                 leg: legs[0].clone(),
                 left: legs[..1].to_vec(),
                 right: legs[1..].to_vec(),
-                file: folder.join(format!("{number}.wav")),
+                file: dir.join(format!("{number}.wav")),
             })));
         }
     }
 }
 
-impl EventSink for Tally {
+impl EventSink for Tracker {
     fn trunk(&self, _event: TrunkEvent) {}
 
     fn deliver(&self, event: Event) {
@@ -110,25 +110,28 @@ impl EventSink for Tally {
                 if answered.fetch_add(1, Ordering::Relaxed) + 1 == self.parties {
                     self.connect(event.owner.0);
                     self.up.fetch_add(1, Ordering::Relaxed);
-                    self.moved.notify_one();
+                    self.changed.notify_one();
                 }
             }
             EventKind::Recorded { failure, lost_ms, .. } => {
-                if let Some(why) = failure {
-                    self.failed(&why);
+                if let Some(reason) = failure {
+                    self.count_failure(&reason);
                 }
                 self.lost_ms.fetch_add(lost_ms, Ordering::Relaxed);
                 self.recorded.fetch_add(1, Ordering::Relaxed);
-                self.moved.notify_one();
+                self.changed.notify_one();
             }
-            EventKind::Ended { termination, figures } => {
+            EventKind::Ended { termination, stats } => {
                 if termination.kind != TerminationKind::LocalBye {
-                    self.failed(&format!("{:?} {:?}", termination.kind, termination.sip_code));
+                    self.count_failure(&format!(
+                        "{:?} {:?}",
+                        termination.kind, termination.sip_code
+                    ));
                 }
-                self.received_packets.fetch_add(figures.received_packets, Ordering::Relaxed);
-                self.lost_packets.fetch_add(figures.lost_packets, Ordering::Relaxed);
+                self.received_packets.fetch_add(stats.received_packets, Ordering::Relaxed);
+                self.lost_packets.fetch_add(stats.lost_packets, Ordering::Relaxed);
                 self.ended.fetch_add(1, Ordering::Relaxed);
-                self.moved.notify_one();
+                self.changed.notify_one();
             }
             _ => {}
         }
@@ -138,14 +141,14 @@ impl EventSink for Tally {
 impl Bridge {
     pub(crate) fn run(self) -> Result<()> {
         // The same kind of runtime as the product's.
-        tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(self.load())
+        tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(self.run_load())
     }
 
-    async fn load(self) -> Result<()> {
-        let tally = Arc::new(Tally {
+    async fn run_load(self) -> Result<()> {
+        let tracker = Arc::new(Tracker {
             switch: OnceLock::new(),
             parties: self.parties,
-            record: self.record.clone(),
+            record_dir: self.record.clone(),
             answered: (0..self.conversations).map(|_| AtomicU8::new(0)).collect(),
             up: AtomicU32::new(0),
             ended: AtomicU32::new(0),
@@ -154,50 +157,51 @@ impl Bridge {
             received_packets: AtomicU64::new(0),
             lost_packets: AtomicU64::new(0),
             failures: Mutex::default(),
-            moved: Notify::new(),
+            changed: Notify::new(),
         });
-        let switch = Switch::start(engine::config(self.address), Arc::clone(&tally) as _).await?;
-        let _ = tally.switch.set(switch.clone());
-        let mut orders = orders();
-        told::tell(&json!({ "at": "ready" }));
-        if !is_told(&mut orders, "go").await? {
+        let switch = Switch::start(engine::config(self.address), Arc::clone(&tracker) as _).await?;
+        let _ = tracker.switch.set(switch.clone());
+        let mut commands = stdin_commands();
+        control::emit(&json!({ "at": "ready" }));
+        if !wait_for_command(&mut commands, "go").await? {
             return Ok(());
         }
-        self.dial(&tally).await;
-        wait(&tally, |tally| tally.up.load(Ordering::Relaxed) >= self.conversations).await;
-        told::tell(&json!({ "at": "up", "conversations": tally.up.load(Ordering::Relaxed) }));
-        if !is_told(&mut orders, "end").await? {
+        self.dial(&tracker).await;
+        wait_until(&tracker, |tracker| tracker.up.load(Ordering::Relaxed) >= self.conversations)
+            .await;
+        control::emit(&json!({ "at": "up", "conversations": tracker.up.load(Ordering::Relaxed) }));
+        if !wait_for_command(&mut commands, "end").await? {
             return Ok(());
         }
         for number in 0..u64::from(self.conversations) {
             for party in 0..self.parties {
-                let why = HangUpWhy::Normal;
-                tally.send(Command::HangUp { leg: leg(number, party), why });
+                let reason = HangUpReason::Normal;
+                tracker.send(Command::HangUp { leg: leg(number, party), reason });
             }
         }
         let legs = self.conversations * u32::from(self.parties);
         let recordings = if self.record.is_some() { self.conversations } else { 0 };
-        wait(&tally, |tally| {
-            tally.ended.load(Ordering::Relaxed) >= legs
-                && tally.recorded.load(Ordering::Relaxed) >= recordings
+        wait_until(&tracker, |tracker| {
+            tracker.ended.load(Ordering::Relaxed) >= legs
+                && tracker.recorded.load(Ordering::Relaxed) >= recordings
         })
         .await;
-        told::tell(&json!({
+        control::emit(&json!({
             "at": "ended",
-            "ended": tally.ended.load(Ordering::Relaxed),
-            "recorded": tally.recorded.load(Ordering::Relaxed),
-            "recording_lost_ms": tally.lost_ms.load(Ordering::Relaxed),
-            "received_packets": tally.received_packets.load(Ordering::Relaxed),
-            "lost_packets": tally.lost_packets.load(Ordering::Relaxed),
-            "failures": *tally.failures.lock(),
+            "ended": tracker.ended.load(Ordering::Relaxed),
+            "recorded": tracker.recorded.load(Ordering::Relaxed),
+            "recording_lost_ms": tracker.lost_ms.load(Ordering::Relaxed),
+            "received_packets": tracker.received_packets.load(Ordering::Relaxed),
+            "lost_packets": tracker.lost_packets.load(Ordering::Relaxed),
+            "failures": *tracker.failures.lock(),
         }));
-        while orders.recv().await.is_some() {}
+        while commands.recv().await.is_some() {}
         switch.close().await;
         Ok(())
     }
 
-    /// Dials at an even pace; what falls behind is made good.
-    async fn dial(&self, tally: &Tally) {
+    /// Dials at a steady rate, catching up after a delay.
+    async fn dial(&self, tracker: &Tracker) {
         let start = Instant::now();
         for number in 0..self.conversations {
             let due = start + Duration::from_secs_f64(f64::from(number) / self.per_s);
@@ -205,14 +209,14 @@ impl Bridge {
                 tokio::time::sleep_until(due.into()).await;
             }
             for party in 0..self.parties {
-                let at = if party == 0 { self.callers } else { self.callees };
-                tally.send(Command::Dial(Box::new(Dial {
+                let address = if party == 0 { self.callers } else { self.callees };
+                tracker.send(Command::Dial(Box::new(Dial {
                     leg: leg(number.into(), party),
                     owner: Owner(number.into()),
                     attempt: 0,
                     peer: Peer {
-                        port: Some(at.port()),
-                        ..Peer::new("party", at.ip().to_string(), Transport::Udp)
+                        port: Some(address.port()),
+                        ..Peer::new("party", address.ip().to_string(), Transport::Udp)
                     },
                     to: format!("138{number:08}"),
                     from: "01080001001".into(),
@@ -229,11 +233,11 @@ fn leg(number: u64, party: u8) -> LegId {
     LegId::new(format!("CA1000020260101120000000{number:08}{party}"))
 }
 
-/// The lines of standard input, for async code.
-fn orders() -> mpsc::UnboundedReceiver<String> {
-    // As many as whoever started this cares to write.
+/// Returns the lines of standard input as an async channel.
+fn stdin_commands() -> mpsc::UnboundedReceiver<String> {
+    // Unbounded: the parent process decides how many lines there are.
     let (sender, receiver) = mpsc::unbounded_channel();
-    let lines = told::lines();
+    let lines = control::lines();
     std::thread::spawn(move || {
         for line in lines {
             if sender.send(line).is_err() {
@@ -244,21 +248,24 @@ fn orders() -> mpsc::UnboundedReceiver<String> {
     receiver
 }
 
-/// Waits for an order; false if there are no more.
-async fn is_told(orders: &mut mpsc::UnboundedReceiver<String>, wanted: &str) -> Result<bool> {
-    match orders.recv().await {
-        Some(order) if order == wanted => Ok(true),
+/// Waits for the command `wanted`. Returns false if standard input has closed.
+async fn wait_for_command(
+    commands: &mut mpsc::UnboundedReceiver<String>,
+    wanted: &str,
+) -> Result<bool> {
+    match commands.recv().await {
+        Some(command) if command == wanted => Ok(true),
         Some(other) => bail!("unknown order {other:?}; expected {wanted:?}"),
         None => Ok(false),
     }
 }
 
-/// Waits until something is so, at most so long. Who reads the figures sees what is missing.
-async fn wait(tally: &Tally, so: impl Fn(&Tally) -> bool) {
+/// Waits until `condition` holds. A timeout is ignored, because the results show what is missing.
+async fn wait_until(tracker: &Tracker, condition: impl Fn(&Tracker) -> bool) {
     let waiting = async {
-        while !so(tally) {
-            tally.moved.notified().await;
+        while !condition(tracker) {
+            tracker.changed.notified().await;
         }
     };
-    let _ = tokio::time::timeout(PATIENCE, waiting).await;
+    let _ = tokio::time::timeout(TIMEOUT, waiting).await;
 }

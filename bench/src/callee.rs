@@ -1,5 +1,5 @@
-//! The callees' media, all calls on one socket: what comes is measured by the kernel's time stamps
-//! and, as a telephone would, a packet goes back for each.
+//! The callees' media, with all calls on one socket. Times incoming packets by their kernel
+//! timestamps, and sends one back for each, as a phone would.
 
 use std::io::{IoSlice, IoSliceMut};
 use std::net::{SocketAddr, UdpSocket};
@@ -17,23 +17,24 @@ use nix::sys::time::TimeSpec;
 use serde_json::json;
 use socket2::SockRef;
 
+use crate::control;
 use crate::spacing::Spacing;
-use crate::told;
 
-/// Datagrams read and sent by one system call.
-pub(crate) const BATCH: usize = 64;
-/// What the kernel may hold for us, bytes; it grants what its settings allow.
-const BUFFER: usize = 32 << 20;
-/// How long to wait for packets before looking for orders.
-const LOOK: Duration = Duration::from_millis(50);
+/// Datagrams per system call.
+pub(crate) const BATCH_SIZE: usize = 64;
+/// The requested buffer size. The kernel grants as much as its settings allow.
+const SOCKET_BUFFER_BYTES: usize = 32 << 20;
+/// The longest wait for packets before checking for commands.
+const READ_TIMEOUT: Duration = Duration::from_millis(50);
 /// The simulated carrier's tick.
-const POLL: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Arguments of `callee`. Standard input: `reset` begins a measurement, `forget` forgets all,
-/// `report` prints the figures since then, `echo on`, `echo off`; `poll` reads on a timer.
+/// Arguments of `callee`. Standard input: `reset` starts a measurement, `forget` also drops the
+/// known streams, `report` prints the results so far, `echo on` and `echo off` switch the echo,
+/// `poll` reads on a timer.
 #[derive(clap::Args)]
 pub(crate) struct Callee {
-    /// Where to listen
+    /// The address to listen on
     #[arg(long)]
     listen: SocketAddr,
 }
@@ -42,39 +43,40 @@ impl Callee {
     pub(crate) fn run(self) -> Result<()> {
         let socket = UdpSocket::bind(self.listen)
             .with_context(|| format!("cannot listen on {}", self.listen))?;
-        widen(&socket)?;
+        configure_socket(&socket)?;
         setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
-        told::tell(&json!({ "at": "ready", "listen": socket.local_addr()?.to_string() }));
+        control::emit(&json!({ "at": "ready", "listen": socket.local_addr()?.to_string() }));
         listen(&socket)
     }
 }
 
-/// Makes room for what comes while nobody reads, and bounds how long a reader waits.
-pub(crate) fn widen(socket: &UdpSocket) -> Result<()> {
+/// Enlarges the socket's buffers and sets its read timeout.
+pub(crate) fn configure_socket(socket: &UdpSocket) -> Result<()> {
     let options = SockRef::from(socket);
-    // Wishes: the default is enough for a few hundred calls.
-    if setsockopt(socket, sockopt::RcvBufForce, &BUFFER).is_err() {
-        let _ = options.set_recv_buffer_size(BUFFER);
+    // Best effort: the default size is enough for a few hundred calls.
+    if setsockopt(socket, sockopt::RcvBufForce, &SOCKET_BUFFER_BYTES).is_err() {
+        let _ = options.set_recv_buffer_size(SOCKET_BUFFER_BYTES);
     }
-    let _ = options.set_send_buffer_size(BUFFER);
-    Ok(socket.set_read_timeout(Some(LOOK))?)
+    let _ = options.set_send_buffer_size(SOCKET_BUFFER_BYTES);
+    Ok(socket.set_read_timeout(Some(READ_TIMEOUT))?)
 }
 
 fn listen(socket: &UdpSocket) -> Result<()> {
-    let orders = told::lines();
+    let commands = control::lines();
     let mut spacing = Spacing::new();
-    let (mut echo, mut polls) = (true, false);
-    let mut buffers = vec![[0; 2_048]; BATCH];
-    let mut incoming = MultiHeaders::<SockaddrIn>::preallocate(BATCH, Some(cmsg_space!(TimeSpec)));
-    let mut lengths = [0; BATCH];
-    let mut sources = [None; BATCH];
+    let (mut echo, mut is_polling) = (true, false);
+    let mut buffers = vec![[0; 2_048]; BATCH_SIZE];
+    let mut incoming =
+        MultiHeaders::<SockaddrIn>::preallocate(BATCH_SIZE, Some(cmsg_space!(TimeSpec)));
+    let mut lengths = [0; BATCH_SIZE];
+    let mut sources = [None; BATCH_SIZE];
     loop {
-        match orders.try_recv() {
-            Ok(order) => match order.as_str() {
+        match commands.try_recv() {
+            Ok(command) => match command.as_str() {
                 "reset" => spacing.reset(),
-                "forget" => spacing.forget(),
-                "report" => told::tell(&spacing.report()),
-                "poll" => polls = true,
+                "forget" => spacing.clear(),
+                "report" => control::emit(&spacing.report()),
+                "poll" => is_polling = true,
                 "echo on" => echo = true,
                 "echo off" => echo = false,
                 other => anyhow::bail!("unknown order {other:?}"),
@@ -83,26 +85,26 @@ fn listen(socket: &UdpSocket) -> Result<()> {
             Err(TryRecvError::Disconnected) => return Ok(()),
         }
         let count = receive(socket, &mut incoming, &mut buffers, |index, from, bytes, at_us| {
-            spacing.take(std::net::SocketAddrV4::from(from).into(), bytes, at_us);
+            spacing.record(std::net::SocketAddrV4::from(from).into(), bytes, at_us);
             lengths[index] = bytes.len();
             sources[index] = Some(from);
         });
         if echo && count > 0 {
             send_back(socket, &buffers, &lengths[..count], &sources[..count]);
         }
-        if polls && count < BATCH {
-            std::thread::sleep(POLL);
+        if is_polling && count < BATCH_SIZE {
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 }
 
-/// Reads what is there, waiting for the first; gives the number of datagrams. An error is the
-/// timeout, or an ICMP message for a call that is over.
+/// Waits for a datagram, reads those available and returns their number. Errors count as 0: they
+/// are the timeout, or an ICMP message for a call that has ended.
 pub(crate) fn receive(
     socket: &UdpSocket,
     headers: &mut MultiHeaders<SockaddrIn>,
     buffers: &mut [[u8; 2_048]],
-    mut take: impl FnMut(usize, SockaddrIn, &[u8], u64),
+    mut on_datagram: impl FnMut(usize, SockaddrIn, &[u8], u64),
 ) -> usize {
     let mut slices: Vec<_> = buffers.iter_mut().map(|buffer| [IoSliceMut::new(buffer)]).collect();
     let flags = MsgFlags::MSG_WAITFORONE;
@@ -111,23 +113,23 @@ pub(crate) fn receive(
     };
     let mut count = 0;
     for message in messages {
-        let stamp = message.cmsgs().ok().and_then(|mut all| {
-            all.find_map(|one| match one {
-                ControlMessageOwned::ScmTimestampns(stamp) => Some(Duration::from(stamp)),
+        let timestamp = message.cmsgs().ok().and_then(|mut cmsgs| {
+            cmsgs.find_map(|cmsg| match cmsg {
+                ControlMessageOwned::ScmTimestampns(timestamp) => Some(Duration::from(timestamp)),
                 _ => None,
             })
         });
-        // Each has both: the stamp was asked for when the socket was made.
-        if let (Some(from), Some(stamp)) = (message.address, stamp) {
-            let at_us = stamp.as_micros() as u64;
-            take(count, from, message.iovs().next().unwrap_or_default(), at_us);
+        // Both are always present, because timestamps are enabled on the socket.
+        if let (Some(from), Some(timestamp)) = (message.address, timestamp) {
+            let at_us = timestamp.as_micros() as u64;
+            on_datagram(count, from, message.iovs().next().unwrap_or_default(), at_us);
             count += 1;
         }
     }
     count
 }
 
-/// What cannot be sent is a call that has ended meanwhile.
+/// Echoes the datagrams. Skips those that cannot be sent, because their calls have ended.
 fn send_back(
     socket: &UdpSocket,
     buffers: &[[u8; 2_048]],

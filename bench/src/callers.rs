@@ -8,9 +8,9 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::json;
 use yunling_carrier_sim::{CallState, Carrier, Client, Dial, Options};
 
-use crate::told;
+use crate::control;
 
-const POLL: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const CONCURRENT_DIALS: usize = 4;
 const CONCURRENT_QUERIES: usize = 50;
 
@@ -34,43 +34,43 @@ impl Callers {
         let carrier = Carrier::bind(self.carrier).await?;
         let client = Client::new(carrier.address());
         tokio::spawn(carrier.serve(std::future::pending()));
-        told::tell(&json!({ "at": "ready" }));
+        control::emit(&json!({ "at": "ready" }));
         let (mut placed, epoch) = (0, Instant::now());
         // Blocks only the main thread; the carrier runs on the worker.
-        for order in told::lines() {
-            if let Some(count) = order.strip_prefix("dial ") {
+        for command in control::lines() {
+            if let Some(count) = command.strip_prefix("dial ") {
                 let indexes = placed..count.parse()?;
                 placed += indexes.len();
                 let calls =
                     indexes.map(|index| call(client, index, Dial::new(self.sip, &self.hotline)));
                 stream::iter(calls).buffered(CONCURRENT_DIALS).try_collect::<()>().await?;
-                told::tell(&json!({ "at": "answered" }));
-            } else if order == "report" {
+                control::emit(&json!({ "at": "answered" }));
+            } else if command == "report" {
                 let queries = (0..placed).map(async |index| {
-                    let status = client.status(&number(index)).await?;
+                    let status = client.status(&caller_number(index)).await?;
                     anyhow::Ok((epoch.elapsed().as_millis(), status.speech_ms))
                 });
                 let legs: Vec<_> =
                     stream::iter(queries).buffered(CONCURRENT_QUERIES).try_collect().await?;
-                told::tell(&json!({ "at": "report", "legs": legs }));
+                control::emit(&json!({ "at": "report", "legs": legs }));
             } else {
-                bail!("unknown order {order:?}");
+                bail!("unknown order {command:?}");
             }
         }
         Ok(())
     }
 }
 
-fn number(index: usize) -> String {
+fn caller_number(index: usize) -> String {
     format!("138{index:06}00")
 }
 
 async fn call(client: Client, index: usize, dial: Dial) -> Result<()> {
-    let number = &number(index);
+    let number = &caller_number(index);
     let mut status = client.dial(number, dial).await?;
     while status.state != CallState::Answered {
         ensure!(status.state != CallState::Ended, "the call from {number} failed: {status:?}");
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         status = client.status(number).await?;
     }
     Ok(())

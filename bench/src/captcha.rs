@@ -1,5 +1,5 @@
-//! How long a captcha takes from its request to its INVITE: a customer and a carrier in one process,
-//! so that one clock measures both ends.
+//! Measures the time from a captcha's request to its INVITE. The customer and the carrier share a
+//! process, so that one clock measures both ends.
 
 mod accepting;
 mod whole_batch;
@@ -17,23 +17,21 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpStream, UdpSocket};
 
-use crate::callbacks::whole;
+use crate::callbacks::message_lengths;
+use crate::control;
 use crate::latency::Latencies;
-use crate::told;
 
-/// What captchas' numbers begin with; a batch's begin with 138.
-const CAPTCHAS: &str = "1390";
-/// How long the phones ring.
-const RINGS: Duration = Duration::from_millis(300);
-/// How long an INVITE may take before it counts as missing.
-const LATEST: Duration = Duration::from_secs(6);
-/// The batch runs so long before the first captcha: its calls are in every state then.
+/// The prefix of captcha numbers. Batch numbers start with 138.
+const CAPTCHA_PREFIX: &str = "1390";
+const RING_TIME: Duration = Duration::from_millis(300);
+/// An INVITE that takes longer counts as missing.
+const INVITE_TIMEOUT: Duration = Duration::from_secs(6);
+/// The batch runs this long before the first captcha, so that it has calls in every state.
 const WARM_UP: Duration = Duration::from_secs(5);
-/// The longest datagram.
-const DATAGRAM_BYTES: usize = 65_535;
+const MAX_DATAGRAM_BYTES: usize = 65_535;
 
-/// Arguments of `captcha`. It answers every call at `--carrier`, sends a batch of `--batch` numbers
-/// where that is not 0, then captchas at an even pace, and prints what was seen.
+/// Arguments of `captcha`. It answers every call at `--carrier`, submits a batch of `--batch`
+/// numbers unless that is 0, sends captchas at a steady rate, and prints the results.
 #[derive(clap::Args)]
 pub(crate) struct Captcha {
     /// The platform's HTTP address
@@ -42,7 +40,7 @@ pub(crate) struct Captcha {
     /// The account
     #[arg(long)]
     account: String,
-    /// Its token
+    /// The account's token
     #[arg(long)]
     token: String,
     /// The application
@@ -51,33 +49,33 @@ pub(crate) struct Captcha {
     /// The recording that the batch plays
     #[arg(long)]
     content: String,
-    /// Where the carrier answers, over UDP
+    /// The UDP address that the carrier listens on
     #[arg(long)]
     carrier: SocketAddr,
-    /// Numbers of the batch
+    /// The size of the batch
     #[arg(long, default_value_t = 0)]
     batch: u32,
-    /// Captchas
+    /// The number of captchas
     #[arg(long, default_value_t = 200)]
     captchas: u32,
-    /// Captchas a second
+    /// Captchas per second
     #[arg(long, default_value_t = 5.0)]
     per_s: f64,
-    /// Instead of captchas: so many batches are taken in one after the other, beside single notices
+    /// Instead of captchas, submit this many batches in turn while sending single notices
     #[arg(long, default_value_t = 0)]
     accepting: u32,
-    /// Receives callbacks here, and measures until the batch's last one instead
+    /// Receive callbacks at this address, and measure until the batch's last callback instead
     #[arg(long)]
     receive: Option<SocketAddr>,
 }
 
-/// What the carrier has seen.
+/// The calls that the carrier has received.
 #[derive(Default)]
-struct Seen {
-    /// When each number was first invited.
+struct CarrierLog {
+    /// The time of the first INVITE to each number.
     invited: HashMap<String, Instant>,
     batch_calls: usize,
-    /// When each number was first hung up on.
+    /// The time of the first BYE to each number.
     ended: HashMap<String, Instant>,
 }
 
@@ -87,62 +85,62 @@ impl Captcha {
     }
 
     async fn measure(self) -> Result<()> {
-        let seen = Arc::<Mutex<Seen>>::default();
+        let carrier_log = Arc::<Mutex<CarrierLog>>::default();
         let socket = UdpSocket::bind(self.carrier).await.context("cannot bind the carrier")?;
-        tokio::spawn(carry(Arc::new(socket), Arc::clone(&seen)));
-        told::tell(&json!({ "at": "ready" }));
+        tokio::spawn(run_carrier(Arc::new(socket), Arc::clone(&carrier_log)));
+        control::emit(&json!({ "at": "ready" }));
         if self.accepting > 0 {
             return self.measure_accepting().await;
         }
         if let Some(receive) = self.receive {
-            return self.measure_whole_batch(receive, &seen).await;
+            return self.measure_whole_batch(receive, &carrier_log).await;
         }
         let mut accepted_in_ms = None;
         if self.batch > 0 {
-            let began = Instant::now();
+            let started = Instant::now();
             let to: Vec<String> = (0..self.batch).map(|n| format!("138{n:08}")).collect();
             let body = json!({
                 "appid": self.appid, "to": to.join(","), "times": 1,
                 "contents": [{ "type": "voice", "content": self.content }],
             });
-            let answer = self.ask("BatchVoiceNotices", &body).await?;
-            ensure!(answer["statusCode"] == "0", "the batch was refused: {answer}");
-            accepted_in_ms = Some(began.elapsed().as_millis() as u64);
+            let response = self.post_operation("BatchVoiceNotices", &body).await?;
+            ensure!(response["statusCode"] == "0", "the batch was refused: {response}");
+            accepted_in_ms = Some(started.elapsed().as_millis() as u64);
             tokio::time::sleep(WARM_UP).await;
         }
-        let (mut asked, mut answers) = (Vec::new(), Latencies::default());
-        let (start, calls_before) = (Instant::now(), seen.lock().batch_calls);
+        let (mut requested, mut response_times) = (Vec::new(), Latencies::default());
+        let (start, calls_before) = (Instant::now(), carrier_log.lock().batch_calls);
         for n in 0..self.captchas {
             let due = start + Duration::from_secs_f64(f64::from(n) / self.per_s);
             tokio::time::sleep_until(due.into()).await;
-            let to = format!("{CAPTCHAS}{n:07}");
+            let to = format!("{CAPTCHA_PREFIX}{n:07}");
             let body = json!({ "appid": self.appid, "to": to, "code": "1234" });
             let at = Instant::now();
-            let answer = self.ask("VoiceCaptchas", &body).await?;
-            ensure!(answer["statusCode"] == "0", "a captcha was refused: {answer}");
-            answers.add(at.elapsed());
-            asked.push((to, at));
+            let response = self.post_operation("VoiceCaptchas", &body).await?;
+            ensure!(response["statusCode"] == "0", "a captcha was refused: {response}");
+            response_times.add(at.elapsed());
+            requested.push((to, at));
         }
         let batch_per_s = {
-            let calls = seen.lock().batch_calls - calls_before;
+            let calls = carrier_log.lock().batch_calls - calls_before;
             calls as f64 / start.elapsed().as_secs_f64()
         };
-        tokio::time::sleep(LATEST).await;
+        tokio::time::sleep(INVITE_TIMEOUT).await;
         let (mut invites, mut missing) = (Latencies::default(), 0);
-        for (to, at) in asked {
-            match seen.lock().invited.get(&to) {
+        for (to, at) in requested {
+            match carrier_log.lock().invited.get(&to) {
                 Some(invited) => invites.add(invited.duration_since(at)),
                 None => missing += 1,
             }
         }
-        told::tell(&json!({
+        control::emit(&json!({
             "at": "measured",
             "batch": self.batch,
             "batch_accepted_in_ms": accepted_in_ms,
             "batch_calls_per_s": batch_per_s,
             "captchas": self.captchas,
             "missing": missing,
-            "answer_p99_ms": answers.quantile_ms(0.99),
+            "answer_p99_ms": response_times.quantile_ms(0.99),
             "p50_ms": invites.quantile_ms(0.5),
             "p99_ms": invites.quantile_ms(0.99),
             "max_ms": invites.quantile_ms(1.0),
@@ -150,18 +148,18 @@ impl Captcha {
         Ok(())
     }
 
-    /// One request on a connection of its own, and its answer.
-    async fn ask(&self, operation: &str, body: &Value) -> Result<Value> {
+    /// Posts to an account operation on a new connection and returns the response body.
+    async fn post_operation(&self, operation: &str, body: &Value) -> Result<Value> {
         self.post(&format!("/Accounts/{}/{operation}", self.account), body).await
     }
 
     async fn post(&self, path: &str, body: &Value) -> Result<Value> {
-        let (body, secret) = (body.to_string(), format!("{}:{}", self.account, self.token));
+        let (body, credentials) = (body.to_string(), format!("{}:{}", self.account, self.token));
         let head = format!(
             "POST {path} HTTP/1.1\r\nHost: {}\r\nAuthorization: Basic {}\r\n\
              Content-Type: application/json\r\nContent-Length: {}\r\n\r\n",
             self.api,
-            BASE64.encode(secret),
+            BASE64.encode(credentials),
             body.len()
         );
         let mut stream = TcpStream::connect(self.api).await?;
@@ -170,7 +168,7 @@ impl Captcha {
         stream.write_all(body.as_bytes()).await?;
         let mut buffer = Vec::new();
         loop {
-            if let Some((head, length)) = whole(&buffer) {
+            if let Some((head, length)) = message_lengths(&buffer) {
                 return Ok(serde_json::from_slice(&buffer[head..head + length])?);
             }
             ensure!(stream.read_buf(&mut buffer).await? > 0, "the connection was closed");
@@ -178,55 +176,55 @@ impl Captcha {
     }
 }
 
-/// A carrier that answers every call after [`RINGS`] and lets the platform hang up.
-async fn carry(socket: Arc<UdpSocket>, seen: Arc<Mutex<Seen>>) {
-    let mut buffer = vec![0; DATAGRAM_BYTES];
+/// Runs a carrier that answers every call after [`RING_TIME`] and lets the platform hang up.
+async fn run_carrier(socket: Arc<UdpSocket>, carrier_log: Arc<Mutex<CarrierLog>>) {
+    let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
     loop {
         let Ok((length, from)) = socket.recv_from(&mut buffer).await else { continue };
         let at = Instant::now();
         let text = String::from_utf8_lossy(&buffer[..length]).into_owned();
-        let Some(request) = Request::read(&text) else { continue };
+        let Some(request) = SipRequest::parse(&text) else { continue };
         match request.method {
             "INVITE" => {
                 {
-                    let mut seen = seen.lock();
-                    if !request.user.starts_with(CAPTCHAS) {
-                        seen.batch_calls += 1;
+                    let mut carrier_log = carrier_log.lock();
+                    if !request.user.starts_with(CAPTCHA_PREFIX) {
+                        carrier_log.batch_calls += 1;
                     }
-                    seen.invited.entry(request.user.to_owned()).or_insert(at);
+                    carrier_log.invited.entry(request.user.to_owned()).or_insert(at);
                 }
-                let (ringing, answer) =
-                    (request.answer(180, "Ringing", ""), request.answered(&socket));
+                let (ringing, response) =
+                    (request.response(180, "Ringing", ""), request.ok_with_sdp(&socket));
                 let socket = Arc::clone(&socket);
                 tokio::spawn(async move {
-                    // What is lost here is missed and told as such.
+                    // Send errors are ignored: a lost call is reported as missing.
                     let _ = socket.send_to(ringing.as_bytes(), from).await;
-                    tokio::time::sleep(RINGS).await;
-                    let _ = socket.send_to(answer.as_bytes(), from).await;
+                    tokio::time::sleep(RING_TIME).await;
+                    let _ = socket.send_to(response.as_bytes(), from).await;
                 });
             }
             "ACK" => {}
             method => {
                 if let ("BYE", Some(callee)) = (method, request.callee()) {
-                    seen.lock().ended.entry(callee.to_owned()).or_insert(at);
+                    carrier_log.lock().ended.entry(callee.to_owned()).or_insert(at);
                 }
-                let _ = socket.send_to(request.answer(200, "OK", "").as_bytes(), from).await;
+                let _ = socket.send_to(request.response(200, "OK", "").as_bytes(), from).await;
             }
         }
     }
 }
 
-/// As much of a SIP request as an answer needs (RFC 3261 §8.2.6).
-struct Request<'t> {
+/// The parts of a SIP request that a response needs (RFC 3261 §8.2.6).
+struct SipRequest<'t> {
     method: &'t str,
-    /// The user part of the request's URI.
+    /// The user part of the Request-URI.
     user: &'t str,
-    /// Via, From, To, Call-ID and CSeq as they came.
-    copied: Vec<&'t str>,
+    /// The Via, From, To, Call-ID and CSeq lines, verbatim.
+    copied_headers: Vec<&'t str>,
 }
 
-impl<'t> Request<'t> {
-    fn read(text: &'t str) -> Option<Self> {
+impl<'t> SipRequest<'t> {
+    fn parse(text: &'t str) -> Option<Self> {
         let mut lines = text.split("\r\n");
         let (method, rest) = lines.next()?.split_once(' ')?;
         let user = rest.strip_prefix("sip:")?.split(['@', ';', ' ']).next()?;
@@ -236,35 +234,36 @@ impl<'t> Request<'t> {
             copied.iter().any(|name| line.starts_with(name))
         };
         let copied = lines.take_while(|line| !line.is_empty()).filter(is_copied).collect();
-        Some(Self { method, user, copied })
+        Some(Self { method, user, copied_headers: copied })
     }
 
-    /// The user part of To.
+    /// Returns the user part of the To header.
     fn callee(&self) -> Option<&'t str> {
-        let to = self.copied.iter().find(|line| line.to_ascii_lowercase().starts_with("to:"))?;
+        let to =
+            self.copied_headers.iter().find(|line| line.to_ascii_lowercase().starts_with("to:"))?;
         to.split_once("sip:")?.1.split('@').next()
     }
 
-    fn answer(&self, code: u16, reason: &str, rest: &str) -> String {
-        let mut answer = format!("SIP/2.0 {code} {reason}\r\n");
-        for line in &self.copied {
-            answer.push_str(line);
+    fn response(&self, code: u16, reason: &str, rest: &str) -> String {
+        let mut response = format!("SIP/2.0 {code} {reason}\r\n");
+        for line in &self.copied_headers {
+            response.push_str(line);
             let is_to = line.to_ascii_lowercase().starts_with("to:");
             if is_to && !line.contains("tag=") {
-                answer.push_str(";tag=carrier");
+                response.push_str(";tag=carrier");
             }
-            answer.push_str("\r\n");
+            response.push_str("\r\n");
         }
         if rest.is_empty() {
-            answer.push_str("Content-Length: 0\r\n\r\n");
+            response.push_str("Content-Length: 0\r\n\r\n");
         } else {
-            answer.push_str(rest);
+            response.push_str(rest);
         }
-        answer
+        response
     }
 
-    /// 200 with media that go nowhere: the discard port.
-    fn answered(&self, socket: &UdpSocket) -> String {
+    /// Builds a 200 response whose SDP sends media to the discard port.
+    fn ok_with_sdp(&self, socket: &UdpSocket) -> String {
         let address = socket.local_addr().ok();
         let (ip, port) =
             address.map_or(("127.0.0.1".to_owned(), 0), |at| (at.ip().to_string(), at.port()));
@@ -277,27 +276,27 @@ impl<'t> Request<'t> {
              Content-Length: {}\r\n\r\n{sdp}",
             sdp.len()
         );
-        self.answer(200, "OK", &rest)
+        self.response(200, "OK", &rest)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
     #[test]
-    fn an_answer_has_what_the_request_had() {
+    fn response_copies_request_headers() {
         let invite = "INVITE sip:13900000001@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP a\r\nTo: <sip:x>\r\n\
                       From: <sip:y>;tag=1\r\nCall-ID: c\r\nCSeq: 1 INVITE\r\nMax-Forwards: 70\r\n\r\nv=0";
-        let request = Request::read(invite).unwrap();
+        let request = SipRequest::parse(invite).unwrap();
         assert_eq!((request.method, request.user), ("INVITE", "13900000001"));
         assert_eq!(
-            request.answer(180, "Ringing", ""),
+            request.response(180, "Ringing", ""),
             "SIP/2.0 180 Ringing\r\nVia: SIP/2.0/UDP a\r\nTo: <sip:x>;tag=carrier\r\n\
              From: <sip:y>;tag=1\r\nCall-ID: c\r\nCSeq: 1 INVITE\r\nContent-Length: 0\r\n\r\n"
         );
-        assert!(Request::read("SIP/2.0 200 OK\r\n\r\n").is_none());
+        assert!(SipRequest::parse("SIP/2.0 200 OK\r\n\r\n").is_none());
     }
 }

@@ -1,4 +1,4 @@
-//! A customer: asks for notices at an even pace, and waits for their callbacks.
+//! A customer that requests notices at a steady rate and waits for their callbacks.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -12,23 +12,22 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use tokio::sync::Mutex as Turn;
+use tokio::sync::Mutex as AsyncMutex;
 use tokio::sync::mpsc;
 
 use crate::callbacks::{self, Callbacks};
+use crate::control;
 use crate::latency::Latencies;
-use crate::told;
 
-/// How long an answer may take.
-const PATIENCE: Duration = Duration::from_secs(20);
-/// How long no callback may come before the rest is given up.
-const QUIET: Duration = Duration::from_secs(15);
-const LOOK: Duration = Duration::from_millis(50);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
+/// The remaining callbacks are given up on if none arrives for this long.
+const CALLBACK_TIMEOUT: Duration = Duration::from_secs(15);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Arguments of `customer`. It prints `ready`; each line `COUNT PER_S PREFIX WAIT` on standard
-/// input makes so many requests, to numbers that begin with PREFIX, and prints `requested` with what
-/// was answered; where WAIT is `callbacks` it waits for them and prints `done` with those that came.
-/// It ends with its standard input.
+/// Arguments of `customer`. It prints `ready`. Each line `COUNT PER_S PREFIX WAIT` on standard
+/// input sends COUNT requests to numbers that start with PREFIX, then prints `requested` with the
+/// response stats. If WAIT is `callbacks`, it waits for them and prints `done` with their counts.
+/// It exits when standard input closes.
 #[derive(clap::Args)]
 pub(crate) struct Customer {
     /// A node's HTTP address; repeat it to spread the connections over several nodes
@@ -37,7 +36,7 @@ pub(crate) struct Customer {
     /// The account
     #[arg(long)]
     account: String,
-    /// Its token
+    /// The account's token
     #[arg(long)]
     token: String,
     /// The application
@@ -46,27 +45,25 @@ pub(crate) struct Customer {
     /// The recording to play
     #[arg(long)]
     content: String,
-    /// Connections kept open; a request that finds none free waits, and that is part of its time
+    /// Connections to keep open; waiting for a free one counts towards a request's latency
     #[arg(long, default_value_t = 64)]
     connections: usize,
-    /// Where callbacks are received
+    /// The address to receive callbacks on
     #[arg(long)]
     receive: SocketAddr,
 }
 
-/// What was answered.
 #[derive(Default)]
-struct Answers {
+struct ResponseStats {
     accepted: usize,
     refused: usize,
     failed: usize,
     latencies: Latencies,
-    /// The first refusal's body.
-    refusal: Option<String>,
+    /// The body of the first refusal.
+    first_refusal: Option<String>,
 }
 
-/// One request to make.
-struct Order {
+struct ScheduledRequest {
     due: Instant,
     to: String,
 }
@@ -78,45 +75,45 @@ impl Customer {
 
     async fn serve(self) -> Result<()> {
         let callbacks = callbacks::listen(self.receive).await?;
-        let (sender, mut orders) = mpsc::channel(1);
+        let (sender, mut commands) = mpsc::channel(1);
         std::thread::spawn(move || {
-            let lines = told::lines();
+            let lines = control::lines();
             while let Ok(line) = lines.recv() {
                 if sender.blocking_send(line).is_err() {
                     break;
                 }
             }
         });
-        told::tell(&json!({ "at": "ready" }));
+        control::emit(&json!({ "at": "ready" }));
         let customer = Arc::new(self);
-        while let Some(line) = orders.recv().await {
-            let mut words = line.split_ascii_whitespace();
+        while let Some(line) = commands.recv().await {
+            let mut fields = line.split_ascii_whitespace();
             let (Some(count), Some(per_s), Some(prefix), Some(wait)) =
-                (words.next(), words.next(), words.next(), words.next())
+                (fields.next(), fields.next(), fields.next(), fields.next())
             else {
                 anyhow::bail!("expected COUNT PER_S PREFIX WAIT, found {line:?}");
             };
             let awaited = (wait == "callbacks").then_some(&*callbacks);
-            customer.load(count.parse()?, per_s.parse()?, prefix, awaited).await?;
+            customer.run_load(count.parse()?, per_s.parse()?, prefix, awaited).await?;
         }
         Ok(())
     }
 
-    async fn load(
+    async fn run_load(
         self: &Arc<Self>,
         count: usize,
         per_s: f64,
         prefix: &str,
         callbacks: Option<&Callbacks>,
     ) -> Result<()> {
-        let before = callbacks.map_or((0, 0, 0), figures);
-        let (sender, orders) = mpsc::channel(count.max(1));
-        let (orders, answers) = (Arc::new(Turn::new(orders)), Arc::new(Mutex::default()));
-        let lanes: Vec<_> = (0..self.connections)
-            .map(|lane| {
-                let api = self.api[lane % self.api.len()];
-                let (orders, answers) = (Arc::clone(&orders), Arc::clone(&answers));
-                tokio::spawn(Arc::clone(self).lane(api, orders, answers))
+        let before = callbacks.map_or((0, 0, 0), callback_counts);
+        let (sender, queue) = mpsc::channel(count.max(1));
+        let (queue, stats) = (Arc::new(AsyncMutex::new(queue)), Arc::new(Mutex::default()));
+        let workers: Vec<_> = (0..self.connections)
+            .map(|worker| {
+                let api = self.api[worker % self.api.len()];
+                let (queue, stats) = (Arc::clone(&queue), Arc::clone(&stats));
+                tokio::spawn(Arc::clone(self).run_connection(api, queue, stats))
             })
             .collect();
         let start = Instant::now();
@@ -125,29 +122,29 @@ impl Customer {
             if due > Instant::now() {
                 tokio::time::sleep_until(due.into()).await;
             }
-            sender.send(Order { due, to: format!("{prefix}{number:06}") }).await?;
+            sender.send(ScheduledRequest { due, to: format!("{prefix}{number:06}") }).await?;
         }
         drop(sender);
-        for lane in lanes {
-            lane.await?;
+        for worker in workers {
+            worker.await?;
         }
         let took_s = start.elapsed().as_secs_f64();
-        let mut answers: Answers = std::mem::take(&mut *answers.lock());
-        told::tell(&json!({
+        let mut stats: ResponseStats = std::mem::take(&mut *stats.lock());
+        control::emit(&json!({
             "at": "requested",
-            "accepted": answers.accepted,
-            "refused": answers.refused,
-            "failed": answers.failed,
-            "refusal": answers.refusal,
+            "accepted": stats.accepted,
+            "refused": stats.refused,
+            "failed": stats.failed,
+            "refusal": stats.first_refusal,
             "took_s": took_s,
-            "p50_ms": answers.latencies.quantile_ms(0.5),
-            "p99_ms": answers.latencies.quantile_ms(0.99),
-            "max_ms": answers.latencies.quantile_ms(1.0),
+            "p50_ms": stats.latencies.quantile_ms(0.5),
+            "p99_ms": stats.latencies.quantile_ms(0.99),
+            "max_ms": stats.latencies.quantile_ms(1.0),
         }));
         if let Some(callbacks) = callbacks {
-            wait(callbacks, before.0 + answers.accepted).await;
-            let after = figures(callbacks);
-            told::tell(&json!({
+            wait_for_callbacks(callbacks, before.0 + stats.accepted).await;
+            let after = callback_counts(callbacks);
+            control::emit(&json!({
                 "at": "done",
                 "calls": after.0 - before.0,
                 "callbacks": after.1 - before.1,
@@ -158,38 +155,38 @@ impl Customer {
         Ok(())
     }
 
-    /// One connection. It is made anew where it broke.
-    async fn lane(
+    /// Sends queued requests over one connection, reconnecting after a failure.
+    async fn run_connection(
         self: Arc<Self>,
         api: SocketAddr,
-        orders: Arc<Turn<mpsc::Receiver<Order>>>,
-        answers: Arc<Mutex<Answers>>,
+        queue: Arc<AsyncMutex<mpsc::Receiver<ScheduledRequest>>>,
+        stats: Arc<Mutex<ResponseStats>>,
     ) {
         let mut connection = None;
         let mut buffer = Vec::new();
         loop {
-            let Some(order) = orders.lock().await.recv().await else { return };
-            let request = self.request(api, &order.to);
-            let asking = ask(&mut connection, api, &request, &mut buffer);
-            let answer = tokio::time::timeout(PATIENCE, asking).await;
-            let took = order.due.elapsed();
-            let mut answers = answers.lock();
-            answers.latencies.add(took);
-            match answer {
-                Ok(Ok(body)) if body["statusCode"] == "0" => answers.accepted += 1,
+            let Some(scheduled) = queue.lock().await.recv().await else { return };
+            let request = self.build_request(api, &scheduled.to);
+            let exchange = send_request(&mut connection, api, &request, &mut buffer);
+            let response = tokio::time::timeout(RESPONSE_TIMEOUT, exchange).await;
+            let took = scheduled.due.elapsed();
+            let mut stats = stats.lock();
+            stats.latencies.add(took);
+            match response {
+                Ok(Ok(body)) if body["statusCode"] == "0" => stats.accepted += 1,
                 Ok(Ok(body)) => {
-                    answers.refused += 1;
-                    answers.refusal.get_or_insert_with(|| body.to_string());
+                    stats.refused += 1;
+                    stats.first_refusal.get_or_insert_with(|| body.to_string());
                 }
                 _ => {
                     connection = None;
-                    answers.failed += 1;
+                    stats.failed += 1;
                 }
             }
         }
     }
 
-    fn request(&self, api: SocketAddr, to: &str) -> Vec<u8> {
+    fn build_request(&self, api: SocketAddr, to: &str) -> Vec<u8> {
         let body = json!({
             "appid": self.appid,
             "to": to,
@@ -197,9 +194,9 @@ impl Customer {
             "contents": [{ "type": "voice", "content": self.content }],
         })
         .to_string();
-        let secret = BASE64.encode(format!("{}:{}", self.account, self.token));
+        let credentials = BASE64.encode(format!("{}:{}", self.account, self.token));
         format!(
-            "POST /Accounts/{}/VoiceNotices HTTP/1.1\r\nHost: {}\r\nAuthorization: Basic {secret}\r\n\
+            "POST /Accounts/{}/VoiceNotices HTTP/1.1\r\nHost: {}\r\nAuthorization: Basic {credentials}\r\n\
              Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
             self.account,
             api,
@@ -209,29 +206,29 @@ impl Customer {
     }
 }
 
-/// Calls, callbacks, and calls that were spoken to.
-fn figures(callbacks: &Callbacks) -> (usize, usize, usize) {
+/// Returns the numbers of calls, callbacks and delivered calls.
+fn callback_counts(callbacks: &Callbacks) -> (usize, usize, usize) {
     (
-        callbacks.calls(),
-        callbacks.all.load(Ordering::Relaxed),
+        callbacks.call_count(),
+        callbacks.total.load(Ordering::Relaxed),
         callbacks.delivered.load(Ordering::Relaxed),
     )
 }
 
-/// Until so many calls have had their callback, or none has come for long.
-async fn wait(callbacks: &Callbacks, wanted: usize) {
-    let (mut last, mut since) = (callbacks.calls(), Instant::now());
-    while last < wanted && since.elapsed() < QUIET {
-        tokio::time::sleep(LOOK).await;
-        let now = callbacks.calls();
+/// Waits until `wanted` calls have a callback, or none arrives for [`CALLBACK_TIMEOUT`].
+async fn wait_for_callbacks(callbacks: &Callbacks, wanted: usize) {
+    let (mut last, mut since) = (callbacks.call_count(), Instant::now());
+    while last < wanted && since.elapsed() < CALLBACK_TIMEOUT {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let now = callbacks.call_count();
         if now != last {
             (last, since) = (now, Instant::now());
         }
     }
 }
 
-/// One request and its answer.
-async fn ask(
+/// Sends a request, connecting first if needed, and returns the response body.
+async fn send_request(
     connection: &mut Option<TcpStream>,
     api: SocketAddr,
     request: &[u8],
@@ -248,7 +245,7 @@ async fn ask(
     };
     stream.write_all(request).await?;
     loop {
-        if let Some((head, length)) = callbacks::whole(buffer) {
+        if let Some((head, length)) = callbacks::message_lengths(buffer) {
             let body = serde_json::from_slice(&buffer[head..head + length]);
             buffer.drain(..head + length);
             return Ok(body?);

@@ -1,4 +1,4 @@
-//! The engine alone under load: dials so many callees a second, plays each a prompt, hangs up.
+//! Call load on the engine alone. Dials at a given rate, plays each callee a prompt and hangs up.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -13,74 +13,74 @@ use serde_json::json;
 use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpWhy, LegId, Owner, Peer,
-    Play, PlayEnd, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
+    Codec, Command, Dial, Engine as _, Event, EventKind, EventSink, HangUpReason, LegId, Owner,
+    Peer, Play, PlayEnd, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
 };
 
-use crate::told;
+use crate::control;
 
-/// Enough pairs for a thousand calls a second with the pause that each port rests.
-const PORTS: RangeInclusive<u16> = 10_000..=59_999;
-/// Commands that may wait for the engine: those of a burst.
-const COMMAND_QUEUE: usize = 65_536;
-/// How long the last calls may take beyond their prompt.
-const PATIENCE: Duration = Duration::from_secs(40);
+/// Enough port pairs for 1,000 calls per second, given the delay before a port is reused.
+const RTP_PORTS: RangeInclusive<u16> = 10_000..=59_999;
+/// Large enough for a burst of commands.
+const COMMAND_QUEUE_CAPACITY: usize = 65_536;
+/// The time allowed for the last calls, in addition to the prompt's length.
+const TIMEOUT: Duration = Duration::from_secs(40);
 
-/// Arguments of `engine`. It waits for a line `go` before it dials, prints `answered` when every
-/// call has been answered or has failed, and `ended` with its figures when the last one has ended.
-/// Then it waits for the end of its standard input.
+/// Arguments of `engine`. It dials after the command `go`. It prints `answered` when every call has
+/// been answered or has failed, and `ended` with its results when the last has ended. It exits when
+/// standard input closes.
 #[derive(clap::Args)]
 pub(crate) struct Engine {
-    /// Where SIP and RTP are bound
+    /// The address to bind SIP and RTP to
     #[arg(long)]
     address: SocketAddr,
     /// The callee's SIP address
     #[arg(long)]
     callee: SocketAddr,
-    /// How many calls
+    /// The number of calls
     #[arg(long)]
     calls: u32,
-    /// Calls begun a second
+    /// Calls started per second
     #[arg(long)]
     per_s: f64,
-    /// Length of the prompt, milliseconds
+    /// The length of the prompt in milliseconds
     #[arg(long)]
     prompt_ms: u32,
 }
 
-/// What became of the calls.
+/// Drives the calls and counts their outcomes.
 #[derive(Default)]
-struct Tally {
+struct Tracker {
     switch: OnceLock<Switch>,
     prompt: OnceLock<Prompt>,
     calls: u32,
     answered: AtomicU32,
     played: AtomicU32,
     ended: AtomicU32,
-    /// Of those that ended without having been played to.
+    /// The number of calls that ended without any audio played, by reason.
     failures: Mutex<BTreeMap<String, u32>>,
-    /// The worst of all legs, microseconds.
+    /// The maximum over all legs.
     worst_lateness_us: AtomicU64,
-    heard_packets: AtomicU64,
-    moved: Notify,
+    received_packets: AtomicU64,
+    changed: Notify,
 }
 
-impl Tally {
+impl Tracker {
     fn send(&self, command: Command) {
-        let taken = self.switch.get().is_some_and(|switch| switch.send(command).is_ok());
-        if !taken {
+        let accepted = self.switch.get().is_some_and(|switch| switch.send(command).is_ok());
+        if !accepted {
             *self.failures.lock().entry("command queue full".into()).or_default() += 1;
         }
     }
 
-    /// How many calls have not been answered and have not failed.
+    /// Returns the number of calls that have neither been answered nor failed.
     fn unanswered(&self) -> u32 {
         let failed: u32 = self.failures.lock().values().sum();
         self.calls.saturating_sub(self.answered.load(Ordering::Relaxed) + failed)
     }
 }
 
-impl EventSink for Tally {
+impl EventSink for Tracker {
     fn trunk(&self, _event: TrunkEvent) {}
 
     fn deliver(&self, event: Event) {
@@ -95,22 +95,22 @@ impl EventSink for Tally {
                     items,
                     mode: PlayMode::Once,
                 })));
-                self.moved.notify_one();
+                self.changed.notify_one();
             }
             EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {
                 self.played.fetch_add(1, Ordering::Relaxed);
-                self.send(Command::HangUp { leg: event.leg, why: HangUpWhy::Normal });
+                self.send(Command::HangUp { leg: event.leg, reason: HangUpReason::Normal });
             }
-            EventKind::Ended { termination, figures } => {
-                if figures.sent_packets == 0 {
-                    let why = format!("{:?} {:?}", termination.kind, termination.sip_code);
-                    *self.failures.lock().entry(why).or_default() += 1;
+            EventKind::Ended { termination, stats } => {
+                if stats.sent_packets == 0 {
+                    let reason = format!("{:?} {:?}", termination.kind, termination.sip_code);
+                    *self.failures.lock().entry(reason).or_default() += 1;
                 }
-                let lateness_us = (figures.worst_lateness_ms * 1_000.0) as u64;
+                let lateness_us = (stats.max_lateness_ms * 1_000.0) as u64;
                 self.worst_lateness_us.fetch_max(lateness_us, Ordering::Relaxed);
-                self.heard_packets.fetch_add(figures.received_packets, Ordering::Relaxed);
+                self.received_packets.fetch_add(stats.received_packets, Ordering::Relaxed);
                 self.ended.fetch_add(1, Ordering::Relaxed);
-                self.moved.notify_one();
+                self.changed.notify_one();
             }
             _ => {}
         }
@@ -120,40 +120,43 @@ impl EventSink for Tally {
 impl Engine {
     pub(crate) fn run(self) -> Result<()> {
         // The same kind of runtime as the product's.
-        tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(self.load())
+        tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(self.run_load())
     }
 
-    async fn load(self) -> Result<()> {
+    async fn run_load(self) -> Result<()> {
         let samples: Arc<[u8]> = tone(self.prompt_ms).into();
-        let tally = Arc::new(Tally { calls: self.calls, ..Tally::default() });
-        let _ = tally.prompt.set(Prompt::new("tone", Arc::clone(&samples), samples));
-        let switch = Switch::start(self.config(), Arc::clone(&tally) as _).await?;
-        let _ = tally.switch.set(switch.clone());
-        let orders = told::lines();
-        told::tell(&json!({ "at": "ready" }));
-        // Nothing else runs yet that a blocked thread could hold up.
-        let go = tokio::task::spawn_blocking(move || (orders.recv(), orders));
-        let (order, orders) = go.await.context("the reader of orders panicked")?;
-        match order.as_deref() {
+        let tracker = Arc::new(Tracker { calls: self.calls, ..Tracker::default() });
+        let _ = tracker.prompt.set(Prompt::new("tone", Arc::clone(&samples), samples));
+        let switch = Switch::start(self.config(), Arc::clone(&tracker) as _).await?;
+        let _ = tracker.switch.set(switch.clone());
+        let commands = control::lines();
+        control::emit(&json!({ "at": "ready" }));
+        // Nothing else is running yet, so the blocked thread delays nothing.
+        let go = tokio::task::spawn_blocking(move || (commands.recv(), commands));
+        let (command, commands) = go.await.context("the reader of orders panicked")?;
+        match command.as_deref() {
             Ok("go") => {}
             Ok(other) => bail!("unknown order {other:?}"),
             Err(_) => return Ok(()),
         }
-        self.dial(&tally).await;
-        let longest = PATIENCE + Duration::from_millis(self.prompt_ms.into());
-        wait(&tally, longest, |tally| tally.unanswered() == 0).await;
-        told::tell(&json!({ "at": "answered" }));
-        wait(&tally, longest, |tally| tally.ended.load(Ordering::Relaxed) >= self.calls).await;
-        told::tell(&json!({
+        self.dial(&tracker).await;
+        let timeout = TIMEOUT + Duration::from_millis(self.prompt_ms.into());
+        wait_until(&tracker, timeout, |tracker| tracker.unanswered() == 0).await;
+        control::emit(&json!({ "at": "answered" }));
+        wait_until(&tracker, timeout, |tracker| {
+            tracker.ended.load(Ordering::Relaxed) >= self.calls
+        })
+        .await;
+        control::emit(&json!({
             "at": "ended",
-            "answered": tally.answered.load(Ordering::Relaxed),
-            "played": tally.played.load(Ordering::Relaxed),
-            "ended": tally.ended.load(Ordering::Relaxed),
-            "failures": *tally.failures.lock(),
-            "heard_packets": tally.heard_packets.load(Ordering::Relaxed),
-            "worst_lateness_ms": tally.worst_lateness_us.load(Ordering::Relaxed) as f64 / 1_000.0,
+            "answered": tracker.answered.load(Ordering::Relaxed),
+            "played": tracker.played.load(Ordering::Relaxed),
+            "ended": tracker.ended.load(Ordering::Relaxed),
+            "failures": *tracker.failures.lock(),
+            "heard_packets": tracker.received_packets.load(Ordering::Relaxed),
+            "worst_lateness_ms": tracker.worst_lateness_us.load(Ordering::Relaxed) as f64 / 1_000.0,
         }));
-        tokio::task::spawn_blocking(move || while orders.recv().is_ok() {}).await?;
+        tokio::task::spawn_blocking(move || while commands.recv().is_ok() {}).await?;
         switch.close().await;
         Ok(())
     }
@@ -162,8 +165,8 @@ impl Engine {
         config(self.address)
     }
 
-    /// Dials at an even pace; what falls behind is made good.
-    async fn dial(&self, tally: &Tally) {
+    /// Dials at a steady rate, catching up after a delay.
+    async fn dial(&self, tracker: &Tracker) {
         let peer = Peer {
             port: Some(self.callee.port()),
             ..Peer::new("callee", self.callee.ip().to_string(), Transport::Udp)
@@ -174,7 +177,7 @@ impl Engine {
             if due > Instant::now() {
                 tokio::time::sleep_until(due.into()).await;
             }
-            tally.send(Command::Dial(Box::new(Dial {
+            tracker.send(Command::Dial(Box::new(Dial {
                 leg: LegId::new(format!("CA10000202601011200000000{number:08}")),
                 owner: Owner(number.into()),
                 attempt: 0,
@@ -189,18 +192,18 @@ impl Engine {
     }
 }
 
-/// Waits until something is so, at most so long.
-async fn wait(tally: &Tally, longest: Duration, so: impl Fn(&Tally) -> bool) {
+/// Waits until `condition` holds or `timeout` expires.
+async fn wait_until(tracker: &Tracker, timeout: Duration, condition: impl Fn(&Tracker) -> bool) {
     let waiting = async {
-        while !so(tally) {
-            tally.moved.notified().await;
+        while !condition(tracker) {
+            tracker.changed.notified().await;
         }
     };
-    // Who reads the figures sees what is missing.
-    let _ = tokio::time::timeout(longest, waiting).await;
+    // After a timeout, the results show what is missing.
+    let _ = tokio::time::timeout(timeout, waiting).await;
 }
 
-/// An engine at an address, as it is shipped but for ports and queue.
+/// Returns the shipped configuration, except for the port range and the queue size.
 pub(crate) fn config(address: SocketAddr) -> SwitchConfig {
     let listen = SipListen { transport: Transport::Udp, address, advertised: None };
     let ip = address.ip();
@@ -212,19 +215,19 @@ pub(crate) fn config(address: SocketAddr) -> SwitchConfig {
         rtp: MediaConfig {
             address: ip,
             advertised: ip,
-            ports: PORTS,
-            silence: Duration::ZERO,
+            ports: RTP_PORTS,
+            silence_timeout: Duration::ZERO,
             shards: 0,
         },
         user_agent: "Yunling bench".into(),
         id_key: [7; 32],
         timers: Timers::default(),
         phones: yunling_switch::PhoneConfig::default(),
-        command_queue: COMMAND_QUEUE,
+        command_queue: COMMAND_QUEUE_CAPACITY,
     }
 }
 
-/// Something that is not silence, for which a codec might have a shorter form.
+/// Generates a tone. A codec might encode silence more compactly.
 fn tone(ms: u32) -> Vec<u8> {
     (0..ms * 8).map(|sample| if sample % 16 < 8 { 0x34 } else { 0xB4 }).collect()
 }

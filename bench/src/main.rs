@@ -1,6 +1,8 @@
-//! The programs that `cargo xtask bench` starts, one a process so that each one's CPU is its own:
-//! the engine under load, and those that measure it from outside. Each prints one JSON object a
-//! line on standard output and is told what to do by lines on standard input, or ends by itself.
+//! Load generators and measuring tools that `cargo xtask bench` starts. Each runs in its own
+//! process, so that its CPU use can be measured separately.
+//!
+//! A program prints one JSON object per line on standard output. It takes commands as lines on
+//! standard input, or exits by itself.
 
 mod agents;
 mod bare;
@@ -10,6 +12,7 @@ mod callbacks;
 mod callee;
 mod callers;
 mod captcha;
+mod control;
 mod customer;
 mod engine;
 mod latency;
@@ -18,13 +21,12 @@ mod receiver;
 mod routing;
 mod spacing;
 mod talker;
-mod told;
 
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-/// The same as the product's: figures are of what is shipped.
+/// The product's allocator, so that the results apply to what is shipped.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -40,31 +42,32 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Program {
-    /// The engine alone: dials, plays, hangs up
+    /// The engine alone: dials, plays a prompt and hangs up
     Engine(engine::Engine),
-    /// The engine alone: dials conversations, bridges and records them, hangs up when told
+    /// The engine alone: dials, bridges and records conversations, and hangs up on command
     Bridge(bridge::Bridge),
-    /// One side's media: speaks to whoever speaks to it, and measures how its packets come back
+    /// One side's media: sends RTP to every source that it receives from, and measures the round
+    /// trip
     Talker(talker::Talker),
-    /// The callees' media: measures the packets that come, and sends each one back
+    /// The callees' media: measures incoming packets and echoes each one
     Callee(callee::Callee),
-    /// A customer: requests over HTTP, and the server that their callbacks come to
+    /// A customer: sends HTTP requests and receives their callbacks
     Customer(customer::Customer),
-    /// A customer and a carrier: how long captchas take beside a batch
+    /// A customer and a carrier: measures captcha latency while a batch runs
     Captcha(captcha::Captcha),
-    /// The server that callbacks come to
+    /// A callback receiver
     Receiver(receiver::Receiver),
     /// A bare HTTP client that posts as fast as it can
     Poster(poster::Poster),
-    /// A bare loop that sends and receives what so many calls would
+    /// A bare loop that sends and receives the packets of a given number of calls
     Bare(bare::Bare),
     /// Inbound callers on the simulated carrier
     Callers(callers::Callers),
-    /// The ACD alone: how long routing takes
+    /// The ACD alone: measures routing time
     Routing(routing::Routing),
     /// Agents with CTI connections and phones
     Agents(agents::Agents),
-    /// A media stream server that measures the audio that it receives, and speaks
+    /// A media stream server that times the audio that it receives, and sends utterances
     Bot(bot::Bot),
 }
 

@@ -1,5 +1,5 @@
-//! A bare HTTP client: so many connections, each posts and waits for the answer, again and again. What
-//! this machine can do at all, beside the delivery of callbacks.
+//! A bare HTTP client whose connections each post and await the response in a loop. It gives the
+//! machine's baseline for callback delivery.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -11,18 +11,18 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use crate::{callbacks, told};
+use crate::{callbacks, control};
 
 /// Arguments of `poster`.
 #[derive(clap::Args)]
 pub(crate) struct Poster {
-    /// The server
+    /// The server's address
     #[arg(long)]
     to: SocketAddr,
-    /// Requests
+    /// The number of requests
     #[arg(long)]
     count: u32,
-    /// Connections
+    /// The number of connections
     #[arg(long, default_value_t = 64)]
     connections: u32,
 }
@@ -33,20 +33,20 @@ impl Poster {
     }
 
     async fn post(self) -> Result<()> {
-        let (began, next) = (Instant::now(), Arc::new(AtomicU32::new(0)));
-        let lanes: Vec<_> = (0..self.connections)
-            .map(|_| tokio::spawn(lane(self.to, self.count, Arc::clone(&next))))
+        let (started, next) = (Instant::now(), Arc::new(AtomicU32::new(0)));
+        let workers: Vec<_> = (0..self.connections)
+            .map(|_| tokio::spawn(run_connection(self.to, self.count, Arc::clone(&next))))
             .collect();
-        for lane in lanes {
-            lane.await??;
+        for worker in workers {
+            worker.await??;
         }
-        let per_s = f64::from(self.count) / began.elapsed().as_secs_f64();
-        told::tell(&json!({ "at": "posted", "per_s": per_s }));
+        let per_s = f64::from(self.count) / started.elapsed().as_secs_f64();
+        control::emit(&json!({ "at": "posted", "per_s": per_s }));
         Ok(())
     }
 }
 
-async fn lane(to: SocketAddr, count: u32, next: Arc<AtomicU32>) -> Result<()> {
+async fn run_connection(to: SocketAddr, count: u32, next: Arc<AtomicU32>) -> Result<()> {
     let mut stream = TcpStream::connect(to).await?;
     stream.set_nodelay(true)?;
     let mut buffer = Vec::new();
@@ -63,8 +63,8 @@ async fn lane(to: SocketAddr, count: u32, next: Arc<AtomicU32>) -> Result<()> {
         );
         stream.write_all(request.as_bytes()).await?;
         let (head, length) = loop {
-            if let Some(whole) = callbacks::whole(&buffer) {
-                break whole;
+            if let Some(lengths) = callbacks::message_lengths(&buffer) {
+                break lengths;
             }
             ensure!(stream.read_buf(&mut buffer).await? > 0, "the connection was closed");
         };

@@ -1,4 +1,4 @@
-//! The server that callbacks come to, asked from outside how many have come.
+//! A callback server that reports its counts on request.
 
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
@@ -7,12 +7,12 @@ use std::time::Instant;
 use anyhow::Result;
 use serde_json::json;
 
-use crate::{callbacks, told};
+use crate::{callbacks, control};
 
-/// Arguments of `receiver`. Each line that it is given it answers with what has come so far.
+/// Arguments of `receiver`. It prints the counts so far for each line on standard input.
 #[derive(clap::Args)]
 pub(crate) struct Receiver {
-    /// Where it listens
+    /// The address to listen on
     #[arg(long)]
     receive: SocketAddr,
 }
@@ -22,14 +22,14 @@ impl Receiver {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
         let callbacks = runtime.block_on(callbacks::listen(self.receive))?;
-        let (began, lines) = (Instant::now(), told::lines());
-        told::tell(&json!({ "at": "ready" }));
+        let (started, lines) = (Instant::now(), control::lines());
+        control::emit(&json!({ "at": "ready" }));
         while lines.recv().is_ok() {
-            told::tell(&json!({
+            control::emit(&json!({
                 "at": "counted",
-                "seconds": began.elapsed().as_secs_f64(),
-                "callbacks": callbacks.all.load(Ordering::Relaxed),
-                "calls": callbacks.calls(),
+                "seconds": started.elapsed().as_secs_f64(),
+                "callbacks": callbacks.total.load(Ordering::Relaxed),
+                "calls": callbacks.call_count(),
             }));
         }
         Ok(())

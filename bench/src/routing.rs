@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, from_value, json};
-use yunling_domain::centre::acd::{Acd, Effect, Notice, Release, Request, SignIn, Ticket};
+use yunling_domain::centre::acd::{Acd, AcdEvent, AcdRequest, Effect, Release, SignIn, Ticket};
 use yunling_domain::centre::{self, Name, PhoneType, Strategy};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
 
+use crate::control;
 use crate::latency::Latencies;
-use crate::told;
 
 const QUEUE: &str = "support";
 const APPLICATION: &str = "11111111111111111111111111111111";
@@ -44,7 +44,7 @@ impl Routing {
             let (busy, free) = (self.all_busy(strategy)?, self.all_free(strategy)?);
             strategies.push(json!({ "strategy": strategy, "all_busy": busy, "all_free": free }));
         }
-        told::tell(&json!({ "at": "routed", "strategies": strategies }));
+        control::emit(&json!({ "at": "routed", "strategies": strategies }));
         Ok(())
     }
 
@@ -56,10 +56,10 @@ impl Routing {
             centre.answer()?;
         }
         self.time(centre, "product", |centre| {
-            let took = centre.hang_up()?;
+            let elapsed = centre.hang_up()?;
             centre.answer()?;
             centre.enqueue("product");
-            Ok(took)
+            Ok(elapsed)
         })
     }
 
@@ -67,21 +67,21 @@ impl Routing {
     /// of them, and the strategy ranks every agent.
     fn all_free(&self, strategy: Strategy) -> Result<Value> {
         self.time(Centre::new(strategy, self.agents)?, "rare", |centre| {
-            let took = centre.enqueue("product");
+            let elapsed = centre.enqueue("product");
             centre.answer()?;
             centre.hang_up()?;
-            Ok(took)
+            Ok(elapsed)
         })
     }
 
     fn time(
         &self,
         mut centre: Centre,
-        waiting_for: &str,
+        waiting_skill: &str,
         decide: fn(&mut Centre) -> Result<Duration>,
     ) -> Result<Value> {
         for _ in 0..self.callers {
-            centre.enqueue(waiting_for);
+            centre.enqueue(waiting_skill);
         }
         let mut latencies = Latencies::default();
         for _ in 0..self.decisions {
@@ -123,34 +123,38 @@ impl Centre {
         Ok(centre)
     }
 
-    /// Times one request. Each step is a second long, which outlasts the delay of an offer.
-    fn step(&mut self, id: &ConversationId, request: Request) -> Duration {
+    /// Times one request. Each step advances the clock by a second, which outlasts the delay of an
+    /// offer.
+    fn step(&mut self, id: &ConversationId, request: AcdRequest) -> Duration {
         self.now = self.now.plus_ms(1_000);
-        let began = Instant::now();
+        let started = Instant::now();
         self.acd.request(id, request, self.now);
         let effects = self.acd.settle(self.now);
-        let took = began.elapsed();
+        let elapsed = started.elapsed();
         for effect in effects {
-            if let Effect::Notify(id, Notice::Offer { decision, .. }) = effect {
+            if let Effect::Notify(id, AcdEvent::Offer { decision, .. }) = effect {
                 self.offer = Some((id, decision.agents));
             }
         }
-        took
+        elapsed
     }
 
     fn enqueue(&mut self, skill: &str) -> Duration {
         let mut ticket = Ticket::new(QUEUE.into(), ApplicationId::new(APPLICATION), self.now);
         ticket.skills.insert(skill.into(), 1);
-        self.step(&ConversationId::new(format!("CV{:030}", self.now.0)), Request::Enqueue(ticket))
+        self.step(
+            &ConversationId::new(format!("CV{:030}", self.now.0)),
+            AcdRequest::Enqueue(ticket),
+        )
     }
 
     fn answer(&mut self) -> Result<()> {
         let (id, mut agents) = self.offer.take().context("the ACD made no offer")?;
         let agent = agents.pop().context("the offer has no agent")?;
-        self.acd.request(&id, Request::Leave { is_answered: true }, self.now);
-        self.acd.request(&id, Request::Bridged(Arc::clone(&agent)), self.now);
+        self.acd.request(&id, AcdRequest::Leave { is_answered: true }, self.now);
+        self.acd.request(&id, AcdRequest::Bridged(Arc::clone(&agent)), self.now);
         for other in agents {
-            self.acd.request(&id, Request::Release(other, Release::Withdrawn), self.now);
+            self.acd.request(&id, AcdRequest::Release(other, Release::Withdrawn), self.now);
         }
         self.talking.push_back((id, agent));
         Ok(())
@@ -158,9 +162,9 @@ impl Centre {
 
     fn hang_up(&mut self) -> Result<Duration> {
         let (id, agent) = self.talking.pop_front().context("no call is in progress")?;
-        let took = self.step(&id, Request::Release(agent, Release::Talked { visit: None }));
-        self.step(&id, Request::Ended);
-        Ok(took)
+        let elapsed = self.step(&id, AcdRequest::Release(agent, Release::Talked { visit: None }));
+        self.step(&id, AcdRequest::Ended);
+        Ok(elapsed)
     }
 }
 

@@ -1,37 +1,36 @@
-//! Chinese and English: both texts stand side by side where they are used.
+//! Language selection. The Chinese and English texts are written side by side where they are used.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use leptos::prelude::*;
 
-use crate::look;
+use crate::theme;
 
-const KEPT_AS: &str = "yunling.lang";
+const STORAGE_KEY: &str = "yunling.lang";
 
 static ENGLISH: AtomicBool = AtomicBool::new(false);
 
-/// The text in the reader's language. Changing the language draws everything anew, so a text is
-/// simply a text.
+/// Returns the text in the user's language. It need not be reactive, because a language change
+/// re-renders everything.
 pub fn t(zh: &'static str, en: &'static str) -> &'static str {
     if is_english() { en } else { zh }
 }
 
-/// Whether the reader reads English.
 pub fn is_english() -> bool {
     ENGLISH.load(Ordering::Relaxed)
 }
 
-/// Takes the language that was chosen, else the browser's.
-pub fn begin() {
-    let chosen = look::recall(KEPT_AS);
+/// Applies the saved language, or else the browser's.
+pub fn init() {
+    let chosen = theme::load_pref(STORAGE_KEY);
     let language = chosen.or_else(|| window().navigator().language()).unwrap_or_default();
     set(!language.starts_with("zh"));
 }
 
-/// Changes the language for good. Whoever calls draws the page anew.
-pub fn switch() {
+/// Switches the language and saves the choice. The caller must re-render the page.
+pub fn toggle() {
     set(!is_english());
-    look::keep(KEPT_AS, t("zh", "en"));
+    theme::save_pref(STORAGE_KEY, t("zh", "en"));
 }
 
 fn set(english: bool) {

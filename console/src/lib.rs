@@ -1,38 +1,38 @@
-//! The console: a program in the browser that knows Yunling only by its API (docs/development/console.md).
+//! The console: a browser application that uses only Yunling's API (docs/development/console.md).
 
-pub mod address;
 pub mod api;
-mod frame;
+pub mod components;
+mod forms;
+pub mod labels;
 pub mod lang;
-pub mod look;
-pub mod page;
-pub mod part;
+pub mod pages;
 mod phone;
+pub mod router;
 pub mod session;
-mod sheet;
+mod shell;
+pub mod theme;
 pub mod time;
-pub mod words;
 
 use leptos::prelude::*;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Called by the browser once the module is there.
+/// The entry point, called by the browser once the module has loaded.
 #[wasm_bindgen(start)]
 pub fn start() {
     std::panic::set_hook(Box::new(|panic| {
         leptos::logging::error!("{panic}");
-        // The page then says so, and offers to begin anew (start.js, 10-frame.css).
-        look::mark("crashed", "");
+        // The page then shows an error and offers a reload (start.js, 10-frame.css).
+        theme::set_data_attribute("crashed", "");
     }));
     mount_to_body(|| {
-        lang::begin();
-        look::begin();
-        address::begin();
-        session::begin();
-        phone::begin();
-        frame::view()
+        lang::init();
+        theme::init();
+        router::init();
+        session::init();
+        phone::init();
+        shell::view()
     });
-    if let Some(coming) = document().get_element_by_id("coming") {
-        coming.remove();
+    if let Some(placeholder) = document().get_element_by_id("coming") {
+        placeholder.remove();
     }
 }

@@ -1,5 +1,5 @@
-//! Who is signed in. The access token is in memory only and lives for minutes; the next one comes by a
-//! cookie that no script can read.
+//! The user's session. The access token is held only in memory and lasts minutes; it is renewed
+//! with a cookie that scripts cannot read.
 
 use std::cell::RefCell;
 use std::sync::OnceLock;
@@ -11,25 +11,25 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, future_to_promise};
 
 use crate::api::Failure;
-use crate::api::operations::{end_session, refresh_session, sign_in as ask_to_sign_in};
+use crate::api::operations::{end_session, refresh_session, sign_in as request_sign_in};
 use crate::api::types::{Credentials, Me, Role, SignedIn};
-use crate::look::{keep, recall};
+use crate::theme::{load_pref, save_pref};
 use crate::time;
 
-/// That somebody has signed in here and not out: a first visit asks for no session.
-const KNOWN_AS: &str = "yunling.session";
-/// The account that an operator or a parent acts in, as long as the tab is open.
-const ACTING_AS: &str = "yunling.account";
-/// What people call that account.
-const ACTING_NAME: &str = "yunling.account-name";
-/// The zone of that account's call records.
-const ACTING_ZONE: &str = "yunling.account-zone";
-/// A token is renewed so long before it runs out.
-const EARLY_MS: f64 = 30_000.0;
+/// Set from sign-in until sign-out, so that a first visit does not request a session.
+const HAS_SESSION_KEY: &str = "yunling.session";
+/// The account that an operator or a parent account's user has switched to, stored per tab.
+const ACTING_ACCOUNT_KEY: &str = "yunling.account";
+/// That account's display name.
+const ACTING_NAME_KEY: &str = "yunling.account-name";
+/// The time zone of that account's call records.
+const ACTING_ZONE_KEY: &str = "yunling.account-zone";
+/// How long before its expiry a token is renewed.
+const RENEW_MARGIN_MS: f64 = 30_000.0;
 
 struct Token {
     header: String,
-    until_ms: f64,
+    expires_ms: f64,
 }
 
 thread_local! {
@@ -41,188 +41,188 @@ static SESSION: OnceLock<Session> = OnceLock::new();
 
 #[derive(Clone, Copy)]
 struct Session {
-    who: RwSignal<Who>,
-    acting_in: RwSignal<Option<String>>,
+    auth_state: RwSignal<AuthState>,
+    acting_account: RwSignal<Option<String>>,
 }
 
-/// What is known of the reader.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Who {
-    /// The browser may have a session: that is being asked.
-    Unknown,
-    /// Nobody is signed in.
-    Nobody,
-    /// Somebody is.
-    Somebody(Me),
+pub enum AuthState {
+    /// A session may exist, and the request for it is in flight.
+    Restoring,
+    SignedOut,
+    SignedIn(Me),
 }
 
-/// Goes on with the session of this browser, if it has one. Called once.
-pub fn begin() {
-    let acting_in = tab().and_then(|tab| tab.get_item(ACTING_AS).ok()?);
-    let is_known = recall(KNOWN_AS).is_some_and(|known| !known.is_empty());
-    let who = RwSignal::new(if is_known { Who::Unknown } else { Who::Nobody });
-    let _ = SESSION.set(Session { who, acting_in: RwSignal::new(acting_in) });
-    if is_known {
-        spawn_local(async { drop(renewed().await) });
+/// Resumes this browser's session, if there is one. Called once.
+pub fn init() {
+    let acting_account =
+        tab_storage().and_then(|storage| storage.get_item(ACTING_ACCOUNT_KEY).ok()?);
+    let has_session = load_pref(HAS_SESSION_KEY).is_some_and(|flag| !flag.is_empty());
+    let auth_state =
+        RwSignal::new(if has_session { AuthState::Restoring } else { AuthState::SignedOut });
+    let _ = SESSION.set(Session { auth_state, acting_account: RwSignal::new(acting_account) });
+    if has_session {
+        spawn_local(async { drop(renew_token().await) });
     }
 }
 
 /// Storage that lasts as long as the browser tab.
-pub fn tab() -> Option<web_sys::Storage> {
+pub fn tab_storage() -> Option<web_sys::Storage> {
     window().session_storage().ok()?
 }
 
-/// Who is signed in, tracked.
-pub fn who() -> Who {
-    SESSION.get().map_or(Who::Nobody, |session| session.who.get())
+/// The authentication state, tracked.
+pub fn auth_state() -> AuthState {
+    SESSION.get().map_or(AuthState::SignedOut, |session| session.auth_state.get())
 }
 
 /// The signed-in user, tracked.
 pub fn me() -> Option<Me> {
-    match who() {
-        Who::Somebody(me) => Some(me),
-        Who::Unknown | Who::Nobody => None,
+    match auth_state() {
+        AuthState::SignedIn(me) => Some(me),
+        AuthState::Restoring | AuthState::SignedOut => None,
     }
 }
 
-/// The account whose things are shown, tracked; an operator has none before one is chosen.
+/// The account being viewed, tracked. An operator has none until they choose one.
 pub fn account() -> Option<String> {
-    acting_in().or_else(home)
+    acting_account().or_else(home_account)
 }
 
-/// The account that the reader is a user of, tracked; operators have none.
-pub fn home() -> Option<String> {
+/// The user's own account, tracked. Operators have none.
+pub fn home_account() -> Option<String> {
     me()?.account.map(|account| account.sid)
 }
 
-/// Whether the reader runs the platform.
+/// Whether the user is a platform operator.
 pub fn is_operator() -> bool {
     me().is_some_and(|me| me.role == Role::Operator)
 }
 
-/// Whether the reader's role has a scope, such as `calls:read`.
-pub fn may(scope: &str) -> bool {
-    me().is_some_and(|me| me.scopes.iter().any(|has| has == scope))
+/// Whether the user's role has a scope, such as `calls:read`.
+pub fn has_scope(scope: &str) -> bool {
+    me().is_some_and(|me| me.scopes.iter().any(|granted| granted == scope))
 }
 
-/// The account that was chosen to act in, tracked.
-pub fn acting_in() -> Option<String> {
-    SESSION.get()?.acting_in.get()
+/// The account that the user has switched to, tracked.
+pub fn acting_account() -> Option<String> {
+    SESSION.get()?.acting_account.get()
 }
 
-/// What people call that account; `""` where it has no name.
+/// The name of the account that the user has switched to; `""` if it has none.
 pub fn acting_name() -> String {
-    tab().and_then(|tab| tab.get_item(ACTING_NAME).ok()?).unwrap_or_default()
+    tab_storage().and_then(|storage| storage.get_item(ACTING_NAME_KEY).ok()?).unwrap_or_default()
 }
 
-/// Acts in another account from now on: an operator in any, a parent in its own sub-accounts. Instants
-/// are shown in its zone, as its call records have them.
-pub fn act_in(account: &str, name: &str, zone: &str) {
-    if let Some(tab) = tab() {
-        let _ = tab.set_item(ACTING_AS, account);
-        let _ = tab.set_item(ACTING_NAME, name);
-        let _ = tab.set_item(ACTING_ZONE, zone);
+/// Switches to another account: any for an operator, a sub-account for a parent. Times are then
+/// shown in its zone, as in its call records.
+pub fn switch_account(account: &str, name: &str, zone: &str) {
+    if let Some(storage) = tab_storage() {
+        let _ = storage.set_item(ACTING_ACCOUNT_KEY, account);
+        let _ = storage.set_item(ACTING_NAME_KEY, name);
+        let _ = storage.set_item(ACTING_ZONE_KEY, zone);
     }
     time::set_zone(Some(zone));
     if let Some(session) = SESSION.get() {
-        session.acting_in.set(Some(account.to_owned()));
+        session.acting_account.set(Some(account.to_owned()));
     }
 }
 
-/// Acts in no other account any more.
-pub fn leave() {
-    if let Some(tab) = tab() {
-        let _ = tab.remove_item(ACTING_AS);
-        let _ = tab.remove_item(ACTING_NAME);
-        let _ = tab.remove_item(ACTING_ZONE);
+/// Leaves the account that the user has switched to.
+pub fn leave_account() {
+    if let Some(storage) = tab_storage() {
+        let _ = storage.remove_item(ACTING_ACCOUNT_KEY);
+        let _ = storage.remove_item(ACTING_NAME_KEY);
+        let _ = storage.remove_item(ACTING_ZONE_KEY);
     }
     if let Some(session) = SESSION.get() {
-        if let Who::Somebody(me) = &*session.who.read_untracked() {
+        if let AuthState::SignedIn(me) = &*session.auth_state.read_untracked() {
             time::set_zone(Some(&me.zone));
         }
-        session.acting_in.set(None);
+        session.acting_account.set(None);
     }
 }
 
 /// Signs in.
 ///
 /// # Errors
-/// The API's refusal; `second_factor_required` and `choose_account` ask for more.
+/// The API's error. `second_factor_required` and `choose_account` mean that more input is needed.
 pub async fn sign_in(credentials: Credentials) -> Result<(), Failure> {
-    enter(ask_to_sign_in(&credentials).send().await?);
+    establish(request_sign_in(&credentials).send().await?);
     Ok(())
 }
 
-/// Takes over what a sign-in, a renewal or an accepted invitation has given.
-pub fn enter(given: SignedIn) {
-    let header = format!("Bearer {}", given.access_token);
-    TOKEN.set(Some(Token { header, until_ms: time::ms(&given.expires_at) }));
-    keep(KNOWN_AS, "yes");
-    let elsewhere = tab().and_then(|tab| tab.get_item(ACTING_ZONE).ok()?);
-    time::set_zone(Some(elsewhere.as_deref().unwrap_or(&given.me.zone)));
+/// Stores the session from a sign-in, a renewal or an accepted invitation.
+pub fn establish(signed_in: SignedIn) {
+    let header = format!("Bearer {}", signed_in.access_token);
+    TOKEN.set(Some(Token { header, expires_ms: time::parse_ms(&signed_in.expires_at) }));
+    save_pref(HAS_SESSION_KEY, "yes");
+    let acting_zone = tab_storage().and_then(|storage| storage.get_item(ACTING_ZONE_KEY).ok()?);
+    time::set_zone(Some(acting_zone.as_deref().unwrap_or(&signed_in.me.zone)));
     if let Some(session) = SESSION.get() {
-        // The second factor is what readers change while signed in, and its page asks for it. Known
-        // here, it would have the next renewal draw everything anew, and empty a form that is being
-        // filled in.
-        let who = Who::Somebody(Me { second_factor: false, ..given.me });
-        if *session.who.read_untracked() != who {
-            session.who.set(who);
+        // Ignore `second_factor`, which users change while signed in and which its page loads
+        // itself. Otherwise the next renewal would re-render everything and clear any open form.
+        let auth_state = AuthState::SignedIn(Me { second_factor: false, ..signed_in.me });
+        if *session.auth_state.read_untracked() != auth_state {
+            session.auth_state.set(auth_state);
         }
     }
 }
 
-/// Signs out, here and at the server.
+/// Signs out on the server and locally.
 pub fn sign_out() {
     spawn_local(async {
         let _ = end_session("current").send().await;
-        forget();
+        clear();
     });
 }
 
-fn forget() {
+fn clear() {
     TOKEN.set(None);
-    keep(KNOWN_AS, "");
-    leave();
+    save_pref(HAS_SESSION_KEY, "");
+    leave_account();
     if let Some(session) = SESSION.get() {
-        session.who.set(Who::Nobody);
+        session.auth_state.set(AuthState::SignedOut);
     }
 }
 
-/// Has the next page load look for a session: somebody leaves to sign in at a provider's.
-pub fn expect() {
-    keep(KNOWN_AS, "yes");
+/// Makes the next page load request a session. Called before redirecting to a sign-in provider.
+pub fn expect_session() {
+    save_pref(HAS_SESSION_KEY, "yes");
 }
 
-/// The value of the `Authorization` header, good for the next seconds.
-pub async fn credential() -> Option<String> {
-    let known = TOKEN
-        .with_borrow(|token| token.as_ref().map(|token| (token.header.clone(), token.until_ms)));
-    match known {
-        Some((_, until_ms)) if until_ms < time::now() + EARLY_MS => renewed().await,
-        known => known.map(|(header, _)| header),
+/// Returns the `Authorization` header value, renewing the token if it is about to expire.
+pub async fn authorization() -> Option<String> {
+    let cached = TOKEN
+        .with_borrow(|token| token.as_ref().map(|token| (token.header.clone(), token.expires_ms)));
+    match cached {
+        Some((_, expires_ms)) if expires_ms < time::now() + RENEW_MARGIN_MS => renew_token().await,
+        cached => cached.map(|(header, _)| header),
     }
 }
 
-/// A new credential in place of one that is not taken any more. Whoever asks meanwhile gets the same
-/// one; where there is none any more, somebody has to sign in.
-pub async fn renewed() -> Option<String> {
+/// Renews the token and returns the new header value. Concurrent callers share one renewal. `None`
+/// means that the user must sign in.
+pub async fn renew_token() -> Option<String> {
     let renewing = RENEWING.with_borrow_mut(|renewing| {
-        renewing.get_or_insert_with(|| future_to_promise(renew())).clone()
+        renewing.get_or_insert_with(|| future_to_promise(refresh())).clone()
     });
     let _ = JsFuture::from(renewing).await;
     TOKEN.with_borrow(|token| token.as_ref().map(|token| token.header.clone()))
 }
 
-async fn renew() -> Result<JsValue, JsValue> {
+async fn refresh() -> Result<JsValue, JsValue> {
     match refresh_session().without_credential().send().await {
-        Ok(given) => enter(given),
-        Err(failure) if (400..500).contains(&failure.problem.status) => forget(),
-        // The server is away. The old token may still hold, and the next request asks again.
+        Ok(signed_in) => establish(signed_in),
+        Err(failure) if (400..500).contains(&failure.problem.status) => clear(),
+        // The server is unavailable. The old token may still be valid, and the next request
+        // retries.
         Err(_) => {
-            if let Some(session) =
-                SESSION.get().filter(|session| *session.who.read_untracked() == Who::Unknown)
+            if let Some(session) = SESSION
+                .get()
+                .filter(|session| *session.auth_state.read_untracked() == AuthState::Restoring)
             {
-                session.who.set(Who::Nobody);
+                session.auth_state.set(AuthState::SignedOut);
             }
         }
     }

@@ -1,24 +1,24 @@
-//! What an input costs: memory of this thread at its peak, and processor time.
+//! Measures the cost of an input: this thread's peak memory and CPU time.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use nix::time::{ClockId, clock_gettime};
 
-/// What an input may cost. Generous: they catch what grows with a power of the input's length, or
-/// what an input's numbers ask for, and no mere slowness.
+/// Resource limits per input. They are generous: they catch superlinear growth and costs driven by
+/// numbers in the input, not mere slowness.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// Of processor time, milliseconds.
+    /// CPU time.
     pub cpu_ms: u64,
-    /// Of memory held at once, bytes, whatever the input.
+    /// Peak memory allowed for any input.
     pub fixed_bytes: u64,
-    /// The same for each byte of input, besides.
+    /// Additional peak memory per byte of input.
     pub bytes_per_byte: u64,
 }
 
 impl Limits {
-    /// What is wrong with a cost.
+    /// Describes the limit that `cost` exceeds, if any.
     pub(crate) fn exceeded_by(&self, cost: Cost, input_len: usize) -> Option<String> {
         let allowed = self.fixed_bytes + self.bytes_per_byte * input_len as u64;
         if cost.peak_bytes > allowed {
@@ -30,25 +30,25 @@ impl Limits {
     }
 }
 
-/// What one input cost.
+/// The resources that one input used.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Cost {
     peak_bytes: u64,
     cpu: Duration,
 }
 
-/// Runs something; nothing of its result if it panicked.
+/// Runs a closure and measures its cost. The result is `Err` if it panicked.
 pub(crate) fn measure<T>(run: impl FnOnce() -> T) -> (Result<T, ()>, Cost) {
     let mut result = Err(());
-    let before = processor_time();
+    let before = thread_cpu_time();
     let memory = allocation_counter::measure(|| {
         result = catch_unwind(AssertUnwindSafe(run)).map_err(drop);
     });
-    let cpu = processor_time().saturating_sub(before);
+    let cpu = thread_cpu_time().saturating_sub(before);
     (result, Cost { peak_bytes: memory.bytes_max, cpu })
 }
 
-/// Of this thread: a busy machine does not count.
-fn processor_time() -> Duration {
+/// Unlike wall-clock time, this is not affected by a busy machine.
+fn thread_cpu_time() -> Duration {
     clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID).map_or(Duration::ZERO, Duration::from)
 }

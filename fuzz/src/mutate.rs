@@ -1,16 +1,16 @@
-//! Makes new inputs of old ones. The steps know bytes, numbers, lines and words, which is what the
-//! formats of telephony and of configuration are made of.
+//! Mutates inputs by byte, number, line and token, the units of telephony and configuration
+//! formats.
 
-use super::dice::Dice;
+use super::rng::Rng;
 
-/// Steps of one mutation, at most.
-const STEPS: usize = 6;
+/// Maximum steps in one mutation.
+const MAX_STEPS: usize = 6;
 
-/// Bytes that mean something somewhere.
-const MARKS: &[u8] = b"\0\r\n\t \"'<>;,:=@%\\/?&()[]{}|*#+-_.~\x7f\x80\xc3\xff";
+/// Bytes that have a special meaning in some format.
+const SPECIAL_BYTES: &[u8] = b"\0\r\n\t \"'<>;,:=@%\\/?&()[]{}|*#+-_.~\x7f\x80\xc3\xff";
 
-/// Numbers at which arithmetic breaks.
-const NUMBERS: [&str; 16] = [
+/// Numbers at the edges of arithmetic.
+const BOUNDARY_NUMBERS: [&str; 16] = [
     "0",
     "-1",
     "1",
@@ -29,46 +29,45 @@ const NUMBERS: [&str; 16] = [
     "99999999999999999999999999999999999999",
 ];
 
-/// Makes inputs.
 #[derive(Debug, Clone, Copy)]
 pub struct Mutator<'a> {
-    words: &'a [&'a str],
-    longest: usize,
+    dictionary: &'a [&'a str],
+    max_len: usize,
 }
 
 impl<'a> Mutator<'a> {
-    /// With words to put in, and the length that no input exceeds.
-    pub const fn new(words: &'a [&'a str], longest: usize) -> Self {
-        Self { words, longest }
+    /// Creates a mutator with tokens to insert and a maximum input length.
+    pub const fn new(dictionary: &'a [&'a str], max_len: usize) -> Self {
+        Self { dictionary, max_len }
     }
 
-    /// A new input, made of one of these and perhaps a piece of another.
-    pub fn mutate(&self, pool: &[Vec<u8>], dice: &mut Dice) -> Vec<u8> {
-        let mut input = if pool.is_empty() { Vec::new() } else { dice.pick(pool).clone() };
-        for _ in 0..=dice.below(STEPS) {
-            self.step(&mut input, pool, dice);
-            input.truncate(self.longest);
+    /// Returns a mutation of one input from `pool`, possibly spliced with part of another.
+    pub fn mutate(&self, pool: &[Vec<u8>], rng: &mut Rng) -> Vec<u8> {
+        let mut input = if pool.is_empty() { Vec::new() } else { rng.pick(pool).clone() };
+        for _ in 0..=rng.below(MAX_STEPS) {
+            self.step(&mut input, pool, rng);
+            input.truncate(self.max_len);
         }
         input
     }
 
-    fn step(&self, input: &mut Vec<u8>, pool: &[Vec<u8>], dice: &mut Dice) {
-        let (start, end) = range(input, dice);
-        match dice.below(16) {
+    fn step(&self, input: &mut Vec<u8>, pool: &[Vec<u8>], rng: &mut Rng) {
+        let (start, end) = random_range(input, rng);
+        match rng.below(16) {
             0 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte ^= 1 << dice.below(8);
+                    *byte ^= 1 << rng.below(8);
                 }
             }
             1 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte = dice.byte();
+                    *byte = rng.byte();
                 }
             }
-            2 => input.insert(start, *dice.pick(MARKS)),
+            2 => input.insert(start, *rng.pick(SPECIAL_BYTES)),
             3 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte = *dice.pick(MARKS);
+                    *byte = *rng.pick(SPECIAL_BYTES);
                 }
             }
             4 => drop(input.drain(start..end)),
@@ -77,83 +76,83 @@ impl<'a> Mutator<'a> {
                 input.splice(start..start, piece);
             }
             6 => input.truncate(start),
-            7 | 8 if !self.words.is_empty() => {
-                let word = dice.pick(self.words).bytes();
-                let put_over = if dice.below(2) == 0 { start } else { end };
-                input.splice(start..put_over, word);
+            7 | 8 if !self.dictionary.is_empty() => {
+                let word = rng.pick(self.dictionary).bytes();
+                let replace_end = if rng.below(2) == 0 { start } else { end };
+                input.splice(start..replace_end, word);
             }
             9 if !pool.is_empty() => {
-                let other = dice.pick(pool);
-                let (from, to) = range(other, dice);
+                let other = rng.pick(pool);
+                let (from, to) = random_range(other, rng);
                 input.splice(start..end, other[from..to].iter().copied());
             }
-            10 => number(input, dice),
-            11 | 12 => line(input, dice),
+            10 => mutate_number(input, rng),
+            11 | 12 => mutate_line(input, rng),
             13 => {
-                // Much of one thing: what is quadratic shows.
+                // Repeats one piece many times, to expose quadratic behaviour.
                 let piece = input[start..end.min(start + 16)].to_vec();
                 if !piece.is_empty() {
-                    let room = self.longest.saturating_sub(input.len()) / piece.len();
-                    let times = dice.below(room.min(4_000) + 1);
+                    let max_repeats = self.max_len.saturating_sub(input.len()) / piece.len();
+                    let times = rng.below(max_repeats.min(4_000) + 1);
                     input.splice(start..start, piece.repeat(times));
                 }
             }
             14 => {
                 let number = [0u32, 1, 0x7FFF, 0x8000, 0xFFFF, 0x7FFF_FFFF, 0x8000_0000, u32::MAX];
-                let bytes = dice.pick(&number).to_be_bytes();
-                let width = *dice.pick(&[1, 2, 4]);
-                for (place, byte) in input.iter_mut().skip(start).zip(&bytes[4 - width..]) {
-                    *place = *byte;
+                let bytes = rng.pick(&number).to_be_bytes();
+                let width = *rng.pick(&[1, 2, 4]);
+                for (slot, byte) in input.iter_mut().skip(start).zip(&bytes[4 - width..]) {
+                    *slot = *byte;
                 }
             }
             _ => {
-                for place in &mut input[start..end.min(start + 8)] {
-                    *place = dice.byte();
+                for slot in &mut input[start..end.min(start + 8)] {
+                    *slot = rng.byte();
                 }
             }
         }
     }
 }
 
-/// A place and some place behind it, rather near.
-fn range(input: &[u8], dice: &mut Dice) -> (usize, usize) {
-    let start = dice.below(input.len() + 1);
-    let far = input.len() - start;
-    let near = if dice.below(4) == 0 { far } else { far.min(24) };
-    (start, start + dice.below(near + 1))
+/// Picks a random range of the input, usually a short one.
+fn random_range(input: &[u8], rng: &mut Rng) -> (usize, usize) {
+    let start = rng.below(input.len() + 1);
+    let remaining = input.len() - start;
+    let max_span = if rng.below(4) == 0 { remaining } else { remaining.min(24) };
+    (start, start + rng.below(max_span + 1))
 }
 
-/// Replaces some decimal number by one at which arithmetic breaks.
-fn number(input: &mut Vec<u8>, dice: &mut Dice) {
-    let from = dice.below(input.len() + 1);
+/// Replaces a decimal number with a boundary value.
+fn mutate_number(input: &mut Vec<u8>, rng: &mut Rng) {
+    let from = rng.below(input.len() + 1);
     let digit = |byte: &u8| byte.is_ascii_digit();
     let Some(start) = input[from..].iter().position(digit).map(|at| from + at) else { return };
     let length = input[start..].iter().take_while(|byte| digit(byte)).count();
-    input.splice(start..start + length, dice.pick(&NUMBERS).bytes());
+    input.splice(start..start + length, rng.pick(&BOUNDARY_NUMBERS).bytes());
 }
 
-/// Deletes, doubles or moves a whole line, with its end.
-fn line(input: &mut Vec<u8>, dice: &mut Dice) {
+/// Deletes, duplicates or swaps a line, or changes its line ending.
+fn mutate_line(input: &mut Vec<u8>, rng: &mut Rng) {
     let mut lines: Vec<Vec<u8>> =
         input.split_inclusive(|byte| *byte == b'\n').map(<[u8]>::to_vec).collect();
     if lines.is_empty() {
         return;
     }
-    let at = dice.below(lines.len());
-    match dice.below(4) {
+    let at = rng.below(lines.len());
+    match rng.below(4) {
         0 => drop(lines.remove(at)),
         1 => lines.insert(at, lines[at].clone()),
         2 => {
-            let to = dice.below(lines.len());
+            let to = rng.below(lines.len());
             lines.swap(at, to);
         }
         _ => {
-            // A folded line, or one that ends otherwise.
+            // Folds the line or changes its ending.
             let ends: [&[u8]; 4] = [b"\r\n ", b"\n", b"\r", b""];
             let line = &mut lines[at];
             let content = line.trim_ascii_end().len();
             line.truncate(content);
-            line.extend_from_slice(ends[dice.below(ends.len())]);
+            line.extend_from_slice(ends[rng.below(ends.len())]);
         }
     }
     *input = lines.concat();
@@ -168,14 +167,14 @@ mod tests {
         let pool = [b"one: 1\r\ntwo: 22\r\n".to_vec(), Vec::new()];
         let mutator = Mutator::new(&["three"], 64);
         let inputs = || {
-            let mut dice = Dice::new(5);
-            (0..20_000).map(|_| mutator.mutate(&pool, &mut dice)).collect::<Vec<_>>()
+            let mut rng = Rng::new(5);
+            (0..20_000).map(|_| mutator.mutate(&pool, &mut rng)).collect::<Vec<_>>()
         };
         let (first, second) = (inputs(), inputs());
         assert_eq!(first, second);
         assert!(first.iter().all(|input| input.len() <= 64));
         let distinct: std::collections::HashSet<_> = first.iter().collect();
         assert!(distinct.len() > 10_000, "{}", distinct.len());
-        assert!(first.iter().any(|input| input.windows(5).any(|five| five == b"three")));
+        assert!(first.iter().any(|input| input.windows(5).any(|window| window == b"three")));
     }
 }

@@ -12,40 +12,39 @@ use yunling_switch::{Switch, TlsIdentity};
 use crate::http::Tls;
 
 /// Polling also sees a replaced symlink or mount, which a file watch can miss.
-const POLL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The bytes of a certificate file and a key file; empty if unreadable.
 type Contents = [Vec<u8>; 2];
 
-/// A certificate in use.
-struct Watched {
+struct WatchedCertificate {
     setting: &'static str,
     files: [PathBuf; 2],
-    /// At the last load, and at the last poll.
+    /// The contents at the last load (`loaded`) and at the last poll (`seen`).
     loaded: Contents,
     seen: Contents,
 }
 
 /// Watches a node's certificates.
-pub(crate) struct Certificates {
+pub(crate) struct CertificateWatcher {
     hangup: Signal,
-    http: Option<Watched>,
-    sip: Option<Watched>,
+    http: Option<WatchedCertificate>,
+    sip: Option<WatchedCertificate>,
 }
 
-impl Certificates {
-    /// Call it before the certificates are first loaded, so that no change is missed. From then on
-    /// SIGHUP does not end the process.
+impl CertificateWatcher {
+    /// Creates the watcher. Call this before the certificates are first loaded, so that no change
+    /// is missed. From then on SIGHUP does not end the process.
     pub(crate) fn new(settings: &Settings) -> anyhow::Result<Self> {
         let (http, sip) = (settings.http.tls.as_ref(), settings.sip.tls.as_ref());
         Ok(Self {
             hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
-            http: http.map(|tls| Watched::new("http.tls", &tls.certificate, &tls.key)),
-            sip: sip.map(|tls| Watched::new("sip.tls", &tls.certificate, &tls.key)),
+            http: http.map(|tls| WatchedCertificate::new("http.tls", &tls.certificate, &tls.key)),
+            sip: sip.map(|tls| WatchedCertificate::new("sip.tls", &tls.certificate, &tls.key)),
         })
     }
 
-    /// Runs until it is dropped.
+    /// Reloads changed certificates until the future is dropped.
     pub(crate) async fn watch(
         mut self,
         settings: Settings,
@@ -53,7 +52,7 @@ impl Certificates {
         switch: Option<Switch>,
     ) {
         loop {
-            let is_forced = tokio::time::timeout(POLL, self.hangup.recv()).await.is_ok();
+            let is_forced = tokio::time::timeout(POLL_INTERVAL, self.hangup.recv()).await.is_ok();
             if let (Some(watched), Some(tls), Some(files)) =
                 (&mut self.http, &tls, &settings.http.tls)
             {
@@ -70,7 +69,7 @@ impl Certificates {
     }
 }
 
-impl Watched {
+impl WatchedCertificate {
     fn new(setting: &'static str, certificate: &Path, key: &Path) -> Self {
         let files = [certificate.to_owned(), key.to_owned()];
         let contents = read(&files);

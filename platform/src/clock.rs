@@ -1,4 +1,4 @@
-//! The platform's clock and source of randomness: the only places that read either.
+//! The system clock and random source. Nothing else in the platform reads either directly.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -1,35 +1,33 @@
-//! The console as `cargo xtask console` built it. The program's own `main.rs` embeds it, so that another
-//! console compiles that one file again and nothing of the platform. A program without it has none.
+//! Access to the console files built by `cargo xtask console`. `main.rs` embeds them, so that a
+//! console change recompiles only that file. A binary that does not call [`embed`] has no console.
 
 use std::borrow::Cow;
 use std::sync::OnceLock;
 
 /// Finds an embedded file by its name.
-pub type Find = fn(&str) -> Option<Cow<'static, [u8]>>;
+pub type AssetLookup = fn(&str) -> Option<Cow<'static, [u8]>>;
 
-static EMBEDDED: OnceLock<Find> = OnceLock::new();
+static EMBEDDED: OnceLock<AssetLookup> = OnceLock::new();
 
-/// A file of the console, in both codings in which it travels.
+/// A console file in both content encodings.
 #[derive(Debug, Clone)]
 pub(crate) struct ConsoleFile {
-    /// Compressed with Brotli.
     pub(crate) brotli: Cow<'static, [u8]>,
-    /// Compressed with gzip, for who takes nothing better.
+    /// For clients that do not accept Brotli.
     pub(crate) gzip: Cow<'static, [u8]>,
 }
 
-/// Says where the console's files are found; the first word counts.
-pub fn embed(find: Find) {
-    // A process has one console.
+/// Registers the lookup function for embedded files. Only the first call has an effect.
+pub fn embed(find: AssetLookup) {
     let _ = EMBEDDED.set(find);
 }
 
-/// The console's page; none where this program was built without the console.
+/// Returns the console's page, or `None` if the binary was built without the console.
 pub(crate) fn console_page() -> Option<Cow<'static, [u8]>> {
     EMBEDDED.get()?("index.html")
 }
 
-/// A file that the page names. Its name changes with its contents.
+/// Returns a file that the page references. Its name changes with its contents.
 pub(crate) fn console_file(name: &str) -> Option<ConsoleFile> {
     let find = EMBEDDED.get()?;
     let brotli = find(&format!("{name}.br"))?;
@@ -37,7 +35,6 @@ pub(crate) fn console_file(name: &str) -> Option<ConsoleFile> {
     Some(ConsoleFile { brotli, gzip })
 }
 
-/// Any embedded file.
-pub(crate) fn embedded(name: &str) -> Option<Cow<'static, [u8]>> {
+pub(crate) fn embedded_file(name: &str) -> Option<Cow<'static, [u8]>> {
     EMBEDDED.get()?(name)
 }

@@ -1,5 +1,5 @@
-//! Yunling's platform: the REST API, the dispatcher and the conversations' tasks around the pure
-//! machines of `yunling-domain`, and the wiring of a node. ARCHITECTURE.md has the map.
+//! The Yunling platform: the REST API, the dispatcher, the conversation tasks that run the state
+//! machines of `yunling-domain`, and node start-up. See ARCHITECTURE.md for an overview.
 
 mod api;
 mod calls;

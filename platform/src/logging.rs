@@ -1,4 +1,4 @@
-//! The log on standard error.
+//! Logging to standard error.
 
 use std::io::IsTerminal as _;
 
@@ -10,52 +10,54 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
 use yunling_app::config::settings::{Log, LogFormat};
 
-use crate::telemetry::{Export, Traces};
+use crate::telemetry::{TraceExporter, Traces};
 
-/// Libraries that say at `info` what only their developers want: the SIP stack logs every message.
-const QUIET: &str = "rsipstack=warn,sqlx=warn,sea_orm=warn,sea_orm_migration=warn,apalis=warn,apalis_core=warn,hyper=warn";
+/// Filters for libraries that are too verbose at `info`. The SIP stack logs every message.
+const QUIET_LIBRARIES: &str = "rsipstack=warn,sqlx=warn,sea_orm=warn,sea_orm_migration=warn,apalis=warn,apalis_core=warn,hyper=warn";
 
-/// Begins to log as the settings say. `YUNLING_LOG` overrides the filter.
-pub(crate) fn start(log: &Log) -> anyhow::Result<()> {
-    start_with(log, None).map(drop)
+/// Initialises logging from the settings. `YUNLING_LOG` overrides the filter.
+pub(crate) fn init(log: &Log) -> anyhow::Result<()> {
+    init_with_traces(log, None).map(drop)
 }
 
-/// The same, and makes spans traces. Gives what exports them, to be run inside the runtime.
-pub(crate) fn start_with(log: &Log, traces: Option<Traces>) -> anyhow::Result<Option<Export>> {
-    let filter = filter(log)?;
-    let (begun, export) = match traces {
-        // Its own filter for each layer: what is traced does not hang on what is logged.
+/// Initialises logging and, with `traces`, span export. The returned exporter must run inside the
+/// runtime.
+pub(crate) fn init_with_traces(
+    log: &Log,
+    traces: Option<Traces>,
+) -> anyhow::Result<Option<TraceExporter>> {
+    let filter = env_filter(log)?;
+    let (result, export) = match traces {
+        // Per-layer filters keep tracing independent of the log filter.
         Some(traces) => {
             let (layer, export) = traces.split();
-            let lines = lines(log).with_filter(filter);
-            (Registry::default().with(lines).with(layer).try_init(), Some(export))
+            let log_layer = fmt_layer(log).with_filter(filter);
+            (Registry::default().with(log_layer).with(layer).try_init(), Some(export))
         }
-        // A layer's own filter loses the line after each of sqlx's questions whether somebody listens
-        // (github.com/tokio-rs/tracing/issues/2519).
-        None => (Registry::default().with(filter).with(lines(log)).try_init(), None),
+        // Use a global filter: a per-layer filter loses the line after each of sqlx's `enabled!`
+        // checks (github.com/tokio-rs/tracing/issues/2519).
+        None => (Registry::default().with(filter).with(fmt_layer(log)).try_init(), None),
     };
-    begun.map_err(|error| anyhow::anyhow!("cannot initialise logging: {error}"))?;
+    result.map_err(|error| anyhow::anyhow!("cannot initialise logging: {error}"))?;
     Ok(export)
 }
 
-/// What is logged.
-fn filter(log: &Log) -> anyhow::Result<EnvFilter> {
+fn env_filter(log: &Log) -> anyhow::Result<EnvFilter> {
     let filter = std::env::var("YUNLING_LOG").unwrap_or_else(|_| log.filter.clone());
-    EnvFilter::try_new(format!("{QUIET},{filter}")).with_context(|| {
+    EnvFilter::try_new(format!("{QUIET_LIBRARIES},{filter}")).with_context(|| {
         format!("invalid log.filter {filter:?}: expected \"info\" or \"info,yunling_switch=debug\"")
     })
 }
 
-/// The lines of the log.
-fn lines<S>(log: &Log) -> Box<dyn Layer<S> + Send + Sync>
+fn fmt_layer<S>(log: &Log) -> Box<dyn Layer<S> + Send + Sync>
 where
     S: Subscriber + for<'s> LookupSpan<'s>,
 {
-    let lines = tracing_subscriber::fmt::layer()
+    let layer = tracing_subscriber::fmt::layer()
         .with_ansi(std::io::stderr().is_terminal())
         .with_writer(std::io::stderr);
     match log.format {
-        LogFormat::Text => lines.with_target(false).boxed(),
-        LogFormat::Json => lines.json().flatten_event(true).boxed(),
+        LogFormat::Text => layer.with_target(false).boxed(),
+        LogFormat::Json => layer.json().flatten_event(true).boxed(),
     }
 }

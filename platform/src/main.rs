@@ -29,7 +29,7 @@ fn main() -> std::process::ExitCode {
     match yunling::cli::Cli::parse().run() {
         Ok(()) => std::process::ExitCode::SUCCESS,
         Err(error) => {
-            // The chain, outermost first: what was tried, then why it failed.
+            // Prints the error chain, outermost first.
             eprintln!("yunling: {error:#}");
             std::process::ExitCode::FAILURE
         }

@@ -1,5 +1,4 @@
-//! A node: the parts of a running process, started in the order in which they need each other and
-//! stopped in the reverse.
+//! A running node. Its components start in dependency order and stop in reverse.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +11,7 @@ use yunling_app::config::settings::{Settings, SipTransport};
 use yunling_app::ports::Clock as _;
 use yunling_app::recordings;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts, batches, campaigns, mail, request_log};
+use yunling_app::{App, AppParts, batches, campaigns, mail, request_log};
 use yunling_assets::Packs;
 use yunling_domain::Lang;
 use yunling_store::ids::IdMint;
@@ -26,55 +25,55 @@ use crate::calls::{Calls, EventRouter, settle_recordings};
 use crate::clock::{SystemClock, SystemRandom};
 use crate::cluster::{self, Cluster, Profile};
 use crate::object_store::S3;
-use crate::ports::{Minting, Pokes, Watchers};
+use crate::ports::{EventBroadcaster, IdSource, Wakers};
 use crate::roles::Roles;
 use crate::smtp::Smtp;
 use crate::telemetry::prometheus;
 use crate::{certificates, http, start_resources};
 
-/// How long the node number is held without being renewed.
+/// How long the lease on the node number lasts without renewal.
 const NODE_LEASE_MS: i64 = 30_000;
-/// How often it is renewed, and identifiers are reserved ahead.
-const NODE_RENEW: Duration = Duration::from_secs(1);
-/// How long SIP probes succeed after a renewal, which shows that the database takes writes.
-const SIP_AVAILABLE: Duration = Duration::from_secs(5);
-/// How often the stored configuration's version is looked at.
-const CONFIG_LOOK: Duration = Duration::from_secs(1);
-/// How often figures that nobody fetched are folded together.
-const METRICS_UPKEEP: Duration = Duration::from_secs(5);
-/// When the engine sends an ACK by itself. The conversation asks for it sooner, once the answer is
-/// in the database or in a local file, unless the disk hangs.
-const ACKNOWLEDGE: Duration = Duration::from_secs(2);
-/// Commands that may wait for the engine.
-const COMMAND_QUEUE: usize = 8_192;
+/// How often the lease is renewed and IDs are reserved ahead.
+const LEASE_RENEW_INTERVAL: Duration = Duration::from_secs(1);
+/// How long SIP probes succeed after a lease renewal, which proves that the database accepts
+/// writes.
+const SIP_AVAILABLE_TTL: Duration = Duration::from_secs(5);
+/// How often the stored configuration's version is checked.
+const CONFIG_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often unscraped metrics are compacted.
+const METRICS_UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
+/// The time after which the engine sends an ACK by itself. Unless the disk hangs, the conversation
+/// requests it sooner, once the answer is in the database or a local file.
+const AUTO_ACK_TIMEOUT: Duration = Duration::from_secs(2);
+/// The maximum number of commands queued for the engine.
+const COMMAND_QUEUE_CAPACITY: usize = 8_192;
 
-/// A node that runs.
 pub(crate) struct Node {
     pub(crate) app: App,
-    pub(crate) watchers: Watchers,
+    pub(crate) watchers: EventBroadcaster,
     pub(crate) metrics: PrometheusHandle,
     pub(crate) switch: Option<Switch>,
-    /// Where the engine's events go, until [`Node::begin`].
-    routes: Option<Arc<EventRouter>>,
-    /// The contact centre, with the `calls` role.
+    /// The router for engine events, held until [`Node::start_dialling`].
+    event_router: Option<Arc<EventRouter>>,
+    /// The contact centre. Set only with the `calls` role.
     pub(crate) hub: Option<Arc<crate::calls::Hub>>,
-    /// On PostgreSQL.
+    /// Set only on PostgreSQL.
     pub(crate) cluster: Option<Arc<Cluster>>,
-    pokes: Pokes,
+    wakers: Wakers,
     calls: Option<Calls>,
     workers: Option<Workers>,
     lease: Arc<NodeLease>,
     /// Cancelled when the node begins to drain.
     pub(crate) draining: CancellationToken,
     /// Cancelled when another process has taken this node's number: stop dialling.
-    pub(crate) lost: CancellationToken,
-    /// Cancelled when the node stops: the chores end.
+    pub(crate) lease_lost: CancellationToken,
+    /// Cancelled when the node stops, to end the background tasks.
     stopping: CancellationToken,
-    chores: TaskTracker,
+    tasks: TaskTracker,
 }
 
 impl Node {
-    /// Starts every part but the HTTP server and the dialling.
+    /// Starts everything except the HTTP server and dialling.
     pub(crate) async fn start(settings: Settings, roles: Roles) -> anyhow::Result<Self> {
         let metrics = prometheus::install().context("cannot start the metrics recorder")?;
         std::fs::create_dir_all(&settings.data_dir).with_context(|| {
@@ -93,21 +92,21 @@ impl Node {
         let number = settings.node.0;
         let until = now.plus_ms(NODE_LEASE_MS);
         let lease = NodeLease::claim(&store, number, &settings.data_dir, now, until).await?;
-        lease.introduce(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
+        lease.set_info(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
-        let mint = Arc::new(IdMint::open(&store, number, settings.zone.0, now).await?);
+        let id_generator = Arc::new(IdMint::open(&store, number, settings.zone.0, now).await?);
         let draining = CancellationToken::new();
-        let pokes = Pokes::on(&store, roles, draining.clone());
-        let watchers = Watchers::default();
-        let app = App::assemble(Parts {
+        let wakers = Wakers::new(&store, roles, draining.clone());
+        let watchers = EventBroadcaster::default();
+        let app = App::assemble(AppParts {
             store,
             packs,
             settings,
             keyring,
             clock: Arc::new(SystemClock),
-            ids: Arc::new(Minting(Arc::clone(&mint))),
+            ids: Arc::new(IdSource(Arc::clone(&id_generator))),
             random: Arc::new(SystemRandom),
-            poke: Arc::new(pokes.clone()),
+            wake: Arc::new(wakers.clone()),
             events: Arc::new(watchers.clone()),
         })
         .await
@@ -121,13 +120,15 @@ impl Node {
         campaigns::reset_unfinished_lists(&app)
             .await
             .context("cannot remove a partly imported campaign list")?;
-        if let Some(settings) = app.settings().recordings.objects() {
-            app.keep_recordings_in(Arc::new(S3::new(settings)?));
+        if let Some(settings) = app.settings().recordings.object_store() {
+            app.set_object_store(Arc::new(S3::new(settings)?));
         }
         if let Some(settings) = &app.settings().mail {
-            app.send_mail_by(Arc::new(Smtp::new(settings, app.settings())?));
+            app.set_mailer(Arc::new(Smtp::new(settings, app.settings())?));
         }
-        if let Some(provider) = crate::speech_provider::Provider::of(&app.settings().speech)? {
+        if let Some(provider) =
+            crate::speech_provider::Provider::from_settings(&app.settings().speech)?
+        {
             app.synthesis().connect(Arc::new(provider));
         }
 
@@ -137,79 +138,80 @@ impl Node {
             watchers,
             metrics,
             switch: None,
-            routes: None,
+            event_router: None,
             hub: None,
             cluster,
-            pokes,
+            wakers,
             calls: None,
             workers: None,
             lease,
             draining,
-            lost: CancellationToken::new(),
+            lease_lost: CancellationToken::new(),
             stopping,
-            chores: TaskTracker::new(),
+            tasks: TaskTracker::new(),
         };
         if roles.calls {
-            // Before the engine starts: nothing else tells a live recording from a dead one.
+            // This must precede the engine's start, when no recording can be live. Live and
+            // abandoned recordings are otherwise indistinguishable.
             settle_recordings(&node.app, &number.to_string()).await?;
             node.start_switch(sip_key).await?;
         }
         if roles.workers {
-            let poked = Arc::clone(&node.pokes.deliveries);
-            let workers = Workers::start(node.app.clone(), poked).await;
+            let wake_deliveries = Arc::clone(&node.wakers.deliveries);
+            let workers = Workers::start(node.app.clone(), wake_deliveries).await;
             node.workers = Some(workers.context("the workers cannot start")?);
         } else if roles.calls {
             yunling_workers::prepare(&node.app).await.context("cannot start the job queues")?;
         }
-        node.start_chores(mint);
-        node.start_upkeep();
-        node.start_chore(node.pokes.clone().exchange());
+        node.spawn_maintenance(id_generator);
+        node.spawn_metrics_upkeep();
+        node.spawn_task(node.wakers.clone().relay());
         if let Some(cluster) = node.cluster.clone() {
-            node.start_chore(cluster.watch());
+            node.spawn_task(cluster.watch());
         }
-        node.start_chore(request_log::keep(node.app.clone()));
-        node.start_chore(mail::keep(node.app.clone()));
+        node.spawn_task(request_log::run_writer(node.app.clone()));
+        node.spawn_task(mail::run_sender(node.app.clone()));
         if roles.calls {
-            node.start_chore(recordings::keep(node.app.clone()));
+            node.spawn_task(recordings::run_maintenance(node.app.clone()));
         }
         if roles.calls && node.app.settings().speech.has_provider() {
-            node.start_chore(yunling_app::media::speech::keep_prompts_ready(node.app.clone()));
+            node.spawn_task(yunling_app::media::speech::prefetch_prompts(node.app.clone()));
         }
         Ok(node)
     }
 
-    /// Has something done for as long as the node lives.
-    pub(crate) fn start_chore(&self, chore: impl Future<Output = ()> + Send + 'static) {
+    /// Runs a background task until the node stops.
+    pub(crate) fn spawn_task(&self, task: impl Future<Output = ()> + Send + 'static) {
         let stopping = self.stopping.clone();
-        self.chores.spawn(async move {
-            stopping.run_until_cancelled(chore).await;
+        self.tasks.spawn(async move {
+            stopping.run_until_cancelled(task).await;
         });
     }
 
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {
-        let routes = Arc::new(EventRouter::default());
-        routes.gather(Arc::clone(self.app.sip_traces()));
-        let hub = self.hub.insert(Arc::clone(routes.hub(&self.app)));
+        let event_router = Arc::new(EventRouter::default());
+        event_router.set_traces(Arc::clone(self.app.sip_traces()));
+        let hub = self.hub.insert(Arc::clone(event_router.hub(&self.app)));
         if let Some(cluster) = self.cluster.clone() {
-            hub.join(cluster);
+            hub.join_cluster(cluster);
         }
         let config = switch_config(self.app.settings(), sip_key)?;
-        let switch = Switch::start(config, Arc::clone(&routes) as _).await?;
-        switch.report_available_for(SIP_AVAILABLE);
+        let switch = Switch::start(config, Arc::clone(&event_router) as _).await?;
+        switch.report_available_for(SIP_AVAILABLE_TTL);
         self.switch = Some(switch);
-        self.routes = Some(routes);
+        self.event_router = Some(event_router);
         Ok(())
     }
 
-    /// Starts recovery and dialling. Call it last, so that a start that fails has dialled nobody.
-    pub(crate) async fn begin(&mut self) {
-        if let (Some(switch), Some(routes)) = (&self.switch, self.routes.take()) {
+    /// Starts recovery and dialling. Call this last, so that a failed start places no calls.
+    pub(crate) async fn start_dialling(&mut self) {
+        if let (Some(switch), Some(event_router)) = (&self.switch, self.event_router.take()) {
             self.calls = Some(Calls::start(
                 self.app.clone(),
                 Arc::new(switch.clone()),
-                routes,
+                event_router,
                 self.app.settings().node.0,
-                Arc::clone(&self.pokes.dispatcher),
+                Arc::clone(&self.wakers.dispatcher),
             ));
         }
         self.publish(|profile| profile.is_ready = true).await;
@@ -218,82 +220,84 @@ impl Node {
     /// Changes this node's profile. If the database is unavailable, a later refresh publishes it.
     async fn publish(&self, change: impl FnOnce(&mut Profile)) {
         if let Some(cluster) = &self.cluster {
-            cluster.describe(change);
-            let _ = tokio::time::timeout(cluster::NOTICE, cluster.refresh()).await;
+            cluster.update_profile(change);
+            let _ = tokio::time::timeout(cluster::PROPAGATION_DELAY, cluster.refresh()).await;
         }
     }
 
-    /// Keeps the node number, reserves identifiers ahead, follows the stored configuration.
-    fn start_chores(&self, mint: Arc<IdMint>) {
+    /// Starts the tasks that renew the lease, reserve IDs ahead and reload the stored
+    /// configuration.
+    fn spawn_maintenance(&self, id_generator: Arc<IdMint>) {
         let (lease, stopping) = (Arc::clone(&self.lease), self.stopping.clone());
-        let lost = self.lost.clone();
+        let lease_lost = self.lease_lost.clone();
         let (switch, draining) = (self.switch.clone(), self.draining.clone());
-        self.chores.spawn(async move {
-            let mut tick = tokio::time::interval(NODE_RENEW);
+        self.tasks.spawn(async move {
+            let mut tick = tokio::time::interval(LEASE_RENEW_INTERVAL);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
                 let now = SystemClock.now();
                 match lease.renew(now.plus_ms(NODE_LEASE_MS)).await {
                     Ok(()) => {
                         if let Some(switch) = &switch {
                             let is_draining = draining.is_cancelled();
-                            let time = if is_draining { Duration::ZERO } else { SIP_AVAILABLE };
-                            switch.report_available_for(time);
+                            let available_for =
+                                if is_draining { Duration::ZERO } else { SIP_AVAILABLE_TTL };
+                            switch.report_available_for(available_for);
                         }
                     }
                     Err(error @ StoreError::NodeTaken { .. }) => {
                         tracing::error!(%error, "this node lost its node number and is stopping");
-                        lost.cancel();
+                        lease_lost.cancel();
                     }
                     Err(error) => tracing::error!(%error, "failed to renew the node number lease"),
                 }
-                if let Err(error) = mint.reserve_ahead(now).await {
+                if let Err(error) = id_generator.reserve_ahead(now).await {
                     tracing::error!(%error, "failed to reserve identifiers");
                 }
             }
         });
         let (app, stopping) = (self.app.clone(), self.stopping.clone());
-        self.chores.spawn(async move {
-            let mut tick = tokio::time::interval(CONFIG_LOOK);
+        self.tasks.spawn(async move {
+            let mut tick = tokio::time::interval(CONFIG_POLL_INTERVAL);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
-                if let Err(error) = app.reload_if_moved().await {
+                if let Err(error) = app.reload_if_changed().await {
                     tracing::warn!(%error, "failed to check the stored configuration");
                 }
             }
         });
     }
 
-    /// Keeps the figures small: what nobody fetches is folded together.
-    fn start_upkeep(&self) {
+    /// Starts the task that compacts unscraped metrics, to limit their memory.
+    fn spawn_metrics_upkeep(&self) {
         let (metrics, stopping) = (self.metrics.clone(), self.stopping.clone());
-        self.chores.spawn(async move {
-            let mut tick = tokio::time::interval(METRICS_UPKEEP);
+        self.tasks.spawn(async move {
+            let mut tick = tokio::time::interval(METRICS_UPKEEP_INTERVAL);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
                 metrics.run_upkeep();
             }
         });
     }
 
-    /// How many calls are under way.
+    /// The number of calls in progress.
     pub(crate) fn live_calls(&self) -> usize {
-        self.calls.as_ref().map_or(0, Calls::live)
+        self.calls.as_ref().map_or(0, Calls::live_count)
     }
 
-    /// Stops: claims nothing more, lets calls end, stops the HTTP server, delivers what is in
-    /// flight, flushes the writer, gives the leases back.
+    /// Stops claiming work, drains calls, stops the HTTP server, finishes in-flight deliveries,
+    /// flushes the writer and releases the leases.
     pub(crate) async fn stop(self, server: Option<http::Server>) {
-        let patience = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
+        let drain_timeout = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
         self.draining.cancel();
         self.publish(|profile| profile.is_draining = true).await;
         if let Some(calls) = &self.calls {
             calls.hand_over().await;
         }
-        self.app.begin_to_drain();
+        self.app.start_draining();
         if let Some(calls) = self.calls {
-            calls.drain(patience).await;
+            calls.drain(drain_timeout).await;
         }
         if self.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
-            // The other nodes forward to this one until they have read that it is gone.
-            tokio::time::sleep(cluster::NOTICE).await;
+            // Other nodes forward to this one until they see that it has left.
+            tokio::time::sleep(cluster::PROPAGATION_DELAY).await;
         }
         if let Some(server) = server {
             server.stop().await;
@@ -305,8 +309,8 @@ impl Node {
             workers.stop().await;
         }
         self.stopping.cancel();
-        self.chores.close();
-        self.chores.wait().await;
+        self.tasks.close();
+        self.tasks.wait().await;
         if let Some(lease) = Arc::into_inner(self.lease)
             && let Err(error) = lease.release().await
         {
@@ -341,16 +345,16 @@ pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Re
             address: settings.rtp.address,
             advertised: settings.rtp.public_address.unwrap_or(settings.rtp.address),
             ports: settings.rtp.ports.0.first..=settings.rtp.ports.0.last,
-            silence: Duration::from_secs(settings.rtp.silence_s.into()),
+            silence_timeout: Duration::from_secs(settings.rtp.silence_s.into()),
             shards: 0,
         },
         user_agent: concat!("Yunling/", env!("CARGO_PKG_VERSION")).to_owned(),
         id_key,
-        timers: Timers { acknowledge: ACKNOWLEDGE, ..Timers::default() },
+        timers: Timers { ack_delay: AUTO_ACK_TIMEOUT, ..Timers::default() },
         phones: yunling_switch::PhoneConfig {
             digest_sha256: settings.phones.digest_sha256,
             webrtc_address: settings.phones.webrtc_address,
         },
-        command_queue: COMMAND_QUEUE,
+        command_queue: COMMAND_QUEUE_CAPACITY,
     })
 }

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::{Events, Ids};
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts};
+use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
 use yunling_store::Store;
 
 use crate::clock::{SystemClock, SystemRandom};
-use crate::ports::Pokes;
+use crate::ports::Wakers;
 
 /// These commands place no calls, so they need no IDs and no node lease.
 struct NoIds;
@@ -29,13 +29,13 @@ impl Events for NoEvents {
     fn publish(&self, _: &ConversationId, _: &ConversationEvent) {}
 }
 
-/// Safe to use while a node runs on the same database.
-pub(crate) async fn assemble(
+/// Builds the app. It is safe to use while a node runs on the same database.
+pub(crate) async fn build_app(
     settings: &Settings,
     keyring: Keyring,
     store: Store,
 ) -> anyhow::Result<App> {
-    let parts = Parts {
+    let parts = AppParts {
         store,
         packs: Packs::load(None)?,
         settings: settings.clone(),
@@ -43,7 +43,7 @@ pub(crate) async fn assemble(
         clock: Arc::new(SystemClock),
         ids: Arc::new(NoIds),
         random: Arc::new(SystemRandom),
-        poke: Arc::new(Pokes::default()),
+        wake: Arc::new(Wakers::default()),
         events: Arc::new(NoEvents),
     };
     Ok(App::assemble(parts).await?)

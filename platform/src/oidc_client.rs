@@ -1,6 +1,6 @@
-//! What a sign-in provider says over the network. Its addresses are kept for some minutes, for anybody may
-//! begin to sign in, as often as they like. Its keys change, and are asked for at each sign-in: nobody gets
-//! so far without a code of the provider's.
+//! The HTTP client for OpenID Connect providers. Metadata is cached for a few minutes, because
+//! starting a sign-in is unauthenticated and unlimited. Keys rotate, so they are fetched at each
+//! sign-in; that step needs a code from the provider.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -20,46 +20,44 @@ use yunling_app::accounts::sign_in::oidc::Metadata;
 use yunling_app::config::settings::OidcProvider;
 use yunling_domain::error_code::{PROVIDER_REFUSED, PROVIDER_UNREACHABLE};
 
-/// How long one answer may take.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
-/// The longest answer: keys with their certificates.
-const ANSWER_BYTES: usize = 256 * 1024;
-/// How much of a provider's error is logged.
-const EXPLANATION_CHARS: usize = 500;
-/// How long its addresses are believed.
-const KNOWN_FOR: Duration = Duration::from_secs(300);
-/// How long a provider that failed is left alone.
-const FAILED_FOR: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// Large enough for a key set with certificates.
+const MAX_RESPONSE_BYTES: usize = 256 * 1024;
+const MAX_LOGGED_ERROR_CHARS: usize = 500;
+/// How long a provider's metadata is cached.
+const METADATA_TTL: Duration = Duration::from_secs(300);
+/// How long a failed metadata request is cached before a retry.
+const FAILURE_TTL: Duration = Duration::from_secs(5);
 
-/// The way to all providers.
+/// The shared HTTP client and metadata cache for all providers.
 #[derive(Default)]
 pub(crate) struct OidcClients {
     client: Mutex<Option<Client>>,
-    /// By name: as many as the settings have.
-    lately: Mutex<HashMap<String, Arc<Lately>>>,
+    /// Keyed by provider name, so bounded by the settings.
+    cache: Mutex<HashMap<String, Arc<CachedMetadata>>>,
 }
 
-/// What a provider said of itself, or will have said: one request asks, the others wait for it.
-struct Lately {
-    since: Instant,
+/// A provider's metadata, fetched or pending. One request fetches it and the others wait.
+struct CachedMetadata {
+    created_at: Instant,
     metadata: OnceCell<Result<Metadata, AppError>>,
 }
 
-impl Lately {
-    fn holds(&self) -> bool {
+impl CachedMetadata {
+    fn is_fresh(&self) -> bool {
         match self.metadata.get() {
             None => true,
-            Some(Ok(_)) => self.since.elapsed() < KNOWN_FOR,
-            Some(Err(_)) => self.since.elapsed() < FAILED_FOR,
+            Some(Ok(_)) => self.created_at.elapsed() < METADATA_TTL,
+            Some(Err(_)) => self.created_at.elapsed() < FAILURE_TTL,
         }
     }
 }
 
-/// A provider on the other side of the network.
+/// A client for one provider.
 pub(crate) struct OidcClient<'a> {
     provider: &'a OidcProvider,
     client: Client,
-    lately: Arc<Lately>,
+    cached: Arc<CachedMetadata>,
 }
 
 /// The token endpoint's response (OpenID Connect Core 1.0 §3.1.3.3).
@@ -71,65 +69,70 @@ pub(crate) struct Tokens {
 
 /// An error response (RFC 6749 §5.2).
 #[derive(Deserialize)]
-struct Refusal {
+struct ErrorResponse {
     error: String,
     error_description: Option<String>,
 }
 
 impl OidcClients {
-    /// The way to one. Nothing is sent yet.
+    /// Returns a client for one provider, without sending a request.
     ///
     /// # Errors
-    /// `PROVIDER_UNREACHABLE`: this machine has no certificates to believe in.
-    pub(crate) fn of<'a>(&self, provider: &'a OidcProvider) -> Result<OidcClient<'a>, AppError> {
+    /// `PROVIDER_UNREACHABLE` if this machine has no trusted root certificates.
+    pub(crate) fn for_provider<'a>(
+        &self,
+        provider: &'a OidcProvider,
+    ) -> Result<OidcClient<'a>, AppError> {
         let client = self.client().map_err(|error| unreachable(provider, &error))?;
-        Ok(OidcClient { provider, client, lately: self.lately(provider.name.as_str()) })
+        Ok(OidcClient { provider, client, cached: self.cache_entry(provider.name.as_str()) })
     }
 
-    /// One for all: each has connections and certificates of its own.
+    /// Returns the shared client. Separate clients would each have their own connections and
+    /// certificates.
     fn client(&self) -> reqwest::Result<Client> {
         let mut shared = self.client.lock();
         if let Some(client) = &*shared {
             return Ok(client.clone());
         }
         let client = Client::builder()
-            .timeout(ANSWERS_WITHIN)
+            .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .build()?;
         *shared = Some(client.clone());
         Ok(client)
     }
 
-    fn lately(&self, name: &str) -> Arc<Lately> {
-        let mut lately = self.lately.lock();
-        if let Some(known) = lately.get(name).filter(|known| known.holds()) {
+    fn cache_entry(&self, name: &str) -> Arc<CachedMetadata> {
+        let mut cache = self.cache.lock();
+        if let Some(known) = cache.get(name).filter(|known| known.is_fresh()) {
             return Arc::clone(known);
         }
-        let fresh = Arc::new(Lately { since: Instant::now(), metadata: OnceCell::new() });
-        lately.insert(name.to_owned(), Arc::clone(&fresh));
+        let fresh =
+            Arc::new(CachedMetadata { created_at: Instant::now(), metadata: OnceCell::new() });
+        cache.insert(name.to_owned(), Arc::clone(&fresh));
         fresh
     }
 }
 
 impl OidcClient<'_> {
-    /// Its addresses, as it said within the last minutes.
+    /// Returns the provider's metadata, cached for a few minutes.
     ///
     /// # Errors
     /// `PROVIDER_UNREACHABLE`.
     pub(crate) async fn metadata(&self) -> Result<Metadata, AppError> {
-        let ask = || {
+        let fetch = || {
             let url = format!("{}/.well-known/openid-configuration", self.provider.issuer());
-            self.answer::<Metadata>(self.client.get(url))
+            self.fetch_json::<Metadata>(self.client.get(url))
         };
-        self.lately.metadata.get_or_init(ask).await.clone()
+        self.cached.metadata.get_or_init(fetch).await.clone()
     }
 
-    /// Its keys.
+    /// Fetches the provider's key set.
     ///
     /// # Errors
     /// `PROVIDER_UNREACHABLE`.
     pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Value, AppError> {
-        self.answer(self.client.get(&metadata.jwks_uri)).await
+        self.fetch_json(self.client.get(&metadata.jwks_uri)).await
     }
 
     /// Exchanges a code for tokens.
@@ -137,15 +140,15 @@ impl OidcClient<'_> {
     /// # Errors
     /// `PROVIDER_UNREACHABLE`; `PROVIDER_REFUSED` if the client secret cannot be read, or the
     /// provider rejects it or the code.
-    pub(crate) async fn tokens(
+    pub(crate) async fn exchange_code(
         &self,
         metadata: &Metadata,
         code: &str,
         verifier: &str,
         callback_url: &str,
     ) -> Result<Tokens, AppError> {
-        let request = self.exchange(metadata, code, verifier, callback_url)?;
-        self.answer(request).await
+        let request = self.token_request(metadata, code, verifier, callback_url)?;
+        self.fetch_json(request).await
     }
 
     /// The user's claims at UserInfo; `None` if the provider has no such endpoint.
@@ -160,11 +163,11 @@ impl OidcClient<'_> {
         let (Some(url), Some(token)) = (&metadata.userinfo_endpoint, &tokens.access_token) else {
             return Ok(None);
         };
-        self.answer::<UserClaims>(self.client.get(url).bearer_auth(token)).await.map(Some)
+        self.fetch_json::<UserClaims>(self.client.get(url).bearer_auth(token)).await.map(Some)
     }
 
-    /// The request that gives a token for a code (RFC 6749 §4.1.3).
-    fn exchange(
+    /// Builds the access token request (RFC 6749 §4.1.3).
+    fn token_request(
         &self,
         metadata: &Metadata,
         code: &str,
@@ -182,11 +185,12 @@ impl OidcClient<'_> {
             .append_pair("redirect_uri", callback_url)
             .append_pair("code_verifier", verifier);
         let mut request = self.client.post(&metadata.token_endpoint);
-        let ways = &metadata.token_endpoint_auth_methods_supported;
-        // RFC 6749 §2.3.1. Where it names no ways it takes Basic.
-        let takes_basic = ways.is_empty() || ways.iter().any(|way| way == "client_secret_basic");
+        let auth_methods = &metadata.token_endpoint_auth_methods_supported;
+        // RFC 6749 §2.3.1. A provider that lists no methods accepts Basic.
+        let supports_basic = auth_methods.is_empty()
+            || auth_methods.iter().any(|method| method == "client_secret_basic");
         match secret {
-            Some(secret) if takes_basic => {
+            Some(secret) if supports_basic => {
                 let escaped = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
                 request = request.basic_auth(escaped(id), Some(escaped(secret.expose())));
             }
@@ -199,16 +203,19 @@ impl OidcClient<'_> {
         Ok(request.header(CONTENT_TYPE, kind).body(form.finish()))
     }
 
-    async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, AppError> {
+    async fn fetch_json<T: DeserializeOwned>(
+        &self,
+        request: RequestBuilder,
+    ) -> Result<T, AppError> {
         let failed = |error: &dyn std::fmt::Display| unreachable(self.provider, error);
         let request = request.header(ACCEPT, "application/json");
         let sent = request.send().await;
         let mut response =
             sent.map_err(|error| failed(&format!("{:#}", anyhow::Error::new(error))))?;
         let mut body = Vec::new();
-        while let Some(part) = response.chunk().await.map_err(|error| failed(&error))? {
-            body.extend_from_slice(&part);
-            if body.len() > ANSWER_BYTES {
+        while let Some(chunk) = response.chunk().await.map_err(|error| failed(&error))? {
+            body.extend_from_slice(&chunk);
+            if body.len() > MAX_RESPONSE_BYTES {
                 return Err(failed(&"the provider's response is too large"));
             }
         }
@@ -216,10 +223,10 @@ impl OidcClient<'_> {
         if matches!(
             status,
             StatusCode::BAD_REQUEST | StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN
-        ) && let Ok(refusal) = serde_json::from_slice::<Refusal>(&body)
+        ) && let Ok(error_response) = serde_json::from_slice::<ErrorResponse>(&body)
         {
-            let description = refusal.error_description.as_deref();
-            return Err(refused(self.provider, &refusal.error, description));
+            let description = error_response.error_description.as_deref();
+            return Err(refused(self.provider, &error_response.error, description));
         }
         if !status.is_success() {
             return Err(failed(&format!("{} returned {status}", response.url())));
@@ -230,8 +237,8 @@ impl OidcClient<'_> {
 
 /// Logs a provider's `error` and `error_description`.
 pub(crate) fn refused(provider: &OidcProvider, error: &str, description: Option<&str>) -> AppError {
-    let clipped = |text: &str| text.chars().take(EXPLANATION_CHARS).collect::<String>();
-    let (error, error_description) = (clipped(error), clipped(description.unwrap_or_default()));
+    let truncate = |text: &str| text.chars().take(MAX_LOGGED_ERROR_CHARS).collect::<String>();
+    let (error, error_description) = (truncate(error), truncate(description.unwrap_or_default()));
     tracing::warn!(provider = %provider.name, ?error, ?error_description, "a sign-in provider refused a request");
     AppError::new(PROVIDER_REFUSED)
         .with_detail(format!("the provider returned {error:?}: {error_description:?}"))

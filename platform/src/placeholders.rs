@@ -5,16 +5,15 @@ use std::net::Ipv4Addr;
 use url::Url;
 use yunling_app::App;
 
-/// At most this many are reported.
 const MAX_REPORTED: usize = 20;
 
-/// Each placeholder in the configuration or the resources, as `place: host`.
+/// Returns each placeholder in the configuration or the resources, as `location: host`.
 pub(crate) fn find(app: &App) -> Vec<String> {
     let (settings, directory) = (app.settings(), app.directory());
     let mut found = Vec::new();
-    let mut check = |place: &str, host: &str| {
+    let mut check = |location: &str, host: &str| {
         if is_placeholder(host) {
-            found.push(format!("{place}: {host}"));
+            found.push(format!("{location}: {host}"));
         }
     };
     check("http.public_url", &host_of(&settings.public_url()));

@@ -1,116 +1,114 @@
-//! The platform's side of the app's ports: what it wakes, whom it tells, how it mints.
+//! Implementations of the app's ports: wake-ups, ID generation and live events.
 
 use std::sync::Arc;
 
 use tokio::sync::{Notify, broadcast};
 use tokio_util::sync::CancellationToken;
-use yunling_app::ports::{Clock, Events, Ids, Poke};
+use yunling_app::ports::{Clock, Events, Ids, Wake};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
 use yunling_store::ids::IdMint;
-use yunling_store::{OtherNodes, Sleeper, Store};
+use yunling_store::{NodeNotifier, Store, WakeTarget};
 
 use crate::clock::SystemClock;
 use crate::roles::Roles;
 
-/// Events that a slow watcher may be behind before it loses the oldest.
+/// The number of events that a slow subscriber may lag before it loses the oldest.
 const WATCH_BACKLOG: usize = 4_096;
 
-/// Who is woken when rows become due.
+/// Wakes the dispatcher and callback delivery when rows become due.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Pokes {
-    /// The dispatcher.
+pub(crate) struct Wakers {
     pub(crate) dispatcher: Arc<Notify>,
-    /// The delivery of callbacks.
     pub(crate) deliveries: Arc<Notify>,
-    /// Other nodes, where the database is a server's, and what this one does itself.
-    others: Option<(Arc<OtherNodes>, Roles)>,
+    /// The channel to other nodes, and this node's roles. Set only on PostgreSQL.
+    other_nodes: Option<(Arc<NodeNotifier>, Roles)>,
     /// Cancelled when this node stops claiming calls.
     draining: CancellationToken,
 }
 
-impl Pokes {
-    /// For a node with these roles on this database.
-    pub(crate) fn on(store: &Store, roles: Roles, draining: CancellationToken) -> Self {
-        let others = OtherNodes::on(store).map(|others| (Arc::new(others), roles));
-        Self { others, draining, ..Self::default() }
+impl Wakers {
+    pub(crate) fn new(store: &Store, roles: Roles, draining: CancellationToken) -> Self {
+        let others = NodeNotifier::from_store(store).map(|others| (Arc::new(others), roles));
+        Self { other_nodes: others, draining, ..Self::default() }
     }
 
-    /// Pokes other nodes and is poked by them, for as long as this one lives. Ends at once where there is no
-    /// server.
-    pub(crate) async fn exchange(self) {
-        if let Some((others, _)) = &self.others {
-            others.exchange(|sleeper| self.here(sleeper).notify_one()).await;
+    /// Sends and receives wake-ups between nodes, for the life of this node. Returns at once on
+    /// SQLite.
+    pub(crate) async fn relay(self) {
+        if let Some((others, _)) = &self.other_nodes {
+            others.run(|target| self.local(target).notify_one()).await;
         }
     }
 
-    fn here(&self, sleeper: Sleeper) -> &Notify {
-        match sleeper {
-            Sleeper::Dispatcher => &self.dispatcher,
-            Sleeper::Deliveries => &self.deliveries,
+    fn local(&self, target: WakeTarget) -> &Notify {
+        match target {
+            WakeTarget::Dispatcher => &self.dispatcher,
+            WakeTarget::Deliveries => &self.deliveries,
         }
     }
 
-    /// Others are poked only where nobody sleeps here: they would find nothing left, or take a click from
-    /// the node that has its caller's line. So a node that does everything tells nobody.
-    fn poke(&self, sleeper: Sleeper) {
-        match &self.others {
-            Some((others, roles)) if !roles.has(sleeper) => others.poke(sleeper),
+    /// Wakes the target. Other nodes are woken only if this node lacks the role or is draining.
+    /// Otherwise they would find no work, or take a click-to-call from the node that holds its
+    /// caller's line.
+    fn wake(&self, target: WakeTarget) {
+        match &self.other_nodes {
+            Some((others, roles)) if !roles.runs(target) => others.wake(target),
             Some((others, _)) if self.draining.is_cancelled() => {
-                others.poke(sleeper);
-                self.here(sleeper).notify_one();
+                others.wake(target);
+                self.local(target).notify_one();
             }
-            _ => self.here(sleeper).notify_one(),
+            _ => self.local(target).notify_one(),
         }
     }
 }
 
-impl Poke for Pokes {
+impl Wake for Wakers {
     fn dispatcher(&self) {
-        self.poke(Sleeper::Dispatcher);
+        self.wake(WakeTarget::Dispatcher);
     }
 
     fn deliveries(&self) {
-        self.poke(Sleeper::Deliveries);
+        self.wake(WakeTarget::Deliveries);
     }
 }
 
-/// Mints behind the stored high-water mark.
-pub(crate) struct Minting(pub(crate) Arc<IdMint>);
+/// Generates IDs behind the stored high-water mark.
+pub(crate) struct IdSource(pub(crate) Arc<IdMint>);
 
-impl Ids for Minting {
+impl Ids for IdSource {
     fn mint(&self, kind: IdKind) -> String {
         self.0.mint(kind, SystemClock.now())
     }
 }
 
-/// An event and whose it is.
-pub(crate) type Watched = (ConversationId, ConversationEvent);
+/// An event with its conversation's ID.
+pub(crate) type WatchedEvent = (ConversationId, ConversationEvent);
 
-/// Tells the events of live conversations to whoever watches.
+/// Broadcasts the events of live conversations to subscribers.
 #[derive(Debug, Clone)]
-pub(crate) struct Watchers(broadcast::Sender<Watched>);
+pub(crate) struct EventBroadcaster(broadcast::Sender<WatchedEvent>);
 
-impl Default for Watchers {
+impl Default for EventBroadcaster {
     fn default() -> Self {
         Self(broadcast::Sender::new(WATCH_BACKLOG))
     }
 }
 
-impl Watchers {
-    /// Watches from now on.
-    pub(crate) fn watch(&self) -> broadcast::Receiver<Watched> {
+impl EventBroadcaster {
+    /// Subscribes to future events.
+    pub(crate) fn subscribe(&self) -> broadcast::Receiver<WatchedEvent> {
         self.0.subscribe()
     }
 }
 
-impl Events for Watchers {
+impl Events for EventBroadcaster {
     fn publish(&self, conversation: &ConversationId, event: &ConversationEvent) {
-        // Without a watcher there is nobody to tell; the stored story is written all the same.
+        // Sending fails if there are no subscribers. The event log is stored regardless.
         let _ = self.0.send((conversation.clone(), event.clone()));
     }
 
-    fn watch(&self) -> Option<broadcast::Receiver<Watched>> {
+    fn subscribe(&self) -> Option<broadcast::Receiver<WatchedEvent>> {
         Some(self.0.subscribe())
     }
 }

@@ -1,16 +1,16 @@
-//! What a node does of all that a node can do.
+//! The roles that a node can run.
 
 use std::fmt;
 use std::str::FromStr;
 
-use yunling_store::Sleeper;
+use yunling_store::WakeTarget;
 
-/// The parts that `--roles` names.
+/// The roles selected by `--roles`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Roles {
     /// Serves the HTTP interfaces.
     pub(crate) api: bool,
-    /// Dials.
+    /// Places calls.
     pub(crate) calls: bool,
     /// Runs jobs and delivers callbacks.
     pub(crate) workers: bool,
@@ -20,21 +20,22 @@ impl Roles {
     /// Everything in one process.
     pub(crate) const ALL: Self = Self { api: true, calls: true, workers: true };
 
-    /// Whether this one sleeps here.
-    pub(crate) const fn has(self, sleeper: Sleeper) -> bool {
-        match sleeper {
-            Sleeper::Dispatcher => self.calls,
-            Sleeper::Deliveries => self.workers,
+    /// Whether a node with these roles runs the wake-up target.
+    pub(crate) const fn runs(self, target: WakeTarget) -> bool {
+        match target {
+            WakeTarget::Dispatcher => self.calls,
+            WakeTarget::Deliveries => self.workers,
         }
     }
 }
 
-/// As `--roles` names them.
+/// Formats the roles as `--roles` accepts them.
 impl fmt::Display for Roles {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { api, calls, workers } = *self;
         let named = [(api, "api"), (calls, "calls"), (workers, "workers")];
-        let names: Vec<&str> = named.iter().filter(|(is_on, _)| *is_on).map(|one| one.1).collect();
+        let names: Vec<&str> =
+            named.iter().filter(|(is_on, _)| *is_on).map(|role| role.1).collect();
         f.write_str(&names.join(","))
     }
 }
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn roles_are_read_and_unknown_ones_named() {
+    fn parses_roles_and_names_unknown_ones() {
         assert_eq!("api,calls,workers".parse(), Ok(Roles::ALL));
         assert_eq!(Roles::ALL.to_string(), "api,calls,workers");
         let some = "workers, api".parse();

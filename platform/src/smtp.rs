@@ -1,4 +1,4 @@
-//! Mail by SMTP, a connection for each letter: there are few.
+//! Sends email over SMTP, with one connection per email because the volume is low.
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -11,19 +11,19 @@ use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
 use url::{Host, Url};
 use yunling_app::config::settings::{Mail, Settings};
-use yunling_app::ports::{Letter, MailError, Mailer, Sending};
+use yunling_app::ports::{MailError, Mailer, OutgoingEmail, SendMailFuture};
 
-/// A mail server, and as whom we write.
+/// An SMTP transport and the sender's address.
 pub(crate) struct Smtp {
-    server: AsyncSmtpTransport<Tokio1Executor>,
+    transport: AsyncSmtpTransport<Tokio1Executor>,
     from: Mailbox,
 }
 
 impl Smtp {
-    /// The server that the settings name. Nothing is sent yet.
+    /// Creates a client for the configured server, without connecting.
     ///
     /// # Errors
-    /// The operator's: a secret that is not there, a sender whom no server knows.
+    /// A configuration error, such as a missing secret or an invalid sender address.
     pub(crate) fn new(mail: &Mail, settings: &Settings) -> anyhow::Result<Self> {
         let email = mail.from.email.as_str().parse::<Address>();
         let name = mail.from.name.as_ref().map(ToString::to_string);
@@ -35,52 +35,52 @@ impl Smtp {
             tracing::warn!("mail.server: the query is ignored; use mail.plaintext or mail.ca_file");
             url.set_query(None);
         }
-        let url = if mail.plaintext { url } else { secured(url) };
+        let url = if mail.plaintext { url } else { require_tls(url) };
         let mut server = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())
             .context("mail.server: cannot be used")?;
         // lettre takes the URL's path as the greeting, if there is one.
         if url.path().len() <= 1 {
-            server = server.hello_name(greeting(settings.http.public_url.as_deref(), &from.email));
+            server = server.hello_name(ehlo_name(settings.http.public_url.as_deref(), &from.email));
         }
         if let Some(file) = &mail.ca_file {
-            let tls = trusting(file, url.host_str().unwrap_or_default())
+            let tls = tls_with_ca_file(file, url.host_str().unwrap_or_default())
                 .with_context(|| format!("mail.ca_file {}", file.display()))?;
             let is_wrapped = url.scheme() == "smtps";
             server = server.tls(if is_wrapped { Tls::Wrapper(tls) } else { Tls::Required(tls) });
         }
         let server = server.build::<Tokio1Executor>();
-        Ok(Self { server, from })
+        Ok(Self { transport: server, from })
     }
 
-    /// Connects and signs in as for a letter, and sends none.
+    /// Connects and logs in, without sending an email.
     ///
     /// # Errors
-    /// Those of a letter.
-    pub(crate) async fn sign_in(&self) -> Result<(), MailError> {
-        match self.server.test_connection().await {
+    /// The same as for sending.
+    pub(crate) async fn check_connection(&self) -> Result<(), MailError> {
+        match self.transport.test_connection().await {
             Ok(true) => Ok(()),
             Ok(false) => Err(MailError::Unavailable(
                 "the server closed the connection after login".to_owned(),
             )),
-            Err(error) => Err(fault(&error)),
+            Err(error) => Err(to_mail_error(&error)),
         }
     }
 
-    fn message(&self, letter: &Letter) -> anyhow::Result<Message> {
-        let to = letter.to.parse::<Address>().context("invalid email address")?;
-        let id = format!("<{}@{}>", letter.id, self.from.email.domain());
+    fn message(&self, email: &OutgoingEmail) -> anyhow::Result<Message> {
+        let to = email.to.parse::<Address>().context("invalid email address")?;
+        let id = format!("<{}@{}>", email.id, self.from.email.domain());
         let message = Message::builder()
             .message_id(Some(id))
             .from(self.from.clone())
             .to(Mailbox::new(None, to))
-            .subject(letter.subject.as_str())
-            .singlepart(SinglePart::plain(letter.text.expose().to_owned()))?;
+            .subject(email.subject.as_str())
+            .singlepart(SinglePart::plain(email.text.expose().to_owned()))?;
         Ok(message)
     }
 }
 
 /// The name in `EHLO` (RFC 5321 §4.1.4). Some relays refuse lettre's default, `[127.0.0.1]`.
-fn greeting(public_url: Option<&Url>, sender: &Address) -> ClientId {
+fn ehlo_name(public_url: Option<&Url>, sender: &Address) -> ClientId {
     match public_url.and_then(Url::host) {
         Some(Host::Domain(name)) if name != "localhost" => ClientId::Domain(name.to_owned()),
         Some(Host::Ipv4(address)) if !address.is_loopback() => ClientId::Ipv4(address),
@@ -90,7 +90,7 @@ fn greeting(public_url: Option<&Url>, sender: &Address) -> ClientId {
 }
 
 /// TLS parameters that also trust the certificates in a PEM file.
-fn trusting(file: &Path, host: &str) -> anyhow::Result<TlsParameters> {
+fn tls_with_ca_file(file: &Path, host: &str) -> anyhow::Result<TlsParameters> {
     let pem = std::fs::read_to_string(file).context("cannot be read as PEM text")?;
     // lettre accepts a file without any certificate.
     anyhow::ensure!(pem.contains("-----BEGIN CERTIFICATE-----"), "expected a PEM certificate");
@@ -98,28 +98,28 @@ fn trusting(file: &Path, host: &str) -> anyhow::Result<TlsParameters> {
     Ok(TlsParameters::builder(host.to_owned()).add_root_certificate(authorities).build()?)
 }
 
-/// Says in the library's words how the connection is secured: by TLS from its beginning, or by STARTTLS
-/// before anything is told, which the server cannot decline. Only what stays on this machine goes without.
-fn secured(mut server: Url) -> Url {
+/// Sets lettre's TLS mode in the URL: implicit TLS, or mandatory STARTTLS before anything is sent.
+/// Only a server on this machine is used without TLS.
+fn require_tls(mut server: Url) -> Url {
     let host = server.host_str().unwrap_or_default();
-    let stays_here = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
-    let starts_tls = server.scheme() == "smtp" && !stays_here;
+    let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
+    let starts_tls = server.scheme() == "smtp" && !is_local;
     server.set_query(starts_tls.then_some("tls=required"));
     server
 }
 
 impl Mailer for Smtp {
-    fn send<'a>(&'a self, letter: &'a Letter) -> Sending<'a> {
+    fn send<'a>(&'a self, email: &'a OutgoingEmail) -> SendMailFuture<'a> {
         Box::pin(async move {
             let message =
-                self.message(letter).map_err(|error| MailError::Refused(format!("{error:#}")))?;
-            self.server.send(message).await.map(drop).map_err(|error| fault(&error))
+                self.message(email).map_err(|error| MailError::Refused(format!("{error:#}")))?;
+            self.transport.send(message).await.map(drop).map_err(|error| to_mail_error(&error))
         })
     }
 }
 
-/// What the server or the library will not do now it will not do in a minute.
-fn fault(error: &smtp::Error) -> MailError {
+/// Classifies an error. Permanent server errors and library errors would not succeed on a retry.
+fn to_mail_error(error: &smtp::Error) -> MailError {
     if error.is_permanent() || error.is_client() {
         MailError::Refused(error.to_string())
     } else {
@@ -182,7 +182,7 @@ mail: {{ {mail}, from: voice@example.com }}
             ("", "example.com"),
         ] {
             let url = Url::parse(public_url).ok();
-            assert_eq!(greeting(url.as_ref(), &sender).to_string(), expected);
+            assert_eq!(ehlo_name(url.as_ref(), &sender).to_string(), expected);
         }
     }
 
@@ -194,7 +194,7 @@ mail: {{ {mail}, from: voice@example.com }}
             let mail = format!("server: \"smtp://{address}{path}?tls=required\", plaintext: true");
             let smtp = client(&mail, Path::new(".")).unwrap();
             let relay = async { first_command(listener.accept().await.unwrap().0).await };
-            let (signed_in, command) = tokio::join!(Box::pin(smtp.sign_in()), relay);
+            let (signed_in, command) = tokio::join!(Box::pin(smtp.check_connection()), relay);
             assert_eq!((signed_in, command), (Ok(()), format!("EHLO {expected}")));
         }
     }
@@ -202,15 +202,15 @@ mail: {{ {mail}, from: voice@example.com }}
     #[tokio::test]
     async fn a_private_certificate_is_trusted_only_with_ca_file() {
         let folder = tempfile::tempdir().unwrap();
-        let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-        std::fs::write(folder.path().join("ca.pem"), own.cert.pem()).unwrap();
+        let self_signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        std::fs::write(folder.path().join("ca.pem"), self_signed.cert.pem()).unwrap();
         std::fs::write(folder.path().join("empty.pem"), "").unwrap();
-        let key = PrivatePkcs8KeyDer::from(own.signing_key.serialize_der());
+        let key = PrivatePkcs8KeyDer::from(self_signed.signing_key.serialize_der());
         let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
             .with_safe_default_protocol_versions()
             .unwrap()
             .with_no_client_auth()
-            .with_single_cert(vec![own.cert.der().clone()], key.into())
+            .with_single_cert(vec![self_signed.cert.der().clone()], key.into())
             .unwrap();
         let acceptor = TlsAcceptor::from(Arc::new(config));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -223,14 +223,14 @@ mail: {{ {mail}, from: voice@example.com }}
             }
         });
         let with = |keys: &str| client(&format!("{server}{keys}"), folder.path());
-        assert!(with("").unwrap().sign_in().await.is_err());
-        assert_eq!(with(", ca_file: ca.pem").unwrap().sign_in().await, Ok(()));
+        assert!(with("").unwrap().check_connection().await.is_err());
+        assert_eq!(with(", ca_file: ca.pem").unwrap().check_connection().await, Ok(()));
         let error = with(", ca_file: empty.pem").err().unwrap();
         assert!(error.to_string().starts_with("mail.ca_file"), "{error:#}");
     }
 
     #[test]
-    fn only_what_stays_on_this_machine_goes_in_the_clear() {
+    fn only_local_servers_are_used_without_tls() {
         for (server, query) in [
             ("smtps://us:hush@smtp.example.com:465", None),
             ("smtp://us:hush@smtp.example.com:587", Some("tls=required")),
@@ -239,7 +239,7 @@ mail: {{ {mail}, from: voice@example.com }}
             ("smtp://localhost:25", None),
             ("smtp://us:hush@127.0.0.1:2525", None),
         ] {
-            assert_eq!(secured(server.parse().unwrap()).query(), query, "{server}");
+            assert_eq!(require_tls(server.parse().unwrap()).query(), query, "{server}");
         }
     }
 }

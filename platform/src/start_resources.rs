@@ -6,35 +6,37 @@ use serde::{Deserialize, Serialize};
 use yunling_app::App;
 use yunling_app::auth::Operator;
 use yunling_app::config::documents::{self, DocumentFile};
-use yunling_app::provisioning::apply::{self, ApplyError, Options};
-use yunling_store::cluster_state::{ClusterState, Shared};
+use yunling_app::provisioning::apply::{self, ApplyError, PlanOptions};
+use yunling_store::cluster_state::{ClusterState, SharedDocument};
 
 /// The digests of the files that a node applied last.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-struct Applied(Vec<String>);
+struct AppliedDigests(Vec<String>);
 
-impl Shared for Applied {
+impl SharedDocument for AppliedDigests {
     const KIND: &'static str = "applied";
 }
 
-/// On PostgreSQL, a file that has not changed since this node applied it is skipped. Otherwise a
-/// restart would undo what was applied from another node's newer copy.
+/// Applies the resource files. On PostgreSQL, a file that has not changed since this node applied
+/// it is skipped. Otherwise a restart would undo what was applied from another node's newer copy.
 pub(crate) async fn apply(app: &App) -> anyhow::Result<()> {
     if app.settings().resources.is_empty() {
         return Ok(());
     }
     let files = documents::load(&app.settings().resources)?;
-    let Some(state) = ClusterState::of(app.store()) else { return apply_files(app, &files).await };
+    let Some(state) = ClusterState::from_store(app.store()) else {
+        return apply_files(app, &files).await;
+    };
     let node = app.settings().node.0.to_string();
     let applied =
-        state.read::<Applied>(std::slice::from_ref(&node)).await?.pop().unwrap_or_default();
+        state.read::<AppliedDigests>(std::slice::from_ref(&node)).await?.pop().unwrap_or_default();
     let digests: Vec<String> = files.iter().map(|file| digest(app, file)).collect();
     let (unchanged, changed): (Vec<_>, Vec<_>) =
         files.into_iter().partition(|file| applied.value.0.contains(&digest(app, file)));
     apply_files(app, &changed).await?;
-    state.update(&node, |applied: &mut Applied| applied.0.clone_from(&digests)).await?;
+    state.update(&node, |applied: &mut AppliedDigests| applied.0.clone_from(&digests)).await?;
     if !unchanged.is_empty() {
-        let plan = apply::plan(app, &unchanged, Options::default()).await?;
+        let plan = apply::plan(app, &unchanged, PlanOptions::default()).await?;
         if !plan.is_empty() {
             tracing::warn!(
                 "resources: unchanged files differ from the database and were not applied; update them, or run `yunling apply`:\n{plan}"
@@ -48,12 +50,13 @@ async fn apply_files(app: &App, files: &[DocumentFile]) -> anyhow::Result<()> {
     if files.is_empty() {
         return Ok(());
     }
-    match apply::apply(app, &Operator::proven("start"), files, Options::default()).await {
+    match apply::apply(app, &Operator::authenticated("start"), files, PlanOptions::default()).await
+    {
         Ok(report) => {
             if !report.plan.is_empty() {
                 tracing::info!("resources applied:\n{report}");
             }
-            if let Some(file) = report.keep_minted(&app.settings().data_dir)? {
+            if let Some(file) = report.save_generated(&app.settings().data_dir)? {
                 tracing::warn!(file = %file.display(), "secrets were generated: read them from the file, then delete it");
             }
             Ok(())
@@ -63,7 +66,8 @@ async fn apply_files(app: &App, files: &[DocumentFile]) -> anyhow::Result<()> {
     }
 }
 
-/// Covers the secrets and audio files that the file names. Keyed, because of the secrets.
+/// Digests a file, including the secrets and audio files that it names. The digest is keyed,
+/// because it covers secrets.
 fn digest(app: &App, file: &DocumentFile) -> String {
     let key = hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive("applied resources"));
     let mut digest = hmac::Context::with_key(&key);

@@ -1,4 +1,4 @@
-//! Tells systemd the node's state, for `Type=notify` (sd_notify(3)).
+//! Reports the node's state to systemd, for `Type=notify` (sd_notify(3)).
 
 use std::ffi::OsStr;
 use std::io;

@@ -1,4 +1,4 @@
-//! What an engine needs to be told, and why it may refuse to start.
+//! The engine's configuration and start-up errors.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -11,39 +11,38 @@ pub use crate::sip::timers::Timers;
 /// A socket to listen on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SipListen {
-    /// The transport.
     pub transport: Transport,
-    /// The address to bind. Port 0 takes a free one, which only tests want: orphans of an earlier
-    /// process can be reached only at the same port.
+    /// The address to bind. Port 0 picks a free port, and is only for tests: an earlier process's
+    /// orphaned calls can be ended only from the same port.
     pub address: SocketAddr,
-    /// What peers are told in Via and Contact; the bound address if absent. Needed where `address`
-    /// is a wildcard or behind a static NAT. Port 0 stands for the bound one.
+    /// The address in Via and Contact. Defaults to the bound address. Required if `address` is a
+    /// wildcard or behind a static NAT. Port 0 means the bound port.
     pub advertised: Option<SocketAddr>,
 }
 
-/// How much one stranger may send, an IPv4 address or an IPv6 network of 64 bits: datagrams and
-/// messages alike. The peers of calls and trunks are no strangers.
+/// Rate limits for each unknown source (an IPv4 address or an IPv6 /64), counting both datagrams
+/// and stream messages. Peers of calls and trunks are exempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FloodLimits {
-    /// Messages a second, over time; at least 1. A new connection counts as ten.
+    /// Sustained messages per second; at least 1. A new connection counts as ten.
     pub per_source_per_s: u32,
-    /// Messages at once; at least 1.
+    /// The maximum burst of messages; at least 1.
     pub burst: u32,
 }
 
 impl Default for FloodLimits {
-    /// Far more than a monitoring probe asks for, far less than a scanner wants.
+    /// Far more than a monitoring probe needs, and far less than a scanner sends.
     fn default() -> Self {
         Self { per_source_per_s: 50, burst: 100 }
     }
 }
 
-/// Whom sockets for TLS show themselves as, and we to carriers that ask for our certificate.
+/// Our TLS identity, for listeners and for carriers that request a client certificate.
 #[derive(Clone)]
 pub struct TlsIdentity {
-    /// Our certificate and those that lead to its authority, PEM.
+    /// The certificate chain, in PEM.
     pub certificate: Vec<u8>,
-    /// Its private key, PEM: PKCS #8, PKCS #1 or SEC1.
+    /// The private key, in PEM: PKCS #8, PKCS #1 or SEC1.
     pub key: Vec<u8>,
 }
 
@@ -56,64 +55,52 @@ pub struct PhoneConfig {
     pub webrtc_address: Option<IpAddr>,
 }
 
-/// How an engine is set up.
+/// The engine's configuration.
 #[derive(Clone)]
 pub struct SwitchConfig {
-    /// Where SIP listens. Calls leave by the first socket of the trunk's transport and family.
+    /// The SIP listeners. Outbound calls use the first one with the trunk's transport and address
+    /// family.
     pub sip_listen: Vec<SipListen>,
-    /// Needed where SIP listens for TLS, and for trunks over TLS that ask for it.
+    /// Required for TLS listeners, and for TLS trunks that request a client certificate.
     pub tls: Option<TlsIdentity>,
-    /// The name servers that trunks' names are asked of, instead of the system's.
+    /// Name servers for resolving trunks, instead of the system's.
     pub dns: Option<Vec<SocketAddr>>,
-    /// How much of what strangers send is looked at.
     pub flood: FloodLimits,
-    /// Where audio flows.
     pub rtp: MediaConfig,
-    /// Agents' phones.
     pub phones: PhoneConfig,
     /// The User-Agent header.
     pub user_agent: String,
-    /// The key that Call-IDs, tags and branches are derived with. Secret, and the same after a
-    /// restart: without it, orphans cannot be ended.
+    /// The key from which Call-IDs, tags and branches are derived. It is secret, and must survive a
+    /// restart so that orphaned calls can be ended.
     pub id_key: [u8; 32],
-    /// Times of the signalling.
+    /// SIP timers.
     pub timers: Timers,
-    /// Commands that may wait; [`yunling_switch_contract::Overloaded`] beyond. 8,192 is some
-    /// seconds of a busy node.
+    /// The command queue's capacity; further commands get [`yunling_switch_contract::Overloaded`].
+    /// 8,192 covers a few seconds on a busy node.
     pub command_queue: usize,
 }
 
-/// Why an engine does not start: faults of the configuration, but for a machine that is out of
-/// descriptors or threads, which [`StartError::Media`] then says.
+/// The reason why an engine failed to start. All are configuration errors, except that
+/// [`StartError::Media`] also reports a lack of descriptors or threads.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// No socket to listen on.
     #[error("sip.listen is empty: expected at least one address such as udp:0.0.0.0:5060")]
     NoListener,
-    /// A socket cannot be bound.
     #[error("sip.listen {}:{} cannot be bound: {source}", listen.transport.as_str(), listen.address)]
-    Bind {
-        /// The entry.
-        listen: SipListen,
-        /// The system's reason.
-        source: io::Error,
-    },
-    /// Peers cannot be told a wildcard address.
+    Bind { listen: SipListen, source: io::Error },
+    /// A wildcard address cannot be advertised to peers.
     #[error(
         "sip.listen {}:{} binds every address: expected an advertised address for Via and Contact",
         listen.transport.as_str(), listen.address
     )]
-    NoAdvertisedAddress {
-        /// The entry.
-        listen: SipListen,
-    },
-    /// A socket for TLS without a certificate.
+    NoAdvertisedAddress { listen: SipListen },
+    /// A TLS listener has no certificate.
     #[error("sip.listen has a tls: address, and sip.tls names no certificate and key for it")]
     NoTlsIdentity,
     /// The certificate or its key cannot be used.
     #[error("{0}")]
     Tls(String),
-    /// The media plane does not start.
+    /// The media plane failed to start.
     #[error("{0}")]
     Media(String),
 }

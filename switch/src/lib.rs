@@ -1,16 +1,16 @@
-//! The call engine: SIP and RTP behind [`yunling_switch_contract::Engine`]. It knows no tenant and
-//! no database; the platform talks to it through the contract only.
+//! The call engine: SIP and RTP behind [`yunling_switch_contract::Engine`]. It knows nothing of
+//! tenants or the database, and the platform uses it only through the contract.
 //!
-//! - [`Switch`] takes commands; each leg is one task (`engine/`), supervised, that feeds a
-//!   pure call machine and carries out what it decides.
-//! - `sip/` is the user agent: `sip/call` the machine, `sip/stack` the sockets.
-//! - `sdp/` is offer and answer.
-//! - `media/` is the media plane on threads of its own.
-//! - `trunks/` keeps trunks registered and asks them for signs of life.
-//! - `phones/` authenticates agents' phones and keeps their registrations.
-//! - `random` is chance, for all of them.
-//! - `recording/` writes files on a thread of its own.
-//! - `supervision` keeps up the tasks that all legs need.
+//! - [`Switch`] accepts commands. Each leg is a supervised task (`engine/`) that drives a pure call
+//!   state machine.
+//! - `sip/` is the user agent: `sip/call` has the state machine, `sip/stack` the sockets.
+//! - `sdp/` implements offer/answer.
+//! - `media/` is the media plane, which runs on its own threads.
+//! - `trunks/` registers with and probes trunks.
+//! - `phones/` authenticates agents' phones and holds their registrations.
+//! - `random` provides random numbers.
+//! - `recording/` writes files on its own thread.
+//! - `supervision` restarts the tasks that all legs depend on.
 
 mod config;
 mod engine;

@@ -1,6 +1,6 @@
-//! Chance: octets that nobody can foresee, and a cheap generator for spreading things.
+//! Secure random bytes, and a fast non-cryptographic generator.
 
-/// `N` octets that nobody can foresee.
+/// Returns `N` cryptographically secure random bytes.
 pub(crate) fn bytes<const N: usize>() -> [u8; N] {
     let mut bytes = [0; N];
     aws_lc_rs::rand::fill(&mut bytes)
@@ -8,16 +8,17 @@ pub(crate) fn bytes<const N: usize>() -> [u8; N] {
     bytes
 }
 
-/// A cheap generator for spreading things in time and over servers; not for secrets. SplitMix64.
+/// SplitMix64, for timer jitter and server selection. Not for secrets.
 #[derive(Debug, Clone)]
-pub(crate) struct Spread(u64);
+pub(crate) struct FastRng(u64);
 
-impl Spread {
+impl FastRng {
     pub(crate) fn new(seed: u64) -> Self {
         Self(seed)
     }
 
-    /// Evenly from 0 to below `limit`, for a `limit` that is small against 2^64; 0 for 0.
+    /// Returns a number in `0..limit`, or 0 if `limit` is 0. It is uniform if `limit` is much less
+    /// than 2^64.
     pub(crate) fn below(&mut self, limit: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.0;
@@ -32,13 +33,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_spread_covers_its_range() {
-        let mut spread = Spread::new(1);
+    fn fast_rng_covers_its_range() {
+        let mut rng = FastRng::new(1);
         let mut seen = [false; 10];
         for _ in 0..1_000 {
-            seen[usize::try_from(spread.below(10)).unwrap_or(99)] = true;
+            seen[usize::try_from(rng.below(10)).unwrap_or(99)] = true;
         }
         assert_eq!(seen, [true; 10]);
-        assert_eq!(spread.below(0), 0);
+        assert_eq!(rng.below(0), 0);
     }
 }

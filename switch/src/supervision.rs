@@ -1,6 +1,7 @@
-//! The few tasks that the whole engine lives by: readers of sockets, the dispatch of messages, the
-//! intake of commands. One that ends by a panic or an error is begun anew, for what it had in hand
-//! is one message and the others must not suffer; while one cannot be kept up, the engine says so.
+//! Supervises the engine's essential tasks: socket readers, message dispatch and command intake.
+//!
+//! A task that panics or fails is restarted, so only the message that it was handling is lost.
+//! While a task keeps failing, the engine reports itself unhealthy.
 
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
@@ -12,65 +13,64 @@ use std::time::Duration;
 use futures_util::FutureExt as _;
 use tokio::time::{sleep, timeout};
 
-/// A task that runs for so long is sound.
-const STEADY: Duration = Duration::from_secs(5);
+/// A task that runs for this long is healthy, and its fault count is reset.
+const HEALTHY_AFTER: Duration = Duration::from_secs(5);
 
-/// Faults without a steady time in between that are passed over: a few bad messages at once.
-const TOLERATED: u32 = 16;
+/// Consecutive faults that are tolerated, to allow for a burst of bad messages.
+const MAX_FAULTS: u32 = 16;
 
-/// The pause before each new beginning beyond [`TOLERATED`], so that a fault that comes back at
-/// once does not eat the machine.
-const PAUSE: Duration = Duration::from_millis(100);
+/// The delay before each restart beyond [`MAX_FAULTS`], so that a persistent fault does not spin
+/// the CPU.
+const RESTART_DELAY: Duration = Duration::from_millis(100);
 
-/// Knows whether all tasks that were begun with it are kept up. Clones are the same.
+/// Restarts failed tasks and tracks their health. Clones share state.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Vitals {
-    ailing: Arc<AtomicUsize>,
+pub(crate) struct TaskSupervisor {
+    unhealthy: Arc<AtomicUsize>,
 }
 
-/// One task that cannot be kept up.
-struct Ailment(Arc<AtomicUsize>);
+/// Counts one task as unhealthy until dropped.
+struct UnhealthyGuard(Arc<AtomicUsize>);
 
-impl Drop for Ailment {
+impl Drop for UnhealthyGuard {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::AcqRel);
     }
 }
 
-impl Vitals {
-    /// Whether every task is kept up.
-    pub(crate) fn are_sound(&self) -> bool {
-        self.ailing.load(Ordering::Acquire) == 0
+impl TaskSupervisor {
+    /// Whether all tasks are healthy.
+    pub(crate) fn is_healthy(&self) -> bool {
+        self.unhealthy.load(Ordering::Acquire) == 0
     }
 
-    /// Runs `work` in a task of its own, again and again until it ends with `Ok`: its purpose is
-    /// gone. `Err` says why it cannot go on.
-    pub(crate) fn keep_up<W>(&self, task: &'static str, work: impl FnMut() -> W + Send + 'static)
+    /// Spawns `work`, and restarts it after each panic or `Err` until it returns `Ok`.
+    pub(crate) fn spawn<W>(&self, task: &'static str, work: impl FnMut() -> W + Send + 'static)
     where
         W: Future<Output = Result<(), String>> + Send + 'static,
     {
-        tokio::spawn(self.clone().watch(task, work));
+        tokio::spawn(self.clone().supervise(task, work));
     }
 
-    async fn watch<W>(self, task: &'static str, mut work: impl FnMut() -> W + Send + 'static)
+    async fn supervise<W>(self, task: &'static str, mut work: impl FnMut() -> W + Send + 'static)
     where
         W: Future<Output = Result<(), String>> + Send + 'static,
     {
         let mut faults = 0;
-        let mut ailment = None;
+        let mut unhealthy_guard = None;
         loop {
             let mut running = pin!(AssertUnwindSafe(async { work().await }).catch_unwind());
-            let ended = match timeout(STEADY, &mut running).await {
+            let ended = match timeout(HEALTHY_AFTER, &mut running).await {
                 Ok(ended) => ended,
                 Err(_elapsed) => {
-                    (faults, ailment) = (0, None);
+                    (faults, unhealthy_guard) = (0, None);
                     running.await
                 }
             };
             let why = match ended {
                 Ok(Ok(())) => return,
                 Ok(Err(why)) => why,
-                // The hook has printed where.
+                // The panic hook has printed the location.
                 Err(_panic) => "it panicked".to_owned(),
             };
             faults += 1;
@@ -81,35 +81,35 @@ impl Vitals {
                 "an essential call engine task failed; restarting it"
             );
             metrics::counter!("switch_task_faults_total", "task" => task).increment(1);
-            if faults > TOLERATED {
-                ailment.get_or_insert_with(|| self.ailment());
-                sleep(PAUSE).await;
+            if faults > MAX_FAULTS {
+                unhealthy_guard.get_or_insert_with(|| self.mark_unhealthy());
+                sleep(RESTART_DELAY).await;
             }
         }
     }
 
-    fn ailment(&self) -> Ailment {
-        self.ailing.fetch_add(1, Ordering::AcqRel);
-        Ailment(Arc::clone(&self.ailing))
+    fn mark_unhealthy(&self) -> UnhealthyGuard {
+        self.unhealthy.fetch_add(1, Ordering::AcqRel);
+        UnhealthyGuard(Arc::clone(&self.unhealthy))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use tokio::sync::{Mutex, mpsc};
 
     use super::*;
 
-    const PATIENCE: Duration = Duration::from_secs(20);
+    const TIMEOUT: Duration = Duration::from_secs(20);
 
     #[tokio::test]
-    async fn what_panics_or_fails_is_begun_anew_and_loses_only_what_it_had_in_hand() {
+    async fn failed_task_restarts_and_loses_only_its_current_item() {
         let (sender, queue) = mpsc::unbounded_channel::<&str>();
         let (done, mut results) = mpsc::unbounded_channel();
-        let (vitals, queue) = (Vitals::default(), Arc::new(Mutex::new(queue)));
-        vitals.keep_up("test", move || {
+        let (supervisor, queue) = (TaskSupervisor::default(), Arc::new(Mutex::new(queue)));
+        supervisor.spawn("test", move || {
             let (queue, done) = (Arc::clone(&queue), done.clone());
             async move {
                 while let Some(item) = queue.lock().await.recv().await {
@@ -126,23 +126,23 @@ mod tests {
             sender.send(item).unwrap();
         }
         for expected in ["1", "2", "3"] {
-            let result = timeout(PATIENCE, results.recv()).await.unwrap();
+            let result = timeout(TIMEOUT, results.recv()).await.unwrap();
             assert_eq!(result, Some(expected));
         }
-        assert!(vitals.are_sound());
+        assert!(supervisor.is_healthy());
         drop(sender);
-        assert_eq!(timeout(PATIENCE, results.recv()).await.unwrap(), None, "it ended for good");
+        assert_eq!(timeout(TIMEOUT, results.recv()).await.unwrap(), None, "it ended for good");
     }
 
     #[tokio::test]
-    async fn a_task_that_cannot_be_kept_up_is_known() {
-        let vitals = Vitals::default();
-        vitals.keep_up("test", || async { Err("part of a test".to_owned()) });
-        let ailing = async {
-            while vitals.are_sound() {
+    async fn repeatedly_failing_task_is_reported_unhealthy() {
+        let supervisor = TaskSupervisor::default();
+        supervisor.spawn("test", || async { Err("part of a test".to_owned()) });
+        let unhealthy = async {
+            while supervisor.is_healthy() {
                 tokio::task::yield_now().await;
             }
         };
-        timeout(PATIENCE, ailing).await.unwrap();
+        timeout(TIMEOUT, unhealthy).await.unwrap();
     }
 }

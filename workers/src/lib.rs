@@ -1,4 +1,4 @@
-//! The jobs that go on beside the calls, and the delivery of callbacks.
+//! Background jobs and callback delivery.
 
 mod delivery;
 mod jobs;
@@ -12,12 +12,12 @@ use yunling_app::App;
 use yunling_store::StoreError;
 
 pub use delivery::{
-    Asker, Deliveries, DeliverySettings, blocked_address, callback_refusal, send_test_event,
+    Deliveries, DeliverySettings, WebhookClient, blocked_address, callback_refusal, send_test_event,
 };
 
-use delivery::FarWakes;
+use delivery::StoredWakeSender;
 use jobs::{JobContext, Jobs};
-pub use jobs::{page, prepare, run_feeds, tables};
+pub use jobs::{admin, prepare, run_feeds, tables};
 
 /// The running `workers` role of a node.
 #[derive(Debug)]
@@ -27,21 +27,21 @@ pub struct Workers {
 }
 
 impl Workers {
-    /// Starts. `poked` is notified when deliveries may have become due.
+    /// Starts the jobs and callback delivery. Notify `wake` when deliveries may have become due.
     ///
     /// # Errors
-    /// [`StoreError::Schema`] where the jobs' tables cannot be made, or are behind and left to the
-    /// operator.
-    pub async fn start(app: App, poked: Arc<Notify>) -> Result<Self, StoreError> {
-        let (far, far_wakes) = FarWakes::channel();
-        let context = JobContext::new(app.clone(), Arc::clone(&poked));
-        let jobs = Jobs::start(context, far_wakes).await?;
-        let settings = DeliverySettings::of(&app);
-        let deliveries = Deliveries::start_with(app, poked, &settings, far)?;
+    /// [`StoreError::Schema`] if the job tables cannot be migrated, or a migration is pending and
+    /// set to manual.
+    pub async fn start(app: App, wake: Arc<Notify>) -> Result<Self, StoreError> {
+        let (wake_sender, wake_receiver) = StoredWakeSender::channel();
+        let context = JobContext::new(app.clone(), Arc::clone(&wake));
+        let jobs = Jobs::start(context, wake_receiver).await?;
+        let settings = DeliverySettings::from_app(&app);
+        let deliveries = Deliveries::start_with(app, wake, &settings, wake_sender)?;
         Ok(Self { deliveries, jobs })
     }
 
-    /// Lets what is under way end for some seconds.
+    /// Stops, giving work in progress a few seconds to finish.
     pub async fn stop(self) {
         self.deliveries.stop().await;
         self.jobs.stop().await;

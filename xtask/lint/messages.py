@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-CATALOGUE = "platform/domain/src/words/catalogue"
+CATALOGUE = "platform/domain/src/i18n/catalogue"
 UNTRANSLATED = "xtask/lint/untranslated.txt"
 # Messages in these folders can reach an API client, so they need a translation.
 TRANSLATED = (

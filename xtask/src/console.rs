@@ -1,7 +1,7 @@
 //! `cargo xtask console`: compiles the console to wasm and puts it where the binary embeds it.
 //!
-//! What was built is kept beside the target directory under the hash of its sources, so that neither
-//! a second call nor a fresh clone of the same commit compiles it again.
+//! Builds are cached in the target directory by the hash of their sources, so neither a second run
+//! nor a fresh clone of the same commit compiles again.
 
 use crate::openapi::DESCRIPTION;
 use crate::workspace::Workspace;
@@ -12,14 +12,14 @@ use std::path::Path;
 use yunling_web_build::console::{self, EMBEDDED, Toolchain};
 use yunling_web_build::sources::{self, STAMP};
 
-/// So many earlier builds are kept, for going back and forth between branches.
-const KEPT: usize = 8;
+/// Earlier builds are kept for switching between branches.
+const MAX_CACHED_BUILDS: usize = 8;
 
 /// Builds the console if its sources changed since it was last embedded.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
-    let folder = workspace.root().join(console::SOURCES);
+    let source_dir = workspace.root().join(console::SOURCES);
     refresh_api(workspace)?;
-    let hash = sources::hash_of(&folder)?;
+    let hash = sources::hash_inputs(&source_dir)?;
     let embedded = workspace.root().join(EMBEDDED);
     if sources::is_built(&embedded, &hash) {
         return Ok(());
@@ -33,21 +33,20 @@ pub(crate) fn build(workspace: &Workspace) -> Result<()> {
             provision::ensure(provision::WASM)?;
         }
         let flags: &[&str] = if std::env::var_os("CI").is_some() { &["--locked"] } else { &[] };
-        console::build(&folder, toolchain, flags, &target_dir, &built)?;
+        console::build(&source_dir, toolchain, flags, &target_dir, &built)?;
         fs::write(built.join(STAMP), &hash)?;
-        forget_old(&target_dir.join("built"))?;
+        prune_cache(&target_dir.join("built"))?;
     }
     embed(&built, &embedded)
 }
 
-/// Sees to it that the console's journeys find a browser and the library that drives it, in the
-/// version of their lock.
-pub(crate) fn provision_journeys(workspace: &Workspace) -> Result<()> {
+/// Installs a browser and the locked version of its driver library for the console's tests.
+pub(crate) fn provision_browser_tests(workspace: &Workspace) -> Result<()> {
     provision::ensure(provision::BROWSER)?;
     packages::npm(&workspace.root().join("console/tests"))
 }
 
-/// The types follow the committed description, whoever changed it.
+/// Regenerates the console's API types from the committed OpenAPI description.
 fn refresh_api(workspace: &Workspace) -> Result<()> {
     let description = fs::read_to_string(workspace.root().join(DESCRIPTION))
         .with_context(|| format!("cannot read {DESCRIPTION}"))?;
@@ -78,7 +77,7 @@ fn embed(built: &Path, embedded: &Path) -> Result<()> {
         }
     }
     invalidate_binary(embedded)?;
-    // Last, so that it stands for the whole.
+    // Copy the stamp last, because it marks the build as complete.
     fs::copy(built.join(STAMP), embedded.join(STAMP))?;
     Ok(())
 }
@@ -86,19 +85,19 @@ fn embed(built: &Path, embedded: &Path) -> Result<()> {
 /// Makes cargo recompile the binary. It notices changed embedded files but not new ones, so this
 /// rewrites one that always exists.
 pub(crate) fn invalidate_binary(embedded: &Path) -> Result<()> {
-    let always = embedded.join(".gitignore");
-    Ok(fs::write(&always, fs::read(&always)?)?)
+    let gitignore = embedded.join(".gitignore");
+    Ok(fs::write(&gitignore, fs::read(&gitignore)?)?)
 }
 
-fn forget_old(builds: &Path) -> Result<()> {
-    let mut known = Vec::new();
+fn prune_cache(builds: &Path) -> Result<()> {
+    let mut entries = Vec::new();
     for entry in fs::read_dir(builds)? {
         let entry = entry?;
-        known.push((entry.metadata()?.modified()?, entry.path()));
+        entries.push((entry.metadata()?.modified()?, entry.path()));
     }
-    known.sort();
-    let surplus = known.len().saturating_sub(KEPT);
-    for (_, path) in known.into_iter().take(surplus) {
+    entries.sort();
+    let surplus = entries.len().saturating_sub(MAX_CACHED_BUILDS);
+    for (_, path) in entries.into_iter().take(surplus) {
         fs::remove_dir_all(path)?;
     }
     Ok(())

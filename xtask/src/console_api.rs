@@ -1,20 +1,19 @@
-//! Writes down for the console, in Rust, what openapi.json says: a type for each schema and a
-//! function for each operation. An operation that changes or goes then fails to compile there.
+//! Generates the console's API client from openapi.json: a type per schema and a function per
+//! operation. Changing or removing an operation then breaks the console's build.
 
 use anyhow::Result;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-const HEAD: &str = "//! Long because `cargo xtask openapi` writes it from openapi/openapi.json: change the API, not this file.\n";
+const FILE_HEADER: &str = "//! Long because `cargo xtask openapi` writes it from openapi/openapi.json: change the API, not this file.\n";
 
-/// Where schemas stand.
-const SCHEMAS: &str = "#/components/schemas/";
+const SCHEMA_REF_PREFIX: &str = "#/components/schemas/";
 
-/// Words that cannot name a field or an argument.
+/// Rust keywords that need the `r#` prefix as field or argument names.
 const KEYWORDS: &[&str] = &["type", "ref", "match", "use", "move", "in", "for", "loop", "where"];
 
-/// The generated files with their contents, from the root of the clone.
+/// Returns the path and contents of each generated file. Paths are relative to the repository root.
 pub(crate) fn files(openapi: &str) -> Result<[(&'static str, String); 2]> {
     let api = crate::openapi::parse(openapi)?;
     Ok([
@@ -24,37 +23,37 @@ pub(crate) fn files(openapi: &str) -> Result<[(&'static str, String); 2]> {
 }
 
 fn types(api: &Value) -> String {
-    let mut out = format!("{HEAD}\nuse serde::{{Deserialize, Serialize}};\n");
-    let none = Map::new();
-    let schemas = api["components"]["schemas"].as_object().unwrap_or(&none);
+    let mut out = format!("{FILE_HEADER}\nuse serde::{{Deserialize, Serialize}};\n");
+    let empty = Map::new();
+    let schemas = api["components"]["schemas"].as_object().unwrap_or(&empty);
     for (name, schema) in schemas {
         if name.contains('_') {
-            continue; // a branch of a choice, written with the choice
+            continue; // a `oneOf` branch, generated with its enum
         }
-        let written = if schema["enum"].is_array() {
-            words(name, schema)
+        let code = if schema["enum"].is_array() {
+            string_enum(name, schema)
         } else if schema["oneOf"].is_array() && schema["discriminator"].is_object() {
-            choice(name, schema, schemas)
+            tagged_enum(name, schema, schemas)
         } else if schema["properties"].is_object() || schema["type"] == "object" {
-            record(name, schema)
+            struct_type(name, schema)
         } else {
             format!("pub type {name} = {};\n", rust_type(schema))
         };
-        let _ = write!(out, "\n{}{written}", doc(&schema["description"], ""));
+        let _ = write!(out, "\n{}{code}", doc_comment(&schema["description"], ""));
     }
     out
 }
 
-fn record(name: &str, schema: &Value) -> String {
-    let none = Map::new();
+fn struct_type(name: &str, schema: &Value) -> String {
+    let empty = Map::new();
     let required: BTreeSet<&str> =
         schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
     let mut out = format!(
         "#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]\n#[serde(default)]\npub struct {name} {{\n"
     );
-    for (key, property) in schema["properties"].as_object().unwrap_or(&none) {
-        out += &doc(&property["description"], "    ");
-        let field = snake(key);
+    for (key, property) in schema["properties"].as_object().unwrap_or(&empty) {
+        out += &doc_comment(&property["description"], "    ");
+        let field = snake_case(key);
         let mut serde = Vec::new();
         if field.trim_start_matches("r#") != key {
             serde.push(format!("rename = \"{key}\""));
@@ -72,60 +71,65 @@ fn record(name: &str, schema: &Value) -> String {
     out + "}\n"
 }
 
-/// An enumeration, with its words at hand for lists and addresses.
-fn words(name: &str, schema: &Value) -> String {
-    let words: Vec<&str> =
+/// Generates an enum, with `ALL` and `as_str` for use in lists and URLs.
+fn string_enum(name: &str, schema: &Value) -> String {
+    let values: Vec<&str> =
         schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
     let mut out = format!(
         "#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]\npub enum {name} {{\n    #[default]\n"
     );
-    for word in &words {
-        let _ = writeln!(out, "    #[serde(rename = \"{word}\")]\n    {},", camel(word));
+    for value in &values {
+        let _ = writeln!(out, "    #[serde(rename = \"{value}\")]\n    {},", camel_case(value));
     }
-    let all: Vec<String> = words.iter().map(|word| format!("Self::{}", camel(word))).collect();
+    let all: Vec<String> =
+        values.iter().map(|value| format!("Self::{}", camel_case(value))).collect();
     let _ = write!(
         out,
         "}}\n\nimpl {name} {{\n    pub const ALL: &[Self] = &[{}];\n\n    pub fn as_str(self) -> &'static str {{\n        match self {{\n",
         all.join(", ")
     );
-    for word in &words {
-        let _ = writeln!(out, "            Self::{} => \"{word}\",", camel(word));
+    for value in &values {
+        let _ = writeln!(out, "            Self::{} => \"{value}\",", camel_case(value));
     }
     out + "        }\n    }\n}\n"
 }
 
-/// One of several objects, told apart by a field.
-fn choice(name: &str, schema: &Value, schemas: &Map<String, Value>) -> String {
+/// Generates a tagged enum from a `oneOf` with a discriminator.
+fn tagged_enum(name: &str, schema: &Value, schemas: &Map<String, Value>) -> String {
     let tag = schema["discriminator"]["propertyName"].as_str().unwrap_or("type");
     let mut out = format!(
         "#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]\n#[serde(tag = \"{tag}\")]\npub enum {name} {{\n"
     );
-    let none = Map::new();
-    for (word, branch) in schema["discriminator"]["mapping"].as_object().unwrap_or(&none) {
-        let held = branch
+    let empty = Map::new();
+    for (value, branch) in schema["discriminator"]["mapping"].as_object().unwrap_or(&empty) {
+        let inner_type = branch
             .as_str()
-            .and_then(|branch| schemas.get(branch.trim_start_matches(SCHEMAS)))
+            .and_then(|branch| schemas.get(branch.trim_start_matches(SCHEMA_REF_PREFIX)))
             .and_then(|branch| {
                 branch["allOf"].as_array()?.iter().find(|part| part["$ref"].is_string())
             })
             .map_or_else(|| "serde_json::Value".to_owned(), rust_type);
-        let _ = writeln!(out, "    #[serde(rename = \"{word}\")]\n    {}({held}),", camel(word));
+        let _ = writeln!(
+            out,
+            "    #[serde(rename = \"{value}\")]\n    {}({inner_type}),",
+            camel_case(value)
+        );
     }
     out + "}\n"
 }
 
-/// The type of a property, an item, a body.
+/// Returns the Rust type of a property, array item or body.
 fn rust_type(schema: &Value) -> String {
     if let Some(name) = schema["$ref"].as_str() {
-        return name.trim_start_matches(SCHEMAS).to_owned();
+        return name.trim_start_matches(SCHEMA_REF_PREFIX).to_owned();
     }
-    // Descriptions and defaults stand beside what they are about.
+    // `allOf` only attaches a description or default to its first schema.
     if let Some(parts) = schema["allOf"].as_array() {
         return parts.first().map_or_else(|| "serde_json::Value".to_owned(), rust_type);
     }
-    // The published surface takes texts as numbers too. Texts are right everywhere.
-    if let Some(forms) = schema["anyOf"].as_array()
-        && forms.iter().any(|form| form["type"] == "string")
+    // The published API also accepts numbers for strings. A string is always valid.
+    if let Some(variants) = schema["anyOf"].as_array()
+        && variants.iter().any(|variant| variant["type"] == "string")
     {
         return "String".to_owned();
     }
@@ -146,11 +150,12 @@ fn rust_type(schema: &Value) -> String {
 }
 
 fn operations(api: &Value) -> String {
-    let mut out =
-        format!("{HEAD}\nuse super::request::{{Raw, Request, part}};\nuse super::types::*;\n");
-    let none = Map::new();
-    for (path, methods) in api["paths"].as_object().unwrap_or(&none) {
-        for (method, operation) in methods.as_object().unwrap_or(&none) {
+    let mut out = format!(
+        "{FILE_HEADER}\nuse super::request::{{Raw, Request, part}};\nuse super::types::*;\n"
+    );
+    let empty = Map::new();
+    for (path, methods) in api["paths"].as_object().unwrap_or(&empty) {
+        for (method, operation) in methods.as_object().unwrap_or(&empty) {
             if operation["operationId"].is_string() {
                 out += &function(path, &method.to_uppercase(), operation);
             }
@@ -160,26 +165,26 @@ fn operations(api: &Value) -> String {
 }
 
 fn function(path: &str, method: &str, operation: &Value) -> String {
-    let name = snake(operation["operationId"].as_str().unwrap_or_default());
+    let name = snake_case(operation["operationId"].as_str().unwrap_or_default());
     let mut arguments = Vec::new();
-    let mut filled = Vec::new();
+    let mut path_arguments = Vec::new();
     let mut pattern = String::new();
     for piece in path.split_inclusive('}') {
         match piece.split_once('{') {
             Some((text, parameter)) => {
-                let argument = snake(parameter.trim_end_matches('}'));
+                let argument = snake_case(parameter.trim_end_matches('}'));
                 arguments.push(format!("{argument}: &str"));
-                filled.push(format!("part({argument})"));
+                path_arguments.push(format!("part({argument})"));
                 pattern += text;
                 pattern += "{}";
             }
             None => pattern += piece,
         }
     }
-    let address = if filled.is_empty() {
+    let url = if path_arguments.is_empty() {
         format!("\"{path}\".to_owned()")
     } else {
-        format!("format!(\"{pattern}\", {})", filled.join(", "))
+        format!("format!(\"{pattern}\", {})", path_arguments.join(", "))
     };
     let body = &operation["requestBody"]["content"]["application/json"]["schema"];
     let with_body = if body.is_object() {
@@ -189,32 +194,32 @@ fn function(path: &str, method: &str, operation: &Value) -> String {
         ""
     };
     format!(
-        "\n{}pub fn {name}({}) -> Request<{}> {{\n    Request::new(\"{method}\", {address}){with_body}\n}}\n",
-        doc(&operation["summary"], ""),
+        "\n{}pub fn {name}({}) -> Request<{}> {{\n    Request::new(\"{method}\", {url}){with_body}\n}}\n",
+        doc_comment(&operation["summary"], ""),
         arguments.join(", "),
-        answer(operation)
+        response_type(operation)
     )
 }
 
-/// What success brings: a type, nothing, or bytes.
-fn answer(operation: &Value) -> String {
-    let none = Map::new();
-    let answers = operation["responses"].as_object().unwrap_or(&none);
-    let contents = answers
-        .iter()
-        .filter(|(status, _)| status.starts_with('2'))
-        .find_map(|(_, answer)| answer["content"].as_object().filter(|kinds| !kinds.is_empty()));
+/// Returns the type of a successful response: a schema's type, `()` or raw bytes.
+fn response_type(operation: &Value) -> String {
+    let empty = Map::new();
+    let responses = operation["responses"].as_object().unwrap_or(&empty);
+    let contents =
+        responses.iter().filter(|(status, _)| status.starts_with('2')).find_map(|(_, response)| {
+            response["content"].as_object().filter(|media_types| !media_types.is_empty())
+        });
     match contents {
         None => "()".to_owned(),
-        Some(kinds) => match kinds.get("application/json") {
+        Some(media_types) => match media_types.get("application/json") {
             Some(json) => rust_type(&json["schema"]),
             None => "Raw".to_owned(),
         },
     }
 }
 
-/// The first paragraph as a comment.
-fn doc(text: &Value, indent: &str) -> String {
+/// Formats the first paragraph as a doc comment.
+fn doc_comment(text: &Value, indent: &str) -> String {
     let text = text.as_str().unwrap_or_default();
     text.lines()
         .take_while(|line| !line.trim().is_empty())
@@ -222,32 +227,32 @@ fn doc(text: &Value, indent: &str) -> String {
         .collect()
 }
 
-fn snake(name: &str) -> String {
+fn snake_case(name: &str) -> String {
     let mut out = String::new();
-    for letter in name.chars() {
-        if letter.is_ascii_uppercase() {
+    for ch in name.chars() {
+        if ch.is_ascii_uppercase() {
             if !out.is_empty() {
                 out.push('_');
             }
-            out.push(letter.to_ascii_lowercase());
+            out.push(ch.to_ascii_lowercase());
         } else {
-            out.push(if letter == '-' { '_' } else { letter });
+            out.push(if ch == '-' { '_' } else { ch });
         }
     }
     if KEYWORDS.contains(&out.as_str()) { format!("r#{out}") } else { out }
 }
 
-fn camel(word: &str) -> String {
+fn camel_case(name: &str) -> String {
     let mut out = String::new();
     let mut upper = true;
-    for letter in word.chars() {
-        if !letter.is_ascii_alphanumeric() {
+    for ch in name.chars() {
+        if !ch.is_ascii_alphanumeric() {
             upper = true;
         } else if upper {
-            out.push(letter.to_ascii_uppercase());
+            out.push(ch.to_ascii_uppercase());
             upper = false;
         } else {
-            out.push(letter);
+            out.push(ch);
         }
     }
     if out.starts_with(|first: char| first.is_ascii_digit()) { format!("N{out}") } else { out }
@@ -255,18 +260,18 @@ fn camel(word: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
     use serde_json::json;
 
-    /// Without the layout, which is not what these tests are about.
-    fn dense(text: &str) -> String {
+    /// Normalises whitespace, because these tests ignore layout.
+    fn collapse_whitespace(text: &str) -> String {
         text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     #[test]
-    fn a_schema_becomes_the_type_that_reads_and_writes_it() {
+    fn schema_becomes_serde_type() {
         let cases = [
             (
                 json!({ "type": "object", "required": ["callId"], "properties": {
@@ -289,13 +294,13 @@ mod tests {
         ];
         for (schema, expected) in cases {
             let api = json!({ "components": { "schemas": { "Thing": schema } } });
-            let written = dense(&types(&api));
-            assert!(written.contains(expected), "{expected}\nis not in\n{written}");
+            let code = collapse_whitespace(&types(&api));
+            assert!(code.contains(expected), "{expected}\nis not in\n{code}");
         }
     }
 
     #[test]
-    fn an_operation_becomes_a_function_of_what_it_needs() {
+    fn operation_becomes_typed_function() {
         let thing =
             json!({ "application/json": { "schema": { "$ref": "#/components/schemas/Thing" } } });
         let api = json!({ "paths": {
@@ -305,15 +310,15 @@ mod tests {
             },
             "/api/v1/things.csv": { "get": { "operationId": "things", "responses": { "200": { "content": { "text/csv": {} } } } } },
         }});
-        let written = dense(&operations(&api));
+        let code = collapse_whitespace(&operations(&api));
         for expected in [
             "pub fn put_part(thing_id: &str, body: &Thing) -> Request<Thing> { \
              Request::new(\"PUT\", format!(\"/api/v1/things/{}/parts\", part(thing_id))).json(body) }",
             "pub fn delete_part(thing_id: &str) -> Request<()>",
             "pub fn things() -> Request<Raw> { Request::new(\"GET\", \"/api/v1/things.csv\".to_owned()) }",
         ] {
-            assert!(written.contains(expected), "{expected}\nis not in\n{written}");
+            assert!(code.contains(expected), "{expected}\nis not in\n{code}");
         }
-        assert!(files("{}").unwrap()[0].1.starts_with(HEAD));
+        assert!(files("{}").unwrap()[0].1.starts_with(FILE_HEADER));
     }
 }

@@ -1,4 +1,4 @@
-//! A `yunling dev` for one suite: an empty database, a port of its own, and gone with the suite.
+//! A temporary `yunling dev` for one suite, with an empty database and its own port.
 
 use crate::{process_tree, scratch};
 use anyhow::{Context, Result, bail};
@@ -7,15 +7,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// How long it may take to start: the first start writes the demo tenant.
-const START_LIMIT: Duration = Duration::from_secs(60);
-/// How long it may take to end: it lets its calls end first.
-const STOP_LIMIT: Duration = Duration::from_secs(30);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// So many of its last lines are shown where something went wrong.
-const SHOWN: usize = 40;
+/// Allows for the first start, which creates the demo tenant.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+/// Allows for the calls in progress to end.
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The number of output lines shown after a failure.
+const TAIL_LINES: usize = 40;
 
-/// A running product with a demo tenant and the fake telephone network.
+/// A running server with a demo tenant and the simulated phone network.
 pub(crate) struct DevServer {
     process: Child,
     data: PathBuf,
@@ -27,7 +27,7 @@ impl DevServer {
     /// Starts `binary dev` on a port that the system picks, and waits until it is ready.
     pub(crate) fn start(binary: &Path) -> Result<Self> {
         let data = scratch::folder().join(format!("yunling-suite-{}", std::process::id()));
-        let _ = std::fs::remove_dir_all(&data); // of a process that had our number before
+        let _ = std::fs::remove_dir_all(&data); // left by an earlier process with our PID
         std::fs::create_dir_all(&data)
             .with_context(|| format!("cannot create {}", data.display()))?;
         let output = data.join("output.txt");
@@ -43,34 +43,34 @@ impl DevServer {
             .spawn()
             .with_context(|| format!("cannot start {}", binary.display()))?;
         let mut server = Self { process, data, output, url: String::new() };
-        let give_up_at = Instant::now() + START_LIMIT;
+        let deadline = Instant::now() + START_TIMEOUT;
         while server.url.is_empty() {
-            if server.process.try_wait()?.is_some() || Instant::now() > give_up_at {
+            if server.process.try_wait()?.is_some() || Instant::now() > deadline {
                 bail!("`yunling dev` did not start:\n{}", server.last_lines());
             }
-            std::thread::sleep(LOOK_EVERY);
-            server.url = address_in(&server.printed()).unwrap_or_default().to_owned();
+            std::thread::sleep(POLL_INTERVAL);
+            server.url = parse_url(&server.read_output()).unwrap_or_default().to_owned();
         }
         Ok(server)
     }
 
-    /// Its address, without a slash at the end.
+    /// Returns the base URL, without a trailing slash.
     pub(crate) fn url(&self) -> &str {
         &self.url
     }
 
-    /// Its data folder.
+    /// Returns the data directory.
     pub(crate) fn data(&self) -> PathBuf {
         self.data.join("data")
     }
 
-    /// The file with what it prints.
+    /// Returns the file that captures the server's output.
     pub(crate) fn output(&self) -> &Path {
         &self.output
     }
 
-    /// Ends it; says what was wrong with its end, if anything: it must still be there, and must
-    /// stop when it is asked to.
+    /// Stops the server. Returns a failure message if it had already exited or did not stop
+    /// cleanly.
     pub(crate) fn stop(mut self) -> Result<Option<String>> {
         if let Some(status) = self.process.try_wait()? {
             eprintln!("{}", self.last_lines());
@@ -78,27 +78,27 @@ impl DevServer {
         }
         let pid = self.process.id().to_string();
         Command::new("kill").args(["-TERM", &pid]).status().context("cannot run `kill`")?;
-        let give_up_at = Instant::now() + STOP_LIMIT;
-        while Instant::now() < give_up_at {
+        let deadline = Instant::now() + STOP_TIMEOUT;
+        while Instant::now() < deadline {
             if let Some(status) = self.process.try_wait()? {
                 return Ok((!status.success()).then(|| format!("`yunling dev` ended by {status}")));
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
         eprintln!("{}", self.last_lines());
         Ok(Some("`yunling dev` did not stop when it was asked to".to_owned()))
     }
 
-    fn printed(&self) -> String {
+    fn read_output(&self) -> String {
         std::fs::read(&self.output)
             .map(|text| String::from_utf8_lossy(&text).into_owned())
             .unwrap_or_default()
     }
 
     fn last_lines(&self) -> String {
-        let printed = self.printed();
-        let lines: Vec<&str> = printed.lines().collect();
-        lines[lines.len().saturating_sub(SHOWN)..].join("\n")
+        let output = self.read_output();
+        let lines: Vec<&str> = output.lines().collect();
+        lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n")
     }
 }
 
@@ -106,18 +106,18 @@ impl Drop for DevServer {
     fn drop(&mut self) {
         if matches!(self.process.try_wait(), Ok(None)) {
             process_tree::kill(self.process.id());
-            let _ = self.process.wait(); // it was killed just above
+            let _ = self.process.wait(); // killed above
         }
-        let _ = std::fs::remove_dir_all(&self.data); // what stays lies in the system's folder for it
+        let _ = std::fs::remove_dir_all(&self.data); // best effort: it is a temporary directory
     }
 }
 
-/// The address in the banner's first line: `Yunling is ready: http://127.0.0.1:8080   (…)`.
-fn address_in(printed: &str) -> Option<&str> {
-    let (_, from) = printed.split_once(": http://127.0.0.1:")?;
-    let length = from.find(|next: char| !next.is_ascii_digit())?; // absent while it is written
-    let start = printed.len() - from.len() - "http://127.0.0.1:".len();
-    printed.get(start..start + "http://127.0.0.1:".len() + length)
+/// Parses the URL from the banner's first line: `Yunling is ready: http://127.0.0.1:8080 (…)`.
+fn parse_url(output: &str) -> Option<&str> {
+    let (_, from) = output.split_once(": http://127.0.0.1:")?;
+    let length = from.find(|next: char| !next.is_ascii_digit())?; // the line may be incomplete
+    let start = output.len() - from.len() - "http://127.0.0.1:".len();
+    output.get(start..start + "http://127.0.0.1:".len() + length)
 }
 
 #[cfg(test)]
@@ -125,7 +125,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_is_read_once_it_is_printed_whole() {
+    fn parses_url_only_once_fully_printed() {
         let cases = [
             ("", None),
             ("\nYunling is ready: http://127.0.0.1:80", None),
@@ -135,8 +135,8 @@ mod tests {
             ),
             ("\n云铃已就绪: http://127.0.0.1:41234 ", Some("http://127.0.0.1:41234")),
         ];
-        for (printed, address) in cases {
-            assert_eq!(address_in(printed), address, "{printed}");
+        for (output, address) in cases {
+            assert_eq!(parse_url(output), address, "{output}");
         }
     }
 }

@@ -8,8 +8,8 @@ use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// What goes beside the binary, from the root of the clone.
-const CONTENT: &[&str] = &[
+/// The paths packed with the binary, relative to the repository root.
+const PACKED_PATHS: &[&str] = &[
     "deploy",
     "docs",
     "examples",
@@ -22,8 +22,8 @@ const CONTENT: &[&str] = &[
     "CHANGELOG.md",
 ];
 
-/// What building and testing leave inside [`CONTENT`].
-const BUILT: [&str; 5] = ["__pycache__", "node_modules", "dist", "*.egg-info", ".venv"];
+/// Build and test output inside [`PACKED_PATHS`].
+const EXCLUDED_DIRS: [&str; 5] = ["__pycache__", "node_modules", "dist", "*.egg-info", ".venv"];
 
 /// Build and pack a release.
 #[derive(clap::Args)]
@@ -69,8 +69,8 @@ fn split_symbols(binary: &Path, name: &str, out: &Path) -> Result<(PathBuf, Path
     Ok((stripped, symbols))
 }
 
-/// Packs the binary and [`CONTENT`] below one folder `name`. Names are sorted and owners and times
-/// fixed, so that equal content gives an equal archive.
+/// Packs the binary and [`PACKED_PATHS`] under the directory `name`. Entries are sorted and their
+/// owners and times are fixed, so the archive is reproducible.
 fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
     let stage = std::path::absolute(out)?.join(name);
     if stage.exists() {
@@ -80,11 +80,15 @@ fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
     std::fs::create_dir_all(&stage)
         .with_context(|| format!("cannot create {}", stage.display()))?;
     run(Command::new("cp").arg(binary).arg(stage.join("yunling")))?;
-    run(Command::new("cp").args(["-R", "--parents"]).args(CONTENT).arg(&stage).current_dir(root))?;
+    run(Command::new("cp")
+        .args(["-R", "--parents"])
+        .args(PACKED_PATHS)
+        .arg(&stage)
+        .current_dir(root))?;
     let archive = out.join(format!("{name}.tar.gz"));
     run(Command::new("tar")
         .args(["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mtime=@0"])
-        .args(BUILT.map(|folder| format!("--exclude={folder}")))
+        .args(EXCLUDED_DIRS.map(|folder| format!("--exclude={folder}")))
         .args(["--use-compress-program", "gzip -9n", "--create", "--file"])
         .arg(&archive)
         .arg("--directory")
@@ -94,7 +98,7 @@ fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
     Ok(archive)
 }
 
-/// The triple that rustc builds for where nothing else is said.
+/// Returns rustc's default target triple.
 pub(crate) fn host_triple() -> Result<String> {
     let output = Command::new("rustc").arg("-vV").output().context("cannot start rustc")?;
     let text = String::from_utf8_lossy(&output.stdout);
@@ -106,7 +110,7 @@ pub(crate) fn host_triple() -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
@@ -122,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_holds_the_binary_and_the_papers_and_is_the_same_twice() {
+    fn archive_holds_binary_and_docs_and_is_reproducible() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
         let out = std::env::temp_dir().join(format!("yunling-dist-test-{}", std::process::id()));
         std::fs::create_dir_all(&out).unwrap();

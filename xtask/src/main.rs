@@ -1,9 +1,9 @@
-//! The developer's commands: `cargo xtask up`, `cluster`, `test`, `console`, `openapi`, `deps`,
-//! `bench`, `dist`.
+//! Developer commands: `cargo xtask up`, `cluster`, `test`, `console`, `openapi`, `deps`, `bench`
+//! and `dist`.
 //!
-//! Every command that builds uses one profile and one target directory ([`workspace`]), so that
-//! what one of them compiled the next one finds. Its own dependencies are kept few: a fresh machine
-//! compiles this program before anything else happens.
+//! All commands build with the same profile and target directory ([`workspace`]), so they reuse
+//! each other's output. This crate has few dependencies, because a fresh machine must compile it
+//! first.
 
 mod bench;
 mod cluster;
@@ -26,8 +26,8 @@ mod sdk;
 mod suite;
 mod tally;
 mod test;
+mod test_runner;
 mod up;
-mod watched;
 mod workspace;
 
 use anyhow::Result;
@@ -43,7 +43,7 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Provision what is missing, build, and start `yunling dev`; further options go to it
+    /// Install what is missing, build, and start `yunling dev`; other options are passed to it
     Up(up::Up),
     /// Install and start PostgreSQL, Kamailio, nginx and three nodes on this machine
     Cluster(cluster::Cluster),
@@ -55,15 +55,16 @@ enum Command {
     Phonekit,
     /// Write openapi/openapi.json and openapi/error-codes.json from the code
     Openapi(openapi::Openapi),
-    /// Write what the SDKs in openapi/sdk/ have from openapi/openapi.json
+    /// Generate the SDK code in openapi/sdk/ from openapi/openapi.json
     Sdk(sdk::Sdk),
-    /// Check who imports whom, who may name which library, and the length of files
+    /// Check the import rules for crates and libraries, and the length of files
     Deps,
-    /// Measure speed, cost and evenness on this machine, beside another engine if one is given
+    /// Measure speed, cost and packet timing on this machine, compared with another engine if one
+    /// is given
     Bench(bench::Bench),
     /// Build a release and pack it as a tar.gz
     Dist(dist::Dist),
-    /// Print the target directory that all commands share, made safe for this clone
+    /// Print the target directory that all commands share, after claiming it for this clone
     TargetDir,
 }
 

@@ -27,8 +27,8 @@ pub(crate) fn provision(workspace: &Workspace) -> Result<()> {
         .arg(workspace.target_dir().join("tools")))
 }
 
-/// One run of `suites`. Always with `--workspace`: selecting a package would select other features
-/// and compile its dependencies again.
+/// Returns the command that runs `suites`. It always uses `--workspace`, because selecting a
+/// package would change the features and recompile its dependencies.
 pub(crate) fn command(workspace: &Workspace, suites: &[&Suite]) -> Result<Command> {
     let mut command = workspace.cargo("nextest run");
     command.args(["--workspace", "--color=never"]);

@@ -1,5 +1,5 @@
-//! `cargo xtask openapi`: keeps the committed description of the interface equal to the code, and
-//! what the console and the SDKs know of the interface equal to the description.
+//! `cargo xtask openapi`: keeps the committed OpenAPI description in sync with the code, and the
+//! console's and SDKs' generated code in sync with the description.
 
 use crate::console_api;
 use crate::json_drift;
@@ -11,15 +11,15 @@ use serde_json::Value;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// The description of the interface.
+/// The path of the OpenAPI description.
 pub(crate) const DESCRIPTION: &str = "openapi/openapi.json";
 
-/// The committed files and the product's arguments that print each.
+/// The committed files, each with the `yunling` arguments that print it.
 const DOCUMENTS: &[(&str, &[&str])] =
     &[(DESCRIPTION, &["openapi"]), ("openapi/error-codes.json", &["openapi", "--error-codes"])];
 
-/// So many differences of one file are told.
-const TOLD: usize = 40;
+/// The limit applies per file.
+const MAX_REPORTED_DRIFTS: usize = 40;
 
 /// Write or compare the generated documents.
 #[derive(clap::Args)]
@@ -36,7 +36,7 @@ impl Openapi {
         let mut drifted = Vec::new();
         let mut files = Vec::new();
         for (file, arguments) in DOCUMENTS {
-            let text = printed(&binary, arguments)?;
+            let text = generate(&binary, arguments)?;
             if *file == DESCRIPTION {
                 files.extend(console_api::files(&text)?);
                 files.extend(sdk::files(&text)?);
@@ -76,10 +76,10 @@ pub(crate) fn parse(description: &str) -> Result<Value> {
 fn add_accepted_types(value: &mut Value) {
     match value {
         Value::Object(schema) => {
-            if let Some(Value::Array(mut forms)) = schema.remove("x-also-accepts") {
+            if let Some(Value::Array(mut variants)) = schema.remove("x-also-accepts") {
                 let published = ["type", "enum"].iter().filter_map(|key| schema.remove_entry(*key));
-                forms.insert(0, Value::Object(published.collect()));
-                schema.insert("anyOf".to_owned(), forms.into());
+                variants.insert(0, Value::Object(published.collect()));
+                schema.insert("anyOf".to_owned(), variants.into());
             }
             schema.values_mut().for_each(add_accepted_types);
         }
@@ -88,21 +88,22 @@ fn add_accepted_types(value: &mut Value) {
     }
 }
 
-/// What the product prints, with one newline at its end.
-fn printed(binary: &Path, arguments: &[&str]) -> Result<String> {
+/// Runs the binary and returns its JSON output, with one trailing newline.
+fn generate(binary: &Path, arguments: &[&str]) -> Result<String> {
     let output = Command::new(binary)
         .args(arguments)
         .stdin(Stdio::null())
         .stderr(Stdio::inherit())
         .output()
         .with_context(|| format!("cannot start {}", binary.display()))?;
-    let called = format!("`yunling {}`", arguments.join(" "));
+    let command_line = format!("`yunling {}`", arguments.join(" "));
     if !output.status.success() {
-        bail!("{called} failed ({}): see its message above", output.status);
+        bail!("{command_line} failed ({}): see its message above", output.status);
     }
-    let text =
-        String::from_utf8(output.stdout).with_context(|| format!("{called} printed no UTF-8"))?;
-    serde_json::from_str::<Value>(&text).with_context(|| format!("{called} printed no JSON"))?;
+    let text = String::from_utf8(output.stdout)
+        .with_context(|| format!("{command_line} printed no UTF-8"))?;
+    serde_json::from_str::<Value>(&text)
+        .with_context(|| format!("{command_line} printed no JSON"))?;
     Ok(format!("{}\n", text.trim_end()))
 }
 
@@ -113,7 +114,7 @@ fn write(path: &Path, text: &str) -> Result<()> {
     std::fs::write(path, text).with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// Compares byte by byte, and tells the differences by their meaning.
+/// Compares the file with `code` byte for byte, and prints any differences as a JSON diff.
 fn is_current(file: &str, path: &Path, code: &str) -> Result<bool> {
     let Ok(committed) = std::fs::read_to_string(path) else {
         println!("{file} is not committed yet");
@@ -128,15 +129,15 @@ fn is_current(file: &str, path: &Path, code: &str) -> Result<bool> {
         println!("{file} differs");
         return Ok(false);
     };
-    let drifts = json_drift::between(&old, &new);
+    let drifts = json_drift::diff(&old, &new);
     if drifts.is_empty() {
         println!("{file}: only its layout or the order of its keys differs");
     }
-    for drift in drifts.iter().take(TOLD) {
+    for drift in drifts.iter().take(MAX_REPORTED_DRIFTS) {
         println!("{file}: {drift}");
     }
-    if drifts.len() > TOLD {
-        println!("{file}: and {} more differences", drifts.len() - TOLD);
+    if drifts.len() > MAX_REPORTED_DRIFTS {
+        println!("{file}: and {} more differences", drifts.len() - MAX_REPORTED_DRIFTS);
     }
     Ok(false)
 }

@@ -12,7 +12,7 @@ use crate::workspace::Workspace;
 /// Builds PhoneKit if its sources changed since the last build.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
     let root = workspace.root();
-    let hash = sources::hash_of(&root.join(phonekit::SOURCES))?;
+    let hash = sources::hash_inputs(&root.join(phonekit::SOURCES))?;
     let built = root.join(phonekit::EMBEDDED);
     if sources::is_built(&built, &hash) {
         return Ok(());

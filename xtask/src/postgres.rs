@@ -1,5 +1,4 @@
-//! A PostgreSQL server for one run of the tests: in a folder of its own, on a port of its own, with
-//! nothing synced to the disk, thrown away at the end.
+//! A temporary PostgreSQL server for one test run, with its own directory and port, and fsync off.
 
 use crate::provision;
 use anyhow::{Context, Result, bail};
@@ -8,39 +7,38 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// What the tests read to find the server (yunling-store's `test_database`).
-pub(crate) const VARIABLE: &str = "YUNLING_TEST_DATABASE";
-/// The server's own superuser, and the system's user that runs it where we are root.
+/// The environment variable that gives tests the server's URL (yunling-store's `test_database`).
+pub(crate) const URL_ENV_VAR: &str = "YUNLING_TEST_DATABASE";
+/// The database superuser, and the system user that runs the server if xtask runs as root.
 const USER: &str = "postgres";
-const START_LIMIT: Duration = Duration::from_secs(60);
-const STOP_LIMIT: Duration = Duration::from_secs(10);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+const STOP_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A running server; stopped and removed when dropped.
 pub(crate) struct Server {
-    folder: PathBuf,
+    dir: PathBuf,
     port: u16,
     process: Child,
 }
 
 impl Server {
-    /// Makes one and waits until it answers.
+    /// Creates and starts a server, and waits until it is ready.
     pub(crate) fn start() -> Result<Self> {
-        let folder = std::env::temp_dir().join(format!("yunling-postgres-{}", std::process::id()));
-        std::fs::create_dir_all(&folder)
-            .with_context(|| format!("cannot make {}", folder.display()))?;
+        let dir = std::env::temp_dir().join(format!("yunling-postgres-{}", std::process::id()));
+        std::fs::create_dir_all(&dir).with_context(|| format!("cannot make {}", dir.display()))?;
         let is_root = provision::is_root();
         if is_root {
             // PostgreSQL refuses to run as root.
-            must(Command::new("chown").arg(USER).arg(&folder))?;
+            run_checked(Command::new("chown").arg(USER).arg(&dir))?;
         }
-        let data = folder.join("data");
-        let mut init = as_owner(is_root, &program("initdb")?);
+        let data = dir.join("data");
+        let mut init = as_owner(is_root, &find_program("initdb")?);
         init.arg("-D").arg(&data).args(["-U", USER, "-A", "trust", "-E", "UTF8", "--no-sync"]);
-        must(init.stdout(Stdio::null()))?;
+        run_checked(init.stdout(Stdio::null()))?;
         let port = TcpListener::bind(("127.0.0.1", 0))?.local_addr()?.port();
-        let mut serve = as_owner(is_root, &program("postgres")?);
-        serve.arg("-D").arg(&data).args(["-p", &port.to_string(), "-k"]).arg(&folder);
+        let mut serve = as_owner(is_root, &find_program("postgres")?);
+        serve.arg("-D").arg(&data).args(["-p", &port.to_string(), "-k"]).arg(&dir);
         for setting in [
             "listen_addresses=127.0.0.1",
             "max_connections=500",
@@ -50,38 +48,38 @@ impl Server {
         ] {
             serve.args(["-c", setting]);
         }
-        let log = std::fs::File::create(folder.join("log"))?;
+        let log = std::fs::File::create(dir.join("log"))?;
         let process = serve
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
             .context("cannot start postgres")?;
-        let mut server = Self { folder, port, process };
+        let mut server = Self { dir, port, process };
         server.wait_until_ready()?;
         Ok(server)
     }
 
     fn wait_until_ready(&mut self) -> Result<()> {
-        let give_up_at = Instant::now() + START_LIMIT;
+        let deadline = Instant::now() + START_TIMEOUT;
         while !self.psql("SELECT 1").status().is_ok_and(|status| status.success()) {
             let ended = self.process.try_wait()?;
-            if ended.is_some() || Instant::now() > give_up_at {
-                let log = std::fs::read_to_string(self.folder.join("log")).unwrap_or_default();
+            if ended.is_some() || Instant::now() > deadline {
+                let log = std::fs::read_to_string(self.dir.join("log")).unwrap_or_default();
                 bail!("the tests' PostgreSQL server did not start: {log}");
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
 
-    /// Its address, for [`VARIABLE`].
+    /// Returns the URL to put in [`URL_ENV_VAR`].
     pub(crate) fn url(&self) -> String {
         format!("postgres://{USER}@127.0.0.1:{}/postgres", self.port)
     }
 
     fn psql(&self, sql: &str) -> Command {
-        let mut command = Command::new(program("psql").unwrap_or_else(|_| "psql".into()));
+        let mut command = Command::new(find_program("psql").unwrap_or_else(|_| "psql".into()));
         command
             .args(["-q", "-A", "-t", "-X", "-d", &self.url(), "-c", sql])
             .stdin(Stdio::null())
@@ -93,32 +91,32 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        self.ask_to_stop();
-        let give_up_at = Instant::now() + STOP_LIMIT;
-        while matches!(self.process.try_wait(), Ok(None)) && Instant::now() < give_up_at {
-            std::thread::sleep(LOOK_EVERY);
+        self.request_shutdown();
+        let deadline = Instant::now() + STOP_TIMEOUT;
+        while matches!(self.process.try_wait(), Ok(None)) && Instant::now() < deadline {
+            std::thread::sleep(POLL_INTERVAL);
         }
-        // One that has ended was reaped: its number may be somebody else's by now.
+        // An exited process has been reaped, so its PID may have been reused.
         if matches!(self.process.try_wait(), Ok(None)) {
             crate::process_tree::kill(self.process.id());
         }
         let _ = self.process.wait();
-        let _ = std::fs::remove_dir_all(&self.folder);
+        let _ = std::fs::remove_dir_all(&self.dir);
     }
 }
 
 impl Server {
-    /// By a signal that lets it give back its shared memory (postgres(1): fast shutdown).
-    fn ask_to_stop(&self) {
-        let pid = std::fs::read_to_string(self.folder.join("data/postmaster.pid"));
+    /// Sends SIGINT, which lets the server release its shared memory (postgres(1): fast shutdown).
+    fn request_shutdown(&self) {
+        let pid = std::fs::read_to_string(self.dir.join("data/postmaster.pid"));
         if let Some(pid) = pid.as_deref().unwrap_or_default().lines().next() {
             let _ = Command::new("kill").args(["-s", "INT", pid]).status();
         }
     }
 }
 
-/// Where Debian puts the server's programs: not on the PATH.
-fn program(name: &str) -> Result<PathBuf> {
+/// Finds a server program. Debian does not put these on the PATH.
+fn find_program(name: &str) -> Result<PathBuf> {
     provision::find(name).with_context(|| format!("`{name}` of PostgreSQL is missing"))
 }
 
@@ -131,6 +129,6 @@ fn as_owner(is_root: bool, program: &Path) -> Command {
     command
 }
 
-fn must(command: &mut Command) -> Result<()> {
+fn run_checked(command: &mut Command) -> Result<()> {
     crate::workspace::run(command.stdin(Stdio::null()))
 }

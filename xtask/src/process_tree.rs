@@ -1,23 +1,23 @@
-//! Ends a process with everything that it started.
+//! Kills a process tree.
 
 use std::process::{Command, Stdio};
 
-/// Kills a process and its descendants. The descendants are read from `/proc` first: once their
-/// parent is gone they can no longer be told from strangers.
+/// Kills a process and its descendants. The descendants are read from `/proc` first, because they
+/// cannot be identified once their parent is gone.
 pub(crate) fn kill(root_pid: u32) {
     let mut pids = descendants(root_pid, &parents());
     pids.insert(0, root_pid);
     let outcome = Command::new("kill")
         .arg("-KILL")
         .args(pids.iter().map(u32::to_string))
-        .stderr(Stdio::null()) // one of them may have ended by itself meanwhile
+        .stderr(Stdio::null()) // some may have exited already
         .status();
     if let Err(error) = outcome {
         eprintln!("xtask: cannot run `kill` for {pids:?}: {error}");
     }
 }
 
-/// Each process with its parent.
+/// Returns the PID and parent PID of every process.
 fn parents() -> Vec<(u32, u32)> {
     let Ok(entries) = std::fs::read_dir("/proc") else {
         return Vec::new();
@@ -32,7 +32,7 @@ fn parents() -> Vec<(u32, u32)> {
         .collect()
 }
 
-/// The parent's id from `/proc/PID/stat`: `PID (NAME) STATE PARENT …`, where NAME may itself hold
+/// Parses the parent PID from `/proc/PID/stat`: `PID (NAME) STATE PARENT …`. NAME may contain
 /// spaces and parentheses (proc_pid_stat(5)).
 fn parent_in_stat(stat: &str) -> Option<u32> {
     let (_, after_name) = stat.rsplit_once(')')?;
@@ -43,7 +43,7 @@ fn descendants(root: u32, parents: &[(u32, u32)]) -> Vec<u32> {
     let mut found = Vec::new();
     let mut unvisited = vec![root];
     while let Some(parent) = unvisited.pop() {
-        for (pid, _) in parents.iter().filter(|(_, of)| *of == parent) {
+        for (pid, _) in parents.iter().filter(|(_, ppid)| *ppid == parent) {
             found.push(*pid);
             unvisited.push(*pid);
         }
@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn descendants_are_all_generations_and_nobody_else() {
+    fn finds_all_descendants_and_no_others() {
         let parents = [(2, 1), (3, 2), (4, 2), (5, 4), (9, 1)];
         let mut found = descendants(2, &parents);
         found.sort_unstable();

@@ -1,4 +1,4 @@
-//! What a machine needs besides cargo, and how it gets it.
+//! The system tools needed besides cargo, and their installation.
 
 use crate::workspace::run;
 use anyhow::{Result, bail};
@@ -9,35 +9,39 @@ use yunling_web_build::console;
 /// A program that a command needs.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Tool {
-    /// What is looked for on the PATH.
+    /// The executable to find on the PATH.
     pub(crate) program: &'static str,
-    /// Arguments with which it has to succeed, where being there is not enough.
-    pub(crate) answers: &'static [&'static str],
-    /// The Debian packages that bring it.
+    /// If not empty, the program must also succeed with these arguments.
+    pub(crate) probe_args: &'static [&'static str],
+    /// The Debian packages that provide it.
     pub(crate) packages: &'static [&'static str],
-    /// Why we need it, for the person who is asked to install it.
-    pub(crate) why: &'static str,
+    /// Shown to the developer when the tool is missing.
+    pub(crate) purpose: &'static str,
 }
 
 impl Tool {
     const fn new(
         program: &'static str,
         packages: &'static [&'static str],
-        why: &'static str,
+        purpose: &'static str,
     ) -> Self {
-        Self { program, answers: &[], packages, why }
+        Self { program, probe_args: &[], packages, purpose }
     }
 
-    fn is_there(&self) -> bool {
+    fn is_installed(&self) -> bool {
         let Some(file) = find(self.program) else { return false };
         let mut command = Command::new(file);
-        command.args(self.answers).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-        self.answers.is_empty() || command.status().is_ok_and(|status| status.success())
+        command
+            .args(self.probe_args)
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null());
+        self.probe_args.is_empty() || command.status().is_ok_and(|status| status.success())
     }
 }
 
-/// For every build: SQLite and the cryptographic library compile C, with ready-made bindings and
-/// assembly, so that neither cmake nor perl nor libclang is wanted.
+/// For every build. SQLite and the cryptographic library compile C. They ship prebuilt bindings and
+/// assembly, so cmake, perl and libclang are not needed.
 pub(crate) const BUILD: &[Tool] =
     &[Tool::new("cc", &["gcc", "libc6-dev"], "compiles SQLite and the cryptographic library")];
 
@@ -53,9 +57,9 @@ pub(crate) const POSTGRES: Tool = Tool::new(
 
 pub(crate) const PYTHON: Tool = Tool {
     program: "python3",
-    answers: &["-c", "import ensurepip, venv"],
+    probe_args: &["-c", "import ensurepip, venv"],
     packages: &["python3", "python3-venv"],
-    why: "runs the scripts that are written in Python",
+    purpose: "runs the scripts that are written in Python",
 };
 
 const KAMAILIO: Tool = Tool::new("kamailio", &["kamailio"], "is the SIP edge of a cluster");
@@ -95,7 +99,7 @@ pub(crate) const NODE: Tool =
 const CHROMIUM: Tool =
     Tool::new("chromium", &["chromium", "fonts-noto-cjk"], "is the browser of the tests");
 
-/// For the console's journeys.
+/// For the console's browser tests.
 pub(crate) const BROWSER: &[Tool] = &[CHROMIUM, NODE];
 
 /// For PhoneKit's tests with real calls.
@@ -106,14 +110,14 @@ pub(crate) const WEBPHONE: &[Tool] = &[
     Tool::new("turnserver", &["coturn"], "relays a WebPhone's audio"),
 ];
 
-/// For the console where rustup has no standard library for wasm: Debian's compiler with its sources.
+/// For the console, if rustup has no wasm standard library: Debian's compiler and its sources.
 pub(crate) const WASM: &[Tool] = &[Tool::new(
     console::DEBIAN_LINKER,
     console::DEBIAN_PACKAGES,
     "links the console, with Debian's compiler beside it",
 )];
 
-/// For the bench.
+/// For the benchmarks.
 pub(crate) const BENCH: &[Tool] = &[SIPP];
 
 /// For the speech quality benchmark.
@@ -122,18 +126,18 @@ pub(crate) const PESQ: &[Tool] = &[
     Tool::new("python3-config", &["python3-dev"], "comes with the headers that `pesq` is built on"),
 ];
 
-/// For the bench of call records.
+/// For the CDR benchmark.
 pub(crate) const DUMPS: &[Tool] = &[
     Tool::new("sqlite3", &["sqlite3"], "writes a table as CSV, to compare"),
     Tool::new("psql", &["postgresql-client"], "writes a table as CSV, too"),
 ];
 
-/// Debian keeps the PostgreSQL server's programs here, a folder for each version.
-const POSTGRES_VERSIONS: &str = "/usr/lib/postgresql";
-/// Where Debian's package looks whether it is to make and start a server of its own.
-const POSTGRES_CLUSTERS: &str = "/etc/postgresql-common/createcluster.conf";
+/// Debian installs the PostgreSQL server programs here, in one directory per version.
+const POSTGRES_VERSIONS_DIR: &str = "/usr/lib/postgresql";
+/// Controls whether Debian's package creates and starts its own server.
+const POSTGRES_CREATECLUSTER_CONF: &str = "/etc/postgresql-common/createcluster.conf";
 
-/// Packages that start a service when they are installed, with its name.
+/// Packages that start a service on installation, with the service's name.
 const SERVICES: &[(&str, &str)] = &[
     ("nginx-light", "nginx"),
     ("kamailio", "kamailio"),
@@ -141,15 +145,18 @@ const SERVICES: &[(&str, &str)] = &[
     ("coturn", "coturn"),
 ];
 
-/// Sees to it that `tools` are there: installs what is missing with apt where this user may, else
-/// says what to install.
+/// Installs any missing `tools` with apt. If that is not possible for this user, fails with
+/// instructions.
 pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
-    let missing: Vec<&Tool> = tools.iter().filter(|tool| !tool.is_there()).collect();
+    let missing: Vec<&Tool> = tools.iter().filter(|tool| !tool.is_installed()).collect();
     if missing.is_empty() {
         return Ok(());
     }
     for tool in &missing {
-        eprintln!("xtask: `{}` is missing, too old or incomplete; it {}", tool.program, tool.why);
+        eprintln!(
+            "xtask: `{}` is missing, too old or incomplete; it {}",
+            tool.program, tool.purpose
+        );
     }
     let packages: Vec<&str> = missing.iter().flat_map(|tool| tool.packages).copied().collect();
     if !on_path("apt-get") {
@@ -166,7 +173,7 @@ pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
     }
     eprintln!("xtask: installing with apt: {}", packages.join(" "));
     if packages.contains(&"postgresql") {
-        no_server_of_the_package();
+        disable_default_postgres_cluster();
     }
     run(apt().arg("update"))?;
     run(apt().args(["install", "--no-install-recommends"]).args(&packages))?;
@@ -174,7 +181,7 @@ pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
         disable_service(service);
     }
     for tool in missing {
-        if !tool.is_there() {
+        if !tool.is_installed() {
             bail!(
                 "{} did not bring `{}`: install it by hand, then run this command again",
                 tool.packages.join(", "),
@@ -194,13 +201,13 @@ fn apt() -> Command {
     command
 }
 
-/// The tests start a server of their own; one on the usual port would be nobody's. Where this file
-/// cannot be written the package's server runs idle, which hinders nobody.
-fn no_server_of_the_package() {
-    let file = Path::new(POSTGRES_CLUSTERS);
+/// Stops Debian's package from creating a server, because the tests start their own. If the file
+/// cannot be written, that server just runs idle.
+fn disable_default_postgres_cluster() {
+    let file = Path::new(POSTGRES_CREATECLUSTER_CONF);
     if !file.exists()
-        && let Some(folder) = file.parent()
-        && std::fs::create_dir_all(folder).is_ok()
+        && let Some(dir) = file.parent()
+        && std::fs::create_dir_all(dir).is_ok()
     {
         let _ = std::fs::write(file, "create_main_cluster = false\n");
     }
@@ -212,21 +219,21 @@ fn disable_service(name: &str) {
     let _ = Command::new("systemctl").args(["disable", "--now", name]).output();
 }
 
-/// A program on the PATH, in `/usr/sbin`, or among the newest PostgreSQL server's.
+/// Finds a program on the PATH, in `/usr/sbin`, or in the newest PostgreSQL installation.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let versions = std::fs::read_dir(POSTGRES_VERSIONS).into_iter().flatten().flatten();
+    let versions = std::fs::read_dir(POSTGRES_VERSIONS_DIR).into_iter().flatten().flatten();
     let mut servers: Vec<PathBuf> = versions.map(|entry| entry.path().join("bin")).collect();
     servers.sort();
-    let folders = std::env::split_paths(&path)
+    let dirs = std::env::split_paths(&path)
         .chain([PathBuf::from("/usr/sbin")])
         .chain(servers.into_iter().rev());
-    folders.map(|folder| folder.join(program)).find(|file| is_executable(file))
+    dirs.map(|dir| dir.join(program)).find(|file| is_executable(file))
 }
 
 fn on_path(program: &str) -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).any(|folder| is_executable(&folder.join(program)))
+    std::env::split_paths(&path).any(|dir| is_executable(&dir.join(program)))
 }
 
 fn is_executable(file: &Path) -> bool {
@@ -235,7 +242,7 @@ fn is_executable(file: &Path) -> bool {
         .is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)
 }
 
-/// Whether this user may install, and may not run a PostgreSQL server.
+/// Returns whether the user is root, who may install packages but may not run PostgreSQL.
 pub(crate) fn is_root() -> bool {
     Command::new("id").arg("-u").output().is_ok_and(|output| output.stdout.trim_ascii() == b"0")
 }
@@ -252,13 +259,13 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_gives_the_wrong_answer_is_missing() {
-        let sh = |answers| Tool { answers, ..Tool::new("sh", &["dash"], "is everywhere") };
-        assert!(sh(&["-c", "exit 0"]).is_there() && !sh(&["-c", "exit 1"]).is_there());
+    fn tool_that_fails_its_probe_is_missing() {
+        let sh = |probe_args| Tool { probe_args, ..Tool::new("sh", &["dash"], "is everywhere") };
+        assert!(sh(&["-c", "exit 0"]).is_installed() && !sh(&["-c", "exit 1"]).is_installed());
     }
 
     #[test]
-    fn nothing_missing_asks_for_nothing() {
+    fn ensure_succeeds_when_nothing_is_missing() {
         assert!(ensure(&[Tool::new("sh", &["dash"], "is everywhere")]).is_ok());
     }
 }

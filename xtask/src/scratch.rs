@@ -1,31 +1,32 @@
-//! Where tests keep their temporary files.
+//! The directory for the tests' temporary files.
 //!
 //! One fsync on a shared disk can take seconds, and calls wait for their commits. Tests therefore
-//! use memory where the machine has enough.
+//! use memory if the machine has enough.
 
 use std::path::PathBuf;
 use std::process::Command;
 
-const MEMORY: &str = "/dev/shm";
+const SHM_DIR: &str = "/dev/shm";
 const MIN_FREE_KIB: u64 = 4 << 20;
 
-/// `TMPDIR` if it is set, else a folder in memory, else the system's temporary folder.
+/// Returns `TMPDIR` if it is set, else a directory in memory, else the system's temporary
+/// directory.
 pub(crate) fn folder() -> PathBuf {
     let mounts = std::fs::read_to_string("/proc/mounts").unwrap_or_default();
     let in_memory = std::env::var_os("TMPDIR").is_none()
-        && allows_programs(&mounts)
+        && allows_exec(&mounts)
         && free_kib().is_some_and(|free| free >= MIN_FREE_KIB);
-    if in_memory { MEMORY.into() } else { std::env::temp_dir() }
+    if in_memory { SHM_DIR.into() } else { std::env::temp_dir() }
 }
 
 /// Some tests run programs that they have written or installed.
-fn allows_programs(mounts: &str) -> bool {
-    let mount = mounts.lines().rfind(|line| line.split(' ').nth(1) == Some(MEMORY));
+fn allows_exec(mounts: &str) -> bool {
+    let mount = mounts.lines().rfind(|line| line.split(' ').nth(1) == Some(SHM_DIR));
     mount.is_some_and(|line| !line.contains("noexec"))
 }
 
 fn free_kib() -> Option<u64> {
-    let output = Command::new("df").args(["-Pk", MEMORY]).output().ok()?;
+    let output = Command::new("df").args(["-Pk", SHM_DIR]).output().ok()?;
     let table = String::from_utf8(output.stdout).ok()?;
     table.lines().nth(1)?.split_whitespace().nth(3)?.parse().ok()
 }
@@ -41,7 +42,7 @@ mod tests {
             ("tmpfs /dev/shm tmpfs rw 0 0\nshm /dev/shm tmpfs rw,noexec 0 0\n", false),
             ("/dev/vda / ext4 rw 0 0\n", false),
         ] {
-            assert_eq!(allows_programs(mounts), expected, "{mounts}");
+            assert_eq!(allows_exec(mounts), expected, "{mounts}");
         }
     }
 }

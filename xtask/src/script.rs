@@ -1,25 +1,25 @@
-//! Suites that are programs in another language: tests of the SDKs, the examples, the guides, of
-//! what a browser sees. Each has a product of its own to talk to, freshly started.
+//! Test suites in other languages, for the SDKs, examples, guides and browser code. Each runs
+//! against a freshly started server.
 //!
-//! A script is run in the clone's root and finds in its environment:
+//! A script runs in the repository root with this environment:
 //!
-//! | variable | |
+//! | Variable | Value |
 //! |---|---|
-//! | `YUNLING_URL` | where its `yunling dev` answers, with an empty database of its own |
-//! | `YUNLING_DATA` | that product's data folder |
-//! | `YUNLING_OUTPUT` | the file with what it has printed: the banner, then the calls' stories |
-//! | `YUNLING_BIN` | the program, for scripts that start another |
-//! | `YUNLING_TEST_DATABASE` | a PostgreSQL server, if the script asks for one |
-//! | `YUNLING_SOAK` | set for the long form |
+//! | `YUNLING_URL` | the URL of its `yunling dev`, which has an empty database |
+//! | `YUNLING_DATA` | that server's data directory |
+//! | `YUNLING_OUTPUT` | the file with that server's output: the banner, then call event logs |
+//! | `YUNLING_BIN` | the binary, for scripts that start another server |
+//! | `YUNLING_TEST_DATABASE` | a PostgreSQL server, if the script needs one |
+//! | `YUNLING_SOAK` | set for the long form of the tests |
 //!
-//! It prints `FAILED NAME` for each failed test and closes with `N passed, N failed`. For tests in
-//! Python `xtask/python/checks.py` does that, for those of node `xtask/node/reporter.mjs`.
+//! It prints `FAILED NAME` for each failed test and ends with `N passed, N failed`.
+//! `xtask/python/checks.py` does this for Python tests, and `xtask/node/reporter.mjs` for Node.js.
 
 use crate::dev_server::DevServer;
 use crate::packages;
 use crate::provision::{self, NODE, PYTHON, Tool};
 use crate::tally::Tally;
-use crate::watched;
+use crate::test_runner;
 use crate::workspace::Workspace;
 use anyhow::{Context, Result};
 use std::ffi::OsString;
@@ -28,23 +28,22 @@ use std::time::Duration;
 
 const JAVA: Tool = Tool {
     program: "javap",
-    answers: &[
+    probe_args: &[
         "-cp",
         "/usr/share/java/geronimo-annotation-1.3-spec.jar",
         "javax.annotation.Generated",
     ],
     packages: &["default-jdk-headless", "libgeronimo-annotation-1.3-spec-java"],
-    why: "comes with the JDK, which builds the generated Java client with javax.annotation",
+    purpose: "comes with the JDK, which builds the generated Java client with javax.annotation",
 };
 
-/// What scripts in Python may import besides their packages: `checks.py` and the SDK.
+/// Import paths for Python scripts: `checks.py` and the SDK.
 const PYTHON_PATH: &[&str] = &["xtask/python", "openapi/sdk/python/src"];
 
-/// The TypeScript SDK as JavaScript, which its tests and the examples import.
+/// Compiles the TypeScript SDK to JavaScript, which its tests and the examples import.
 const BUILD_SDK: &[&str] =
     &["npm", "--prefix", "openapi/sdk/typescript", "run", "--silent", "build"];
 
-/// The table of them.
 pub(crate) const SCRIPTS: &[Script] = &[
     Script {
         name: "lint",
@@ -179,21 +178,21 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
 ];
 
-/// The `PYTHONPATH` of scripts.
+/// Returns the `PYTHONPATH` for scripts.
 pub(crate) fn python_path(workspace: &Workspace) -> Result<OsString> {
     Ok(std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?)
 }
 
-/// A suite that is a program, or several.
+/// A suite that consists of one or more external commands.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Script {
-    /// What the developer calls it.
+    /// The suite's name on the command line.
     pub(crate) name: &'static str,
-    /// Programs with their arguments, run one after the other.
+    /// Programs with their arguments, run in order.
     commands: &'static [&'static [&'static str]],
-    /// What has to be installed for it.
+    /// The system tools that it needs.
     tools: &'static [Tool],
-    /// Folders with a `package-lock.json`, whose packages it uses.
+    /// Directories with a `package-lock.json` whose packages it uses.
     npm: &'static [&'static str],
     /// The `requirements.txt` with the Python packages that it uses, all pinned.
     python: Option<&'static str>,
@@ -202,7 +201,7 @@ pub(crate) struct Script {
 }
 
 impl Script {
-    /// Installs what it needs, so that a missing package is told before anything is built.
+    /// Installs the suite's dependencies, so that a missing package is reported before any build.
     pub(crate) fn provision(&self, workspace: &Workspace) -> Result<()> {
         provision::ensure(self.tools)?;
         for folder in self.npm {
@@ -214,18 +213,18 @@ impl Script {
         Ok(())
     }
 
-    /// Runs it against a product of its own.
+    /// Runs the suite against a new server.
     pub(crate) fn run(
         &self,
         workspace: &Workspace,
         env: &[(&str, String)],
-        limit: Duration,
+        timeout: Duration,
     ) -> Result<Tally> {
         let server = DevServer::start(&workspace.build_yunling()?)?;
         let python_path = python_path(workspace)?;
         let mut tally = Tally::default();
-        for words in self.commands {
-            let (program, arguments) = words.split_first().context("a command has a program")?;
+        for argv in self.commands {
+            let (program, arguments) = argv.split_first().context("a command has a program")?;
             let mut command = Command::new(program);
             command
                 .args(arguments)
@@ -241,10 +240,10 @@ impl Script {
                 command.env("PATH", packages::path_with(&packages.join("bin"))?);
             }
             command.envs(env.iter().cloned());
-            tally.add(&watched::run(&mut command, limit, Tally::read_script_line)?);
+            tally.add(&test_runner::run(&mut command, timeout, Tally::read_script_line)?);
         }
-        if let Some(end) = server.stop()? {
-            tally.fail(end);
+        if let Some(failure) = server.stop()? {
+            tally.fail(failure);
         }
         Ok(tally)
     }

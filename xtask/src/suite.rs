@@ -17,11 +17,11 @@ pub(crate) const PIPECAT: &str = "pipecat";
 /// The name of the suite of all unit tests.
 const UNIT: &str = "unit";
 
-/// What the second run of a suite, on PostgreSQL, is called.
-const ON_POSTGRES: &str = "_postgres";
+/// Appended to a suite's name for its rerun on PostgreSQL.
+const POSTGRES_SUFFIX: &str = "_postgres";
 
-/// Suites that are run on PostgreSQL as well, and those of their tests: all, or those whose names
-/// hold one of these words. Their code names no database (yunling-store's `test_database`).
+/// Suites that also run on PostgreSQL, each with substrings that select its tests (empty selects
+/// all). Their code is independent of the database (yunling-store's `test_database`).
 const BOTH_DATABASES: &[(&str, &[&str])] = &[
     (
         UNIT,
@@ -55,18 +55,18 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("sip_phones", &["restart"]),
 ];
 
-/// One line of the summary.
+/// A group of tests with one line in the summary.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Suite {
     /// `unit`, or the name of a test binary, test module or script; with `_postgres` for a rerun.
     pub(crate) name: String,
     /// Whether it needs the tests' PostgreSQL server.
     pub(crate) on_postgres: bool,
-    /// What it runs, if it is not a Rust test.
+    /// The script to run; `None` for Rust tests.
     pub(crate) script: Option<&'static Script>,
     /// The integration test binary; `None` for unit tests.
     binary: Option<String>,
-    /// What the names of its tests begin with.
+    /// The prefix of its test names.
     prefix: String,
     /// If not empty, only tests whose names contain one of these.
     pub(crate) filters: &'static [&'static str],
@@ -77,26 +77,26 @@ impl Suite {
         Self { name: name.to_owned(), ..Self::default() }
     }
 
-    fn of_binary(binary: &str) -> Self {
+    fn from_binary(binary: &str) -> Self {
         Self { binary: Some(binary.to_owned()), ..Self::named(binary) }
     }
 
-    fn of_module(binary: &str, module: &str) -> Self {
-        Self { name: module.to_owned(), prefix: format!("{module}::"), ..Self::of_binary(binary) }
+    fn from_module(binary: &str, module: &str) -> Self {
+        Self { name: module.to_owned(), prefix: format!("{module}::"), ..Self::from_binary(binary) }
     }
 
-    fn of_script(script: &'static Script) -> Self {
+    fn from_script(script: &'static Script) -> Self {
         Self { script: Some(script), on_postgres: script.postgres, ..Self::named(script.name) }
     }
 
-    /// Its rerun on PostgreSQL, if it is one of [`BOTH_DATABASES`].
-    fn on_postgres(&self) -> Option<Self> {
+    /// Returns the suite's rerun on PostgreSQL, if it is listed in [`BOTH_DATABASES`].
+    fn postgres_rerun(&self) -> Option<Self> {
         let (_, filters) = BOTH_DATABASES.iter().find(|(name, _)| *name == self.name)?;
-        let name = format!("{}{ON_POSTGRES}", self.name);
+        let name = format!("{}{POSTGRES_SUFFIX}", self.name);
         Some(Self { name, on_postgres: true, filters, ..self.clone() })
     }
 
-    /// The cargo arguments that select its targets.
+    /// Returns the cargo arguments that select the suite's targets.
     pub(crate) fn targets(&self) -> Vec<String> {
         match &self.binary {
             Some(binary) => vec![format!("--test={binary}")],
@@ -104,7 +104,7 @@ impl Suite {
         }
     }
 
-    /// The nextest expression that selects its tests.
+    /// Returns the nextest expression that selects the suite's tests.
     pub(crate) fn filterset(&self) -> String {
         let mut set = match &self.binary {
             Some(binary) => format!("binary(={binary}) & test(/^{}/)", self.prefix),
@@ -116,7 +116,7 @@ impl Suite {
         set
     }
 
-    /// Whether a result of a run that included this suite is one of its own.
+    /// Returns whether a test belongs to this suite, given a run that included the suite.
     pub(crate) fn contains(&self, test: &TestResult) -> bool {
         // Binary IDs: `CRATE`, `CRATE::bin/NAME`, or `CRATE::NAME` for an integration test.
         let binary = test.binary_id.split_once("::").map(|(_, name)| name);
@@ -125,7 +125,8 @@ impl Suite {
     }
 }
 
-/// All suites, from the output of `cargo metadata`: unit tests, integration tests, then scripts.
+/// Lists all suites from the output of `cargo metadata`: unit tests, integration tests, then
+/// scripts.
 pub(crate) fn all(metadata: &Value) -> Result<Vec<Suite>> {
     let packages = metadata["packages"].as_array().context("cargo's metadata lists no packages")?;
     let targets = packages.iter().filter_map(|package| package["targets"].as_array()).flatten();
@@ -133,22 +134,22 @@ pub(crate) fn all(metadata: &Value) -> Result<Vec<Suite>> {
     for target in targets.filter(|target| target["kind"][0] == "test") {
         let binary = target["name"].as_str().context("a test target has no name")?;
         if !SPLIT_BY_MODULE.contains(&binary) {
-            suites.push(Suite::of_binary(binary));
+            suites.push(Suite::from_binary(binary));
             continue;
         }
         let path = target["src_path"].as_str().context("a test target has no source")?;
         let main = std::fs::read_to_string(path).with_context(|| format!("cannot read {path}"))?;
         let modules = main.lines().filter_map(|line| line.split_once("mod ")?.1.strip_suffix(';'));
         let modules = modules.filter(|module| *module != "support");
-        suites.extend(modules.map(|module| Suite::of_module(binary, module)));
+        suites.extend(modules.map(|module| Suite::from_module(binary, module)));
     }
     suites.sort_by(|a, b| a.name.cmp(&b.name));
     suites.insert(0, Suite::named(UNIT));
-    let reruns: Vec<Suite> = suites.iter().filter_map(Suite::on_postgres).collect();
-    Ok(suites.into_iter().chain(reruns).chain(SCRIPTS.iter().map(Suite::of_script)).collect())
+    let reruns: Vec<Suite> = suites.iter().filter_map(Suite::postgres_rerun).collect();
+    Ok(suites.into_iter().chain(reruns).chain(SCRIPTS.iter().map(Suite::from_script)).collect())
 }
 
-/// The wanted ones among `all`, in `all`'s order; all of them where none is named.
+/// Returns the `wanted` suites in the order of `all`, or every suite if `wanted` is empty.
 pub(crate) fn select(all: Vec<Suite>, wanted: &[String]) -> Result<Vec<Suite>> {
     let unknown: Vec<&str> = wanted
         .iter()
@@ -167,7 +168,7 @@ pub(crate) fn select(all: Vec<Suite>, wanted: &[String]) -> Result<Vec<Suite>> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
     use serde_json::json;
@@ -191,8 +192,8 @@ mod tests {
     }
 
     #[test]
-    fn a_suite_knows_how_it_is_run() {
-        let (unit, ladders) = (Suite::named("unit"), Suite::of_module("engine", "ladders"));
+    fn suite_selects_its_targets_and_tests() {
+        let (unit, ladders) = (Suite::named("unit"), Suite::from_module("engine", "ladders"));
         assert_eq!(unit.targets(), ["--lib", "--bins"]);
         assert_eq!(ladders.targets(), ["--test=engine"]);
         assert_eq!(ladders.filterset(), "binary(=engine) & test(/^ladders::/)");
@@ -209,21 +210,21 @@ mod tests {
     }
 
     #[test]
-    fn a_suite_on_postgresql_is_the_same_with_its_own_name() {
-        let here = Suite::of_module("e2e", "calls_notice");
-        let there = here.on_postgres().unwrap();
-        assert_eq!((there.name.as_str(), there.on_postgres), ("calls_notice_postgres", true));
-        assert_eq!(there.filterset(), here.filterset());
-        let unit = Suite::named("unit").on_postgres().unwrap();
+    fn postgres_rerun_has_same_tests_and_own_name() {
+        let original = Suite::from_module("e2e", "calls_notice");
+        let rerun = original.postgres_rerun().unwrap();
+        assert_eq!((rerun.name.as_str(), rerun.on_postgres), ("calls_notice_postgres", true));
+        assert_eq!(rerun.filterset(), original.filterset());
+        let unit = Suite::named("unit").postgres_rerun().unwrap();
         assert!(unit.filterset().starts_with("!kind(test) & test(/api::tests::|"), "{unit:?}");
-        assert_eq!(Suite::named("ladders").on_postgres(), None);
+        assert_eq!(Suite::named("ladders").postgres_rerun(), None);
     }
 
     #[test]
-    fn a_wrong_name_is_refused_with_the_right_ones() {
+    fn unknown_suite_error_lists_known_suites() {
         let error = select(all(&metadata()).unwrap(), &["stroe".into()]).unwrap_err().to_string();
         assert!(error.contains("`stroe`") && error.contains("store, unit_postgres"), "{error}");
         let chosen = select(all(&metadata()).unwrap(), &["store".into()]).unwrap();
-        assert_eq!(chosen, [Suite::of_binary("store")]);
+        assert_eq!(chosen, [Suite::from_binary("store")]);
     }
 }

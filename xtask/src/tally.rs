@@ -1,9 +1,9 @@
-//! What a test run's output says: how many passed, how many failed, and which.
+//! Parses a test run's output into counts and a list of failures.
 
 use std::time::Duration;
 
-/// The most characters of a failure's cause that the summary repeats.
-const CAUSE_LENGTH: usize = 240;
+/// The summary truncates a failure's cause to this length.
+const MAX_CAUSE_CHARS: usize = 240;
 
 /// One test of a nextest run.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub(crate) struct TestResult {
     pub(crate) binary_id: String,
     pub(crate) name: String,
     pub(crate) passed: bool,
-    pub(crate) took: Duration,
+    pub(crate) duration: Duration,
     /// Where a failed test panicked, and the start of its message.
     pub(crate) cause: String,
 }
@@ -26,7 +26,7 @@ impl TestResult {
             binary_id: binary_id.to_owned(),
             name: name.trim().to_owned(),
             passed: status.trim() == "PASS",
-            took: Duration::try_from_secs_f64(seconds.trim().parse().ok()?).ok()?,
+            duration: Duration::try_from_secs_f64(seconds.trim().parse().ok()?).ok()?,
             cause: String::new(),
         })
     }
@@ -34,10 +34,10 @@ impl TestResult {
     /// Reads a line of a failed test's output, which follows its status line.
     fn read_output(&mut self, line: &str) {
         if self.cause.is_empty() {
-            let place = line.split_once(" panicked at ").map_or("", |(_, place)| place);
-            self.cause = place.rsplit('/').next().unwrap_or(place).to_owned();
+            let location = line.split_once(" panicked at ").map_or("", |(_, location)| location);
+            self.cause = location.rsplit('/').next().unwrap_or(location).to_owned();
         } else if self.cause.ends_with(':') {
-            self.cause = shortened(&format!("{} {}", self.cause, line.trim()));
+            self.cause = truncate(&format!("{} {}", self.cause, line.trim()));
         }
     }
 }
@@ -48,7 +48,7 @@ pub(crate) struct Tally {
     pub(crate) passed: u64,
     pub(crate) failed: u64,
     pub(crate) ignored: u64,
-    /// Names of failed tests, or what else went wrong with the run.
+    /// The names of failed tests, and other failures of the run.
     pub(crate) failures: Vec<String>,
     /// The individual Rust tests.
     pub(crate) tests: Vec<TestResult>,
@@ -60,20 +60,19 @@ impl Tally {
     /// Counts one line of nextest's output.
     pub(crate) fn read_line(&mut self, line: &str) {
         if let Some(test) = TestResult::parse(line) {
-            self.count(test);
+            self.add_test(test);
         } else if let Some(test) = self.tests.last_mut().filter(|test| !test.passed) {
             test.read_output(line);
         }
     }
 
-    /// Why the Rust test of this name failed, if it said so.
+    /// Returns the cause of the named Rust test's failure, if it printed one.
     pub(crate) fn cause(&self, name: &str) -> Option<&str> {
         let test = self.tests.iter().find(|test| test.name == name && !test.cause.is_empty());
         test.map(|test| test.cause.as_str())
     }
 
-    /// Counts one Rust test.
-    pub(crate) fn count(&mut self, test: TestResult) {
+    pub(crate) fn add_test(&mut self, test: TestResult) {
         if test.passed {
             self.passed += 1;
         } else {
@@ -82,27 +81,28 @@ impl Tally {
         self.tests.push(test);
     }
 
-    /// The same for a script, which closes with `3 passed, 1 failed` and reports `FAILED NAME`.
+    /// Counts one line of a script's output, which reports `FAILED NAME` and ends with `3 passed, 1
+    /// failed`.
     pub(crate) fn read_script_line(&mut self, line: &str) {
         if let Some(name) = line.strip_prefix("FAILED ") {
             let cause = self.exception.take().map(|exception| format!(": {exception}"));
             self.failures.push(format!("{name}{}", cause.unwrap_or_default()));
         } else if is_exception(line) {
-            self.exception = Some(shortened(line));
-        } else if is_verdict(line) {
+            self.exception = Some(truncate(line));
+        } else if is_summary_line(line) {
             self.passed += count_before(line, " passed");
             self.failed += count_before(line, " failed");
             self.ignored += count_before(line, " skipped");
         }
     }
 
-    /// Counts something that is no test's own verdict (a crash, a hang) as one failure.
-    pub(crate) fn fail(&mut self, what: impl Into<String>) {
+    /// Counts one failure. Also used for a crash or hang outside any test.
+    pub(crate) fn fail(&mut self, description: impl Into<String>) {
         self.failed += 1;
-        self.failures.push(what.into());
+        self.failures.push(description.into());
     }
 
-    /// Adds another run's figures.
+    /// Adds another run's counts and failures.
     pub(crate) fn add(&mut self, other: &Self) {
         self.passed += other.passed;
         self.failed += other.failed;
@@ -110,23 +110,23 @@ impl Tally {
         self.failures.extend(other.failures.iter().cloned());
     }
 
-    /// How many tests came to a verdict.
+    /// Returns the number of tests that passed or failed.
     pub(crate) fn ran(&self) -> u64 {
         self.passed + self.failed
     }
 }
 
-fn shortened(text: &str) -> String {
-    text.chars().take(CAUSE_LENGTH).collect()
+fn truncate(text: &str) -> String {
+    text.chars().take(MAX_CAUSE_CHARS).collect()
 }
 
-/// `AssertionError: …` from Python, or `AssertionError [ERR_ASSERTION]: …` from Node.js.
+/// Matches `AssertionError: …` from Python, or `AssertionError [ERR_ASSERTION]: …` from Node.js.
 fn is_exception(line: &str) -> bool {
     line.split([' ', ':']).next().is_some_and(|word| word.ends_with("Error"))
 }
 
-/// `3 passed, 1 failed` or `3 passed, 1 failed, 2 skipped`, and nothing else.
-fn is_verdict(line: &str) -> bool {
+/// Matches exactly `3 passed, 1 failed` or `3 passed, 1 failed, 2 skipped`.
+fn is_summary_line(line: &str) -> bool {
     let mut parts = line.split(", ").map(|part| part.split_once(' '));
     let mut next_is = |word: &str| match parts.next() {
         Some(Some((number, found))) => found == word && number.parse::<u64>().is_ok(),
@@ -137,7 +137,7 @@ fn is_verdict(line: &str) -> bool {
         && (line.matches(", ").count() == 1 || next_is("skipped"))
 }
 
-/// The number right before `word`, or 0.
+/// Returns the number just before `word`, or 0.
 fn count_before(text: &str, word: &str) -> u64 {
     let Some(end) = text.find(word) else { return 0 };
     let digits = text[..end].bytes().rev().take_while(u8::is_ascii_digit).count();
@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verdict_lines_are_summed_and_failures_named() {
+    fn counts_status_lines_and_names_failures() {
         let cases = [
             ("        PASS [   0.012s] (  3/800) yunling gate::allows", [1, 0, 0], None),
             (
@@ -163,16 +163,16 @@ mod tests {
             ("     Summary [  12.000s] 8 tests run: 5 passed (1 slow), 3 failed", [0, 0, 0], None),
             ("    test gate::refuses ... FAILED", [0, 0, 0], None),
         ];
-        for (line, figures, failure) in cases {
+        for (line, counts, failure) in cases {
             let mut tally = Tally::default();
             tally.read_line(line);
-            assert_eq!([tally.passed, tally.failed, tally.ignored], figures, "{line}");
+            assert_eq!([tally.passed, tally.failed, tally.ignored], counts, "{line}");
             assert_eq!(tally.failures.first().map(String::as_str), failure, "{line}");
         }
     }
 
     #[test]
-    fn a_scripts_verdict_is_a_line_of_its_own() {
+    fn script_summary_must_be_a_whole_line() {
         let cases = [
             ("12 passed, 1 failed", [12, 1, 0]),
             ("12 passed, 0 failed, 3 skipped", [12, 0, 3]),
@@ -180,10 +180,10 @@ mod tests {
             ("12 passed", [0, 0, 0]),
             ("12 passed, 1 failed, 2 of them twice", [0, 0, 0]),
         ];
-        for (line, figures) in cases {
+        for (line, counts) in cases {
             let mut tally = Tally::default();
             tally.read_script_line(line);
-            assert_eq!([tally.passed, tally.failed, tally.ignored], figures, "{line}");
+            assert_eq!([tally.passed, tally.failed, tally.ignored], counts, "{line}");
         }
         let mut tally = Tally::default();
         tally.read_script_line("FAILED a captcha: no answer");

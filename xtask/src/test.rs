@@ -1,16 +1,16 @@
-//! `cargo xtask test`: provision, build once, run once per database, sum up.
+//! `cargo xtask test`: provisions, builds once, runs once per database and prints a summary.
 
 use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
-use crate::{console, nextest, packages, phonekit, provision, scratch, watched};
+use crate::{console, nextest, packages, phonekit, provision, scratch, test_runner};
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
 
 /// A run that takes longer is killed.
-const RUN_LIMIT: Duration = Duration::from_secs(30 * 60);
-const SOAK_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
+const RUN_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const SOAK_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Build and run tests.
 #[derive(clap::Args)]
@@ -29,10 +29,10 @@ pub(crate) struct Test {
     suites: Vec<String>,
 }
 
-struct Ran {
+struct SuiteResult {
     suite: Suite,
     tally: Tally,
-    took: Duration,
+    duration: Duration,
 }
 
 impl Test {
@@ -54,7 +54,7 @@ impl Test {
             provision::ensure(&[provision::PYTHON])?;
         }
         if suites.iter().any(|suite| suite.name == suite::CONSOLE) {
-            console::provision_journeys(workspace)?;
+            console::provision_browser_tests(workspace)?;
         }
         workspace.claim_target_dir()?;
 
@@ -64,7 +64,7 @@ impl Test {
             nextest::provision(workspace)?;
             let started = Instant::now();
             run(nextest::command(workspace, &rust)?.arg("--no-run"))?;
-            println!("\nbuilt the tests in {}", minutes(started.elapsed()));
+            println!("\nbuilt the tests in {}", format_minutes(started.elapsed()));
         }
 
         let started = Instant::now();
@@ -79,19 +79,19 @@ impl Test {
             println!("\n── {}", suite.name);
             let started = Instant::now();
             let env = self.env(server.as_ref().filter(|_| suite.on_postgres));
-            let tally = script.run(workspace, &env, self.limit())?;
-            ran.push(Ran { suite: suite.clone(), tally, took: started.elapsed() });
+            let tally = script.run(workspace, &env, self.timeout())?;
+            ran.push(SuiteResult { suite: suite.clone(), tally, duration: started.elapsed() });
         }
-        println!("\nran the tests in {}", minutes(started.elapsed()));
+        println!("\nran the tests in {}", format_minutes(started.elapsed()));
         if let Some(filter) = &self.filter {
             ran.retain(|ran| ran.tally.ran() > 0);
             if ran.is_empty() {
                 bail!("no test name contains `{filter}`");
             }
         } else {
-            ran.iter_mut().for_each(Ran::fail_if_empty);
+            ran.iter_mut().for_each(SuiteResult::fail_if_empty);
         }
-        close(&ran)
+        print_summary(&ran)
     }
 
     /// Runs `suites` together, and splits the results by suite.
@@ -100,37 +100,37 @@ impl Test {
         workspace: &Workspace,
         suites: &[&Suite],
         server: Option<&Server>,
-    ) -> Result<Vec<Ran>> {
+    ) -> Result<Vec<SuiteResult>> {
         if suites.is_empty() {
             return Ok(Vec::new());
         }
         let mut command = nextest::command(workspace, suites)?;
         command.arg("--no-tests=pass").args(&self.filter);
-        command.env_remove(postgres::VARIABLE).envs(self.env(server));
+        command.env_remove(postgres::URL_ENV_VAR).envs(self.env(server));
         if suites.iter().any(|suite| suite.name == suite::PIPECAT) {
             let requirements = workspace.root().join("examples/pipecat/requirements.txt");
             let environment = packages::python(workspace, &requirements)?;
             command.env("YUNLING_PIPECAT", environment.join("bin/python"));
         }
         if server.is_some() {
-            // Tests of PostgreSQL alone are ignored on SQLite.
+            // PostgreSQL-only tests are ignored on SQLite.
             command.arg("--run-ignored=all");
         }
         if self.soak {
             command.arg("--profile=soak");
         }
-        let whole = watched::run(&mut command, self.limit(), Tally::read_line)?;
-        let of_suite = |suite: &&Suite| {
+        let combined = test_runner::run(&mut command, self.timeout(), Tally::read_line)?;
+        let result_for = |suite: &&Suite| {
             let mut tally = Tally::default();
-            for test in whole.tests.iter().filter(|test| suite.contains(test)) {
-                tally.count(test.clone());
+            for test in combined.tests.iter().filter(|test| suite.contains(test)) {
+                tally.add_test(test.clone());
             }
-            let took = tally.tests.iter().map(|test| test.took).sum();
-            Ran { suite: (*suite).clone(), tally, took }
+            let duration = tally.tests.iter().map(|test| test.duration).sum();
+            SuiteResult { suite: (*suite).clone(), tally, duration }
         };
-        let mut ran: Vec<Ran> = suites.iter().map(of_suite).collect();
+        let mut ran: Vec<SuiteResult> = suites.iter().map(result_for).collect();
         // A failure of the run itself, such as a timeout, belongs to no test.
-        for failure in &whole.failures {
+        for failure in &combined.failures {
             if !ran.iter().any(|ran| ran.tally.failures.contains(failure)) {
                 ran[0].tally.fail(format!("nextest: {failure}"));
             }
@@ -139,18 +139,18 @@ impl Test {
     }
 
     fn env(&self, server: Option<&Server>) -> Vec<(&'static str, String)> {
-        let database = server.map(|server| (postgres::VARIABLE, server.url()));
+        let database = server.map(|server| (postgres::URL_ENV_VAR, server.url()));
         let soak = self.soak.then(|| ("YUNLING_SOAK", "1".to_owned()));
         let scratch = ("TMPDIR", scratch::folder().display().to_string());
         database.into_iter().chain(soak).chain([scratch]).collect()
     }
 
-    fn limit(&self) -> Duration {
-        if self.soak { SOAK_LIMIT } else { RUN_LIMIT }
+    fn timeout(&self) -> Duration {
+        if self.soak { SOAK_TIMEOUT } else { RUN_TIMEOUT }
     }
 }
 
-impl Ran {
+impl SuiteResult {
     /// Catches a suite or filter that a renamed module has left without tests.
     fn fail_if_empty(&mut self) {
         if self.tally.ran() == 0 {
@@ -164,26 +164,26 @@ impl Ran {
     }
 }
 
-/// The closing table and the one line that machines read.
-fn close(ran: &[Ran]) -> Result<()> {
+/// Prints the table of suites and the machine-readable total. Fails if any test failed.
+fn print_summary(ran: &[SuiteResult]) -> Result<()> {
     let width = ran.iter().map(|ran| ran.suite.name.len()).max().unwrap_or(0).max("suite".len());
     let mut sum = Tally::default();
     println!(
         "\n{:width$}  {:>7}  {:>7}  {:>7}  {:>8}",
         "suite", "passed", "failed", "ignored", "time"
     );
-    for Ran { suite, tally, took } in ran {
+    for SuiteResult { suite, tally, duration } in ran {
         println!(
             "{:width$}  {:>7}  {:>7}  {:>7}  {:>8}",
             suite.name,
             tally.passed,
             tally.failed,
             tally.ignored,
-            minutes(*took)
+            format_minutes(*duration)
         );
         sum.add(tally);
     }
-    for Ran { suite, tally, .. } in ran {
+    for SuiteResult { suite, tally, .. } in ran {
         for failure in &tally.failures {
             let cause = tally.cause(failure).map(|cause| format!(": {cause}"));
             println!("failed: {}: {failure}{}", suite.name, cause.unwrap_or_default());
@@ -193,19 +193,19 @@ fn close(ran: &[Ran]) -> Result<()> {
         if sum.ignored > 0 { format!(", {} skipped", sum.ignored) } else { String::new() };
     println!("\n{} passed, {} failed{skipped}", sum.passed, sum.failed);
     if sum.failed > 0 {
-        let again: Vec<&str> = ran
+        let failed_suites: Vec<&str> = ran
             .iter()
             .filter(|ran| ran.tally.failed > 0)
             .map(|ran| ran.suite.name.as_str())
             .collect();
         bail!(
             "tests failed; run only the suites concerned by `cargo xtask test {}`",
-            again.join(" ")
+            failed_suites.join(" ")
         );
     }
     Ok(())
 }
 
-fn minutes(time: Duration) -> String {
+fn format_minutes(time: Duration) -> String {
     format!("{}:{:02} min", time.as_secs() / 60, time.as_secs() % 60)
 }

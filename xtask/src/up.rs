@@ -1,9 +1,9 @@
-//! `cargo xtask up`: from a fresh clone to a running product.
+//! `cargo xtask up`: builds and starts Yunling from a fresh clone.
 
 use crate::console;
 use crate::phonekit;
 use crate::provision;
-use crate::workspace::{Workspace, run, show};
+use crate::workspace::{Workspace, format_command, run};
 use anyhow::{Result, anyhow};
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
@@ -18,8 +18,8 @@ pub(crate) struct Up {
 }
 
 impl Up {
-    /// Returns only if something failed: in success the product takes this process's place, so
-    /// that Ctrl-C and signals reach it directly.
+    /// Returns only on failure: the server replaces this process, so that it receives Ctrl-C and
+    /// signals directly.
     pub(crate) fn run(self, workspace: &Workspace) -> Result<()> {
         provision::ensure(provision::BUILD)?;
         eprintln!(
@@ -42,7 +42,7 @@ impl Up {
         let binary = workspace.build_yunling()?;
         let mut dev = Command::new(&binary);
         dev.arg("dev").args(&self.options);
-        eprintln!("xtask: starting `{}`", show(&dev));
+        eprintln!("xtask: starting `{}`", format_command(&dev));
         let error = dev.exec();
         Err(anyhow!("cannot start {}: {error}", binary.display()))
     }

@@ -1,16 +1,16 @@
-//! Where the workspace stands, which target directory it builds into, and how cargo is called.
+//! The workspace's root, its target directory, and cargo commands.
 
 use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use yunling_web_build::{command, install};
 
-pub(crate) use yunling_web_build::command::{run, show};
+pub(crate) use yunling_web_build::command::{format_command, run};
 
-/// Names the clone that a target directory was last built from.
+/// The file that names the clone that last used the target directory.
 const CLONE_STAMP: &str = ".yunling-clone";
 
-/// This clone of the project and the target directory that it shares with others.
+/// This clone of the repository, and the target directory that it shares with other clones.
 pub(crate) struct Workspace {
     root: PathBuf,
     target_dir: PathBuf,
@@ -18,8 +18,8 @@ pub(crate) struct Workspace {
 }
 
 impl Workspace {
-    /// Finds the workspace from what `cargo xtask` tells its child. Not from what was known at
-    /// compile time: this program may have been built in another clone.
+    /// Finds the workspace from the environment that `cargo xtask` sets. Compile-time paths would
+    /// be wrong if this program was built in another clone.
     pub(crate) fn find() -> Result<Self> {
         let manifest_dir = std::env::var_os("CARGO_MANIFEST_DIR")
             .context("CARGO_MANIFEST_DIR is not set: start this program as `cargo xtask …`")?;
@@ -34,7 +34,7 @@ impl Workspace {
         Ok(Self { root, target_dir, given_binary: None })
     }
 
-    /// The same workspace, with the executable that a `--binary` option names.
+    /// Returns a copy that uses the executable given by a `--binary` option.
     pub(crate) fn with_binary(&self, binary: Option<PathBuf>) -> Result<Self> {
         let resolve = |file: PathBuf| {
             file.canonicalize().with_context(|| format!("--binary {}", file.display()))
@@ -43,27 +43,27 @@ impl Workspace {
         Ok(Self { root: self.root.clone(), target_dir: self.target_dir.clone(), given_binary })
     }
 
-    /// The `yunling` to use instead of building one.
+    /// Returns the `yunling` executable to use instead of building one.
     pub(crate) fn given_binary(&self) -> Option<&Path> {
         self.given_binary.as_deref()
     }
 
-    /// The root of the clone.
     pub(crate) fn root(&self) -> &Path {
         &self.root
     }
 
-    /// Where cargo's children build: `$CARGO_TARGET_DIR`, else a folder in the user's cache, so
-    /// that a fresh clone finds the dependencies compiled.
+    /// Returns `$CARGO_TARGET_DIR`, or else a directory in the user's cache, so that a fresh clone
+    /// reuses the compiled dependencies.
     pub(crate) fn target_dir(&self) -> &Path {
         &self.target_dir
     }
 
-    /// A cargo command in the workspace's root, on the shared target directory.
+    /// Returns a cargo command that runs in the workspace root and uses the shared target
+    /// directory.
     pub(crate) fn cargo(&self, subcommand: &str) -> Command {
         let mut command = command::cargo(&self.root, &self.target_dir);
         // xtask builds the console and PhoneKit itself, where a command needs them.
-        command.args(subcommand.split(' ')).env(install::SKIP, "1");
+        command.args(subcommand.split(' ')).env(install::SKIP_ENV_VAR, "1");
         if std::env::var_os("CI").is_some() && subcommand != "clean" {
             command.arg("--locked");
         }
@@ -72,10 +72,10 @@ impl Workspace {
 
     /// Makes the target directory safe for this clone.
     ///
-    /// Cargo tells a workspace's crates apart by their paths inside the workspace and judges their
-    /// freshness by file times. In a directory shared by two clones it could therefore take the
-    /// other clone's crates for ours. Whenever the clone changes, our own crates are removed; the
-    /// dependencies, which are nearly all of the work, stay.
+    /// Cargo identifies workspace crates by their relative paths and checks freshness by file
+    /// times, so in a shared directory it could reuse another clone's output. When the clone
+    /// changes, this cleans the workspace's crates. The dependencies, which are most of the build,
+    /// remain.
     pub(crate) fn claim_target_dir(&self) -> Result<()> {
         std::fs::create_dir_all(&self.target_dir).with_context(|| {
             format!(
@@ -84,16 +84,16 @@ impl Workspace {
             )
         })?;
         let stamp = self.target_dir.join(CLONE_STAMP);
-        let here = self.root.to_string_lossy();
+        let this_clone = self.root.to_string_lossy();
         match std::fs::read_to_string(&stamp) {
-            Ok(clone) if clone == here => return Ok(()),
+            Ok(clone) if clone == this_clone => return Ok(()),
             Ok(clone) => {
                 eprintln!(
                     "xtask: the target directory was last used by {clone}; our own crates are built anew"
                 );
                 for profile in ["dev", "release"] {
                     let mut clean = self.cargo("clean");
-                    // its stdout is `target-dir`'s answer to a script
+                    // Scripts parse the stdout of `target-dir`, so keep it clean.
                     clean
                         .args(["--quiet", "--workspace", "--profile", profile])
                         .stdout(Stdio::null());
@@ -102,24 +102,24 @@ impl Workspace {
             }
             Err(_) => {}
         }
-        std::fs::write(&stamp, here.as_bytes())
+        std::fs::write(&stamp, this_clone.as_bytes())
             .with_context(|| format!("cannot write {}", stamp.display()))
     }
 
-    /// Builds the product's binary in the profile of development and returns where it is.
+    /// Builds the `yunling` binary with the dev profile and returns its path.
     pub(crate) fn build_yunling(&self) -> Result<PathBuf> {
         self.claim_target_dir()?;
-        // With `--package` other features were chosen, and dependencies compiled once more.
+        // `--package` would select other features and recompile dependencies.
         run(self.cargo("build").args(["--workspace", "--bin", "yunling"]))?;
         Ok(self.binary("debug"))
     }
 
-    /// Where cargo puts the product's binary for a profile's directory (`debug`, `release`).
+    /// Returns the path of the `yunling` binary in a profile's directory (`debug`, `release`).
     pub(crate) fn binary(&self, profile_dir: &str) -> PathBuf {
         self.target_dir.join(profile_dir).join(format!("yunling{}", std::env::consts::EXE_SUFFIX))
     }
 
-    /// `cargo metadata` as JSON, with what `arguments` select.
+    /// Runs `cargo metadata` with extra `arguments` and returns its JSON.
     pub(crate) fn metadata(&self, arguments: &[&str]) -> Result<serde_json::Value> {
         let output = self
             .cargo("metadata")

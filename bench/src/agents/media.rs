@@ -51,7 +51,7 @@ impl Leg {
             socket.send_to(&[header.as_flattened(), &AUDIO].concat(), node)?;
             let mut buffer = [0; 2_048];
             while let Ok(length) = socket.recv(&mut buffer) {
-                leg.hear(&buffer[..length]);
+                leg.count_frame(&buffer[..length]);
             }
             Ok(())
         });
@@ -91,7 +91,7 @@ impl Leg {
                 Output::Transmit(packet) => {
                     socket.send_to(&packet.contents, packet.destination)?;
                 }
-                Output::Event(Event::RtpPacket(packet)) => self.hear(&packet.payload),
+                Output::Event(Event::RtpPacket(packet)) => self.count_frame(&packet.payload),
                 Output::Event(_) => {}
                 Output::Timeout(_) => {
                     let Ok((length, from)) = socket.recv_from(&mut buffer) else { return Ok(()) };
@@ -108,13 +108,13 @@ impl Leg {
         Ok(socket)
     }
 
-    fn hear(&self, bytes: &[u8]) {
+    fn count_frame(&self, bytes: &[u8]) {
         self.frames_heard.fetch_add(bytes.ends_with(&AUDIO).into(), Ordering::Relaxed);
     }
 
     fn every_frame(
         self: Arc<Self>,
-        mut act: impl FnMut(&Self, u32) -> Result<()> + Send + 'static,
+        mut on_frame: impl FnMut(&Self, u32) -> Result<()> + Send + 'static,
     ) {
         spawn(async move {
             let mut frame = u32::try_from(self.epoch.elapsed().as_millis() / u128::from(FRAME_MS))?;
@@ -122,7 +122,7 @@ impl Leg {
                 frame += 1;
                 tokio::time::sleep_until(self.epoch + Duration::from_millis(FRAME_MS) * frame)
                     .await;
-                act(&self, frame)?;
+                on_frame(&self, frame)?;
             }
         });
     }

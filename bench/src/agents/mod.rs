@@ -20,11 +20,11 @@ use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 use self::cti::Cti;
 use self::media::Leg;
 use self::phone::{Phone, Transport};
+use crate::control;
 use crate::latency::Latencies;
-use crate::told;
 
 const EVENT_INTERVAL: Duration = Duration::from_millis(5);
-const POLL: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 type WebSocket = WebSocketStream<TcpStream>;
 
@@ -56,26 +56,26 @@ struct Agent {
 impl Agents {
     #[tokio::main(worker_threads = 1)]
     pub(crate) async fn run(self) -> Result<()> {
-        told::tell(&json!({ "at": "ready" }));
+        control::emit(&json!({ "at": "ready" }));
         let (mut agents, epoch) = (Vec::new(), Instant::now());
         // Blocks only the main thread; connections and media run on the worker.
-        for order in told::lines() {
-            let answer = match order.split(' ').collect::<Vec<_>>()[..] {
+        for command in control::lines() {
+            let reply = match command.split(' ').collect::<Vec<_>>()[..] {
                 ["login", number, token] => {
                     let leg = Arc::new(Leg::new(self.address, epoch, agents.len()));
                     agents.push(self.login(number, token, leg).await?);
                     json!({ "at": "signed_in" })
                 }
-                ["call"] => call(&agents).await?,
+                ["call"] => call_in_pairs(&agents).await?,
                 ["report"] => {
                     let now_ms = epoch.elapsed().as_millis();
                     let legs = agents.iter().map(|agent| (now_ms, agent.leg.heard_ms()));
                     json!({ "at": "report", "legs": legs.collect::<Vec<_>>() })
                 }
-                ["events", count] => events(&agents, count.parse()?).await?,
-                _ => bail!("unknown order {order:?}"),
+                ["events", count] => time_events(&agents, count.parse()?).await?,
+                _ => bail!("unknown order {command:?}"),
             };
-            told::tell(&answer);
+            control::emit(&reply);
         }
         Ok(())
     }
@@ -126,19 +126,19 @@ fn spawn(task: impl Future<Output = Result<()>> + Send + 'static) {
     });
 }
 
-async fn call(agents: &[Agent]) -> Result<Value> {
+async fn call_in_pairs(agents: &[Agent]) -> Result<Value> {
     for [caller, callee] in agents.as_chunks().0 {
         caller.cti.request("callOut", json!({ "userNumber": callee.number })).await?;
-        sleep(POLL).await;
+        sleep(POLL_INTERVAL).await;
     }
     while agents.iter().any(|agent| agent.leg.heard_ms() == 0) {
-        sleep(POLL).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(json!({ "at": "talking" }))
 }
 
 /// Times each event from when its request was due, so that a stall counts for all that it delays.
-async fn events(agents: &[Agent], count: u32) -> Result<Value> {
+async fn time_events(agents: &[Agent], count: u32) -> Result<Value> {
     let changes =
         ["pause", "ready"].into_iter().flat_map(|op| agents.iter().map(move |agent| (agent, op)));
     // Leaves time to set up the timers.
@@ -149,6 +149,6 @@ async fn events(agents: &[Agent], count: u32) -> Result<Value> {
         agent.cti.request(op, json!({})).await.map(|_| due.elapsed())
     });
     let mut latencies = Latencies::default();
-    try_join_all(timed).await?.into_iter().for_each(|took| latencies.add(took));
+    try_join_all(timed).await?.into_iter().for_each(|latency| latencies.add(latency));
     Ok(json!({ "at": "timed", "latency": latencies.summary() }))
 }

@@ -87,8 +87,8 @@ impl Phone {
              uri=\"sip:{domain}\", response=\"{response}\", algorithm=MD5, qop=auth, \
              nc=00000001, cnonce=\"bench\"\r\n"
         );
-        let answer = self.send_register(domain, 2, &authorization).await?;
-        ensure!(answer.starts_with("SIP/2.0 200"), "REGISTER was answered {answer}");
+        let reply = self.send_register(domain, 2, &authorization).await?;
+        ensure!(reply.starts_with("SIP/2.0 200"), "REGISTER was answered {reply}");
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! A batch from its request to its last callback, with or without captchas beside it.
+//! Measures a batch from its request to its last callback, with or without concurrent captchas.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -7,65 +7,67 @@ use anyhow::{Context as _, Result, ensure};
 use parking_lot::Mutex;
 use serde_json::json;
 
-use super::{CAPTCHAS, Captcha, Seen};
+use super::{CAPTCHA_PREFIX, Captcha, CarrierLog};
 use crate::latency::Latencies;
-use crate::{callbacks, told};
+use crate::{callbacks, control};
 
 /// The run fails if no callback arrives for this long.
-const QUIET: Duration = Duration::from_secs(60);
+const CALLBACK_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Captcha {
     /// Sends at most `--captchas`, and only while the batch is being dialled.
     pub(super) async fn measure_whole_batch(
         self,
-        receive: SocketAddr,
-        seen: &Mutex<Seen>,
+        callback_addr: SocketAddr,
+        seen: &Mutex<CarrierLog>,
     ) -> Result<()> {
-        let callbacks = callbacks::listen(receive).await?;
+        let callbacks = callbacks::listen(callback_addr).await?;
         let numbers: Vec<String> = (0..self.batch).map(|n| format!("138{n:08}")).collect();
-        let answer = self.ask("BatchVoiceNotices", &self.notice(&numbers.join(","))).await?;
-        ensure!(answer["statusCode"] == "0", "the batch was refused: {answer}");
+        let response =
+            self.post_operation("BatchVoiceNotices", &self.notice_body(&numbers.join(","))).await?;
+        ensure!(response["statusCode"] == "0", "the batch was refused: {response}");
 
         let mut pace = tokio::time::interval(Duration::from_secs_f64(1.0 / self.per_s));
-        let (mut asked, mut received, mut received_at) = (Vec::new(), 0, Instant::now());
-        while received < numbers.len() + asked.len() {
+        let (mut requested, mut received, mut received_at) = (Vec::new(), 0, Instant::now());
+        while received < numbers.len() + requested.len() {
             pace.tick().await;
             let is_dialling = (1..numbers.len()).contains(&seen.lock().batch_calls);
-            if is_dialling && asked.len() < self.captchas as usize {
-                let (to, at) = (format!("{CAPTCHAS}{:07}", asked.len()), Instant::now());
+            if is_dialling && requested.len() < self.captchas as usize {
+                let (to, at) = (format!("{CAPTCHA_PREFIX}{:07}", requested.len()), Instant::now());
                 let body = json!({ "appid": self.appid, "to": to, "code": "1234" });
-                let answer = self.ask("VoiceCaptchas", &body).await?;
-                ensure!(answer["statusCode"] == "0", "a captcha was refused: {answer}");
-                asked.push((to, at));
+                let response = self.post_operation("VoiceCaptchas", &body).await?;
+                ensure!(response["statusCode"] == "0", "a captcha was refused: {response}");
+                requested.push((to, at));
             }
             let count = callbacks.first_at.lock().len();
             if count > received {
                 (received, received_at) = (count, Instant::now());
             }
-            ensure!(received_at.elapsed() < QUIET, "callbacks stopped after {received}");
+            ensure!(received_at.elapsed() < CALLBACK_TIMEOUT, "callbacks stopped after {received}");
         }
 
         let (seen, called_back) = (seen.lock(), callbacks.first_at.lock());
         let (mut lags, mut invites) = (Latencies::default(), Latencies::default());
         for number in &numbers {
-            if let Some((ended, told)) = seen.ended.get(number).zip(called_back.get(number)) {
-                lags.add(told.saturating_duration_since(*ended));
+            if let Some((ended, notified_at)) = seen.ended.get(number).zip(called_back.get(number))
+            {
+                lags.add(notified_at.saturating_duration_since(*ended));
             }
         }
-        for (to, at) in &asked {
+        for (to, at) in &requested {
             invites.add(*seen.invited.get(to).context("a captcha was not dialled")? - *at);
         }
         let first = numbers.iter().filter_map(|number| seen.invited.get(number)).min();
         let last = numbers.iter().filter_map(|number| called_back.get(number)).max();
         let (first, last) = first.zip(last).context("the batch was not dialled")?;
-        told::tell(&json!({
+        control::emit(&json!({
             "at": "measured",
             "calls": numbers.len(),
             "completed": lags.count(),
             "calls_per_s": numbers.len() as f64 / (*last - *first).as_secs_f64(),
             "callback_p50_ms": lags.quantile_ms(0.5),
             "callback_p99_ms": lags.quantile_ms(0.99),
-            "captchas": asked.len(),
+            "captchas": requested.len(),
             "captcha_p50_ms": invites.quantile_ms(0.5),
             "captcha_p99_ms": invites.quantile_ms(0.99),
         }));

@@ -1,7 +1,8 @@
-//! `yunling-console-bundle WASM CONSOLE OUT`: makes of the compiled console what a browser loads.
+//! `yunling-console-bundle WASM CONSOLE OUT`: bundles the compiled console for the browser.
 //!
-//! Binds the wasm to its JavaScript, names every file by its contents so that browsers may keep it for
-//! ever, and compresses each once, as well as can be, so that the server never has to.
+//! Generates the JavaScript bindings, adds a content hash to each file name so that browsers can
+//! cache it indefinitely, and precompresses each file at the highest level so that the server does
+//! not have to.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -11,8 +12,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
-/// Where the server serves the files.
-const FOLDER: &str = "/assets";
+/// The URL path under which the files are served.
+const ASSETS_PATH: &str = "/assets";
 
 fn main() -> Result<()> {
     let arguments: Vec<PathBuf> = std::env::args_os().skip(1).map(PathBuf::from).collect();
@@ -25,10 +26,10 @@ fn main() -> Result<()> {
     fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
 
     let (glue, wasm) = bind(wasm)?;
-    let wasm = write(out, "console.wasm", &wasm)?;
-    let glue = write(out, "console.js", glue.as_bytes())?;
-    let style = write(out, "console.css", &styles(&console.join("style"))?)?;
-    let icon = write(out, "icon.svg", &read(&console.join("icon.svg"))?)?;
+    let wasm = write_asset(out, "console.wasm", &wasm)?;
+    let glue = write_asset(out, "console.js", glue.as_bytes())?;
+    let style = write_asset(out, "console.css", &concat_styles(&console.join("style"))?)?;
+    let icon = write_asset(out, "icon.svg", &read(&console.join("icon.svg"))?)?;
     let fill = |file: &str, names: &[(&str, &str)]| -> Result<String> {
         let mut text = String::from_utf8(read(&console.join(file))?)?;
         for (name, address) in names {
@@ -37,14 +38,14 @@ fn main() -> Result<()> {
         Ok(text)
     };
     let start = fill("start.js", &[("wasm", &wasm), ("glue", &glue)])?;
-    let start = write(out, "start.js", start.as_bytes())?;
+    let start = write_asset(out, "start.js", start.as_bytes())?;
     let names =
         [("wasm", &*wasm), ("glue", &glue), ("style", &style), ("icon", &icon), ("start", &start)];
     fs::write(out.join("index.html"), fill("index.html", &names)?)?;
     Ok(())
 }
 
-/// The module's JavaScript and the module itself as the browser takes it.
+/// Runs wasm-bindgen and returns the JavaScript glue and the processed module.
 fn bind(wasm: &Path) -> Result<(String, Vec<u8>)> {
     let mut bound = Bindgen::new()
         .input_path(wasm)
@@ -64,8 +65,8 @@ fn bind(wasm: &Path) -> Result<(String, Vec<u8>)> {
     Ok((bound.js().to_owned(), bound.wasm_mut().emit_wasm()))
 }
 
-/// All style sheets, in the order of their names.
-fn styles(folder: &Path) -> Result<Vec<u8>> {
+/// Concatenates all stylesheets in file name order.
+fn concat_styles(folder: &Path) -> Result<Vec<u8>> {
     let mut files = fs::read_dir(folder)
         .with_context(|| format!("cannot list {}", folder.display()))?
         .map(|entry| Ok(entry?.path()))
@@ -74,22 +75,22 @@ fn styles(folder: &Path) -> Result<Vec<u8>> {
     files.iter().map(|file| read(file)).collect::<Result<Vec<_>>>().map(|texts| texts.concat())
 }
 
-/// Writes a file under a name that tells its contents; returns where the server has it.
-fn write(out: &Path, name: &str, bytes: &[u8]) -> Result<String> {
+/// Writes Brotli and gzip copies of a file under a content-hashed name and returns its URL path.
+fn write_asset(out: &Path, name: &str, bytes: &[u8]) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     bytes.hash(&mut hasher);
     let (stem, extension) = name.split_once('.').context("a name has an extension")?;
     let name = format!("{stem}-{:016x}.{extension}", hasher.finish());
 
-    let mut small = Vec::new();
-    let best = brotli::enc::BrotliEncoderParams { quality: 11, lgwin: 22, ..Default::default() };
-    brotli::BrotliCompress(&mut &*bytes, &mut small, &best)?;
-    fs::write(out.join(format!("{name}.br")), &small)?;
+    let mut compressed = Vec::new();
+    let params = brotli::enc::BrotliEncoderParams { quality: 11, lgwin: 22, ..Default::default() };
+    brotli::BrotliCompress(&mut &*bytes, &mut compressed, &params)?;
+    fs::write(out.join(format!("{name}.br")), &compressed)?;
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());
     gzip.write_all(bytes)?;
     fs::write(out.join(format!("{name}.gz")), gzip.finish()?)?;
-    println!("{:>9} → {:>8}  {name}", bytes.len(), small.len());
-    Ok(format!("{FOLDER}/{name}"))
+    println!("{:>9} → {:>8}  {name}", bytes.len(), compressed.len());
+    Ok(format!("{ASSETS_PATH}/{name}"))
 }
 
 fn read(file: &Path) -> Result<Vec<u8>> {

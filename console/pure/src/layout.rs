@@ -30,8 +30,8 @@ pub struct Layout {
     pub edges: Vec<(String, Point)>,
 }
 
-fn char_width(letter: char) -> f64 {
-    if letter < '\u{2000}' { 7.0 } else { 12.5 }
+fn char_width(ch: char) -> f64 {
+    if ch < '\u{2000}' { 7.0 } else { 12.5 }
 }
 
 /// The estimated width of a label with its padding.
@@ -41,8 +41,8 @@ pub fn label_width(text: &str) -> f64 {
 
 /// Shortens a text to about `width`, because SVG has no `text-overflow`.
 pub fn clip(text: &str, mut width: f64) -> String {
-    let end = text.find(|letter| {
-        width -= char_width(letter);
+    let end = text.find(|ch| {
+        width -= char_width(ch);
         width < 0.0
     });
     end.map_or_else(|| text.to_owned(), |end| format!("{}…", &text[..end]))
@@ -54,15 +54,15 @@ pub fn layout(count: usize, edges: &[Edge]) -> Layout {
         return Layout::default();
     }
     let id = |node: usize| format!("n{node:05}");
-    // Loops are drawn here, in extra room beside their node.
-    let room = |node: usize| {
+    // Self-loops are drawn by this function, in extra space beside their node.
+    let loop_width = |node: usize| {
         let own = edges.iter().find(|edge| edge.from == node && edge.to == node);
         own.map_or(0.0, |edge| LOOP + label_width(&edge.label))
     };
     let options = GraphOptions { directed: true, multigraph: true, compound: true };
     let mut graph = Graph::with_options(options);
     for node in 0..count {
-        let (width, height) = (NODE_WIDTH + 2.0 * room(node), NODE_HEIGHT);
+        let (width, height) = (NODE_WIDTH + 2.0 * loop_width(node), NODE_HEIGHT);
         graph.set_node(id(node), Some(NodeLabel { width, height, ..NodeLabel::default() }));
     }
     for edge in edges.iter().filter(|edge| edge.from != edge.to) {

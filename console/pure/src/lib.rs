@@ -1,30 +1,30 @@
-//! What of the console needs no browser, so that its tests need none either.
+//! Console logic that needs no browser, so that it can be tested natively.
 
-mod difference;
+mod diff;
 pub mod flow;
+mod highlight;
 pub mod layout;
 pub mod lists;
-mod marked;
-mod named;
 mod national;
 mod order;
-mod place;
+mod pointer;
+mod resource_name;
 mod rows;
 mod search;
 mod short_id;
 mod sse;
 mod wav;
-mod wave;
+mod waveform;
 
-pub use difference::{Line, difference};
-pub use marked::{Piece, marked};
-pub use named::named;
+pub use diff::{DiffLine, diff_lines};
+pub use highlight::{TokenKind, tokenize};
 pub use national::national;
-pub use order::in_order;
-pub use place::{enter, field_at, put, rename, take_out, tidy};
+pub use order::traversal_order;
+pub use pointer::{field_path, put, remove, rename, set_input, tidy};
+pub use resource_name::resource_name;
 pub use rows::{duplicate_rows, push_row, renamed_row, row_name, rows};
 pub use search::{is_phone_number, is_suffix};
 pub use short_id::short_id;
-pub use sse::event;
-pub use wav::wav;
-pub use wave::outline;
+pub use sse::parse_sse_event;
+pub use wav::encode_wav;
+pub use waveform::waveform_peaks;

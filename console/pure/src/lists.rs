@@ -1,30 +1,30 @@
 //! Contact lists: the columns that a message names, the template file and pasted text.
 
-/// Each stretch of literal text, with the `{name}` that follows it.
-fn stretches(template: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
+/// Splits a template into literal segments, each with the `{name}` that follows it.
+fn segments(template: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     template.split_inclusive('}').map(|part| {
         let named = part.strip_suffix('}').and_then(|part| part.rsplit_once('{'));
         named.map_or((part, None), |(text, name)| (text, Some(name.trim())))
     })
 }
 
-/// The `{name}`s in these texts, each once, in order.
+/// Returns the distinct `{name}` placeholders of the templates, in order.
 pub fn columns<'a>(templates: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
-    for name in templates.flat_map(stretches).filter_map(|(_, name)| name) {
-        if !names.iter().any(|known| known == name) {
+    for name in templates.flat_map(segments).filter_map(|(_, name)| name) {
+        if !names.iter().any(|entries| entries == name) {
             names.push(name.to_owned());
         }
     }
     names
 }
 
-/// A text with each `{name}` replaced by its value.
+/// Replaces each `{name}` with its value.
 pub fn fill(template: &str, value: impl Fn(&str) -> String) -> String {
     let filled = |(text, name): (&str, Option<&str>)| {
         text.to_owned() + &name.map(&value).unwrap_or_default()
     };
-    stretches(template).map(filled).collect()
+    segments(template).map(filled).collect()
 }
 
 /// A CSV file with only a header, because a forgotten sample row would be dialled. The byte order
@@ -38,11 +38,11 @@ pub fn template(columns: &[String]) -> String {
     format!("\u{feff}{}\r\n", columns.iter().map(cell).collect::<Vec<_>>().join(","))
 }
 
-/// Pasted text as a list file. A table stays as it is; a run of numbers gets a line for each.
-pub fn pasted(text: &str) -> String {
+/// Converts pasted text to a list file. A table is unchanged; a run of numbers is split into lines.
+pub fn normalise_pasted(text: &str) -> String {
     let cells = text.split([',', '，', '、', ';', '；', '\t', '\r', '\n']).map(str::trim);
     let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
-    let has_digits = |cell: &str| cell.chars().filter(|letter| letter.is_numeric()).count() >= 5;
+    let has_digits = |cell: &str| cell.chars().filter(|ch| ch.is_numeric()).count() >= 5;
     let is_table = text.contains(char::is_alphabetic) && !cells.iter().all(|cell| has_digits(cell));
     if is_table || text.contains('\t') { text.to_owned() } else { cells.join("\n") }
 }
@@ -66,9 +66,12 @@ mod tests {
 
     #[test]
     fn a_pasted_run_of_numbers_becomes_lines_and_a_table_stays() {
-        assert_eq!(pasted("138 0010 0001，010-80001001; 12\n"), "138 0010 0001\n010-80001001\n12");
+        assert_eq!(
+            normalise_pasted("138 0010 0001，010-80001001; 12\n"),
+            "138 0010 0001\n010-80001001\n12"
+        );
         for table in ["号码,金额\n13800100001,12", "13800100001\t12000"] {
-            assert_eq!(pasted(table), table);
+            assert_eq!(normalise_pasted(table), table);
         }
     }
 }

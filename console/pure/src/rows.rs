@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 /// Separates position and name. No stored text contains it.
 const SEPARATOR: char = '\0';
 
-/// The name in a key.
+/// Returns a key without its position prefix.
 pub fn row_name(key: &str) -> &str {
     key.split_once(SEPARATOR).map_or(key, |(_, name)| name)
 }
@@ -34,13 +34,14 @@ pub fn rows(map: &Map<String, Value>, first: &str) -> Map<String, Value> {
         return map.clone();
     }
     let mut rows = Map::new();
-    for name in crate::in_order(map, first) {
+    for name in crate::traversal_order(map, first) {
         push_row(&mut rows, &name, map[&name].clone());
     }
     rows
 }
 
-/// The places, at or below `at`, of maps in which two rows have one name. Saving would drop one.
+/// Returns the pointers, at or below `at`, of maps in which two rows have the same name. Saving
+/// would drop one.
 pub fn duplicate_rows(value: &Value, at: &str) -> Vec<String> {
     let Value::Object(map) = value else { return Vec::new() };
     let names: BTreeSet<&str> = map.keys().map(|key| row_name(key)).collect();

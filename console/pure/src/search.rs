@@ -1,4 +1,4 @@
-//! What a text in a search field is taken for.
+//! Classifies the text typed into a search field.
 
 /// Whether the text is the last digits of a number rather than a whole one.
 pub fn is_suffix(text: &str) -> bool {
@@ -23,7 +23,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_told_from_order_numbers() {
+    fn distinguishes_phone_numbers_from_order_numbers() {
         for text in ["0001", "13800100001", "+86 138-0010-0001", "010-80001001", "4008001234"] {
             assert!(is_phone_number(text), "{text}");
             assert_eq!(is_suffix(text), text == "0001", "{text}");

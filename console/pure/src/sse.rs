@@ -1,7 +1,7 @@
-//! Server-sent events, as the HTML standard has them.
+//! Parses server-sent events as specified in the HTML standard.
 
-/// Name and data of a block of lines; nothing where it only keeps the connection open.
-pub fn event(block: &str) -> Option<(String, String)> {
+/// Returns the name and data of an event block, or `None` if it has no data, like a keep-alive.
+pub fn parse_sse_event(block: &str) -> Option<(String, String)> {
     let (mut name, mut data) = ("message", Vec::new());
     for line in block.lines() {
         let (field, value) = line.split_once(':').unwrap_or((line, ""));
@@ -17,7 +17,7 @@ pub fn event(block: &str) -> Option<(String, String)> {
 
 #[cfg(test)]
 mod tests {
-    use super::event;
+    use super::parse_sse_event;
 
     #[test]
     fn a_block_is_an_event_if_it_has_data() {
@@ -28,7 +28,7 @@ mod tests {
             ("event: end\n\n", None),
         ] {
             let expected = expected.map(|(name, data)| (name.to_owned(), data.to_owned()));
-            assert_eq!(event(block), expected, "{block:?}");
+            assert_eq!(parse_sse_event(block), expected, "{block:?}");
         }
     }
 }

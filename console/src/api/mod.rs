@@ -1,4 +1,4 @@
-//! The API as the console sees it: types and operations are written from openapi.json.
+//! The API client. Its types and operations are generated from openapi.json.
 
 mod failure;
 mod request;
@@ -10,4 +10,4 @@ pub mod types;
 
 pub use failure::Failure;
 pub use request::{Raw, Request};
-pub use stream::follow;
+pub use stream::subscribe;

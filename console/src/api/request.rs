@@ -1,4 +1,4 @@
-//! One request: what operations.rs makes, with a query where there is one, and its way there and back.
+//! Builds and sends the typed requests that operations.rs returns.
 
 use std::marker::PhantomData;
 
@@ -11,123 +11,117 @@ use super::Failure;
 use crate::lang::t;
 use crate::session;
 
-pub use crate::address::part;
+pub use crate::router::part;
 
-/// Names the account that a request is about.
-const ACCOUNT: &str = "Yunling-Account";
+/// The header that selects the account of a request.
+const ACCOUNT_HEADER: &str = "Yunling-Account";
 
-/// Stands for an answer that is no JSON: a file, a sound. Taken by [`Request::blob`].
+/// Marks a response that is not JSON, such as a file or audio. Read it with [`Request::bytes`].
 #[derive(Debug, Clone, Default)]
 pub struct Raw;
 
-/// A request that is answered with a `T`.
+/// A request whose response is a `T`.
 #[derive(Debug, Clone)]
 pub struct Request<T> {
     method: &'static str,
-    address: String,
+    url: String,
     headers: Vec<(&'static str, String)>,
     body: JsValue,
     anonymous: bool,
-    answer: PhantomData<fn() -> T>,
+    response: PhantomData<fn() -> T>,
 }
 
 impl<T> Request<T> {
-    pub(super) fn new(method: &'static str, address: String) -> Self {
+    pub(super) fn new(method: &'static str, url: String) -> Self {
         let mut headers = Vec::new();
         if method == "POST" {
-            // Sent once more by hand or by the network, it still happens once.
-            headers.push(("Idempotency-Key", fresh_key()));
+            // A repeat, by the user or the network, takes effect only once.
+            headers.push(("Idempotency-Key", new_idempotency_key()));
         }
-        Self {
-            method,
-            address,
-            headers,
-            body: JsValue::NULL,
-            anonymous: false,
-            answer: PhantomData,
-        }
+        Self { method, url, headers, body: JsValue::NULL, anonymous: false, response: PhantomData }
     }
 
-    /// A request for one of many addresses that are alike.
-    pub fn to(method: &'static str, address: &str) -> Self {
-        Self::new(method, address.to_owned())
+    /// Creates a request for a URL that is built at run time.
+    pub fn to(method: &'static str, url: &str) -> Self {
+        Self::new(method, url.to_owned())
     }
 
     /// A POST that changes nothing, so the server need not store an idempotency key.
-    pub fn query(address: &str, body: &impl Serialize) -> Self {
-        Self { method: "POST", ..Self::to("GET", address) }.json(body)
+    pub fn query(url: &str, body: &impl Serialize) -> Self {
+        Self { method: "POST", ..Self::to("GET", url) }.json(body)
     }
 
-    /// The same, where it is answered with something else: a plan.
-    pub fn answered_with<U>(self) -> Request<U> {
-        let Self { method, address, headers, body, anonymous, .. } = self;
-        Request { method, address, headers, body, anonymous, answer: PhantomData }
+    /// Changes the response type, for example to a plan.
+    pub fn with_response_type<U>(self) -> Request<U> {
+        let Self { method, url, headers, body, anonymous, .. } = self;
+        Request { method, url, headers, body, anonymous, response: PhantomData }
     }
 
-    /// With a body in JSON.
+    /// Sets a JSON body.
     pub fn json(self, body: &impl Serialize) -> Self {
         let text = serde_json::to_string(body).unwrap_or_default();
         self.body(&text.into(), "application/json")
     }
 
-    /// A body that is no JSON: a text, a file.
-    pub fn body(mut self, body: &JsValue, kind: &str) -> Self {
+    /// Sets a body that is not JSON, such as text or a file.
+    pub fn body(mut self, body: &JsValue, content_type: &str) -> Self {
         self.body = body.clone();
-        self.header("Content-Type", kind)
+        self.header("Content-Type", content_type)
     }
 
-    /// Without the session's credential: for what gives one.
+    /// Omits the session's credential, for requests that obtain one.
     pub fn without_credential(self) -> Self {
         Self { anonymous: true, ..self }
     }
 
-    /// A header besides.
     pub fn header(mut self, name: &'static str, value: &str) -> Self {
         self.headers.push((name, value.to_owned()));
         self
     }
 
-    /// About this account, whichever the reader works in just now.
+    /// Targets this account, whichever account the user has switched to.
     pub fn in_account(self, account: &str) -> Self {
-        self.header(ACCOUNT, account)
+        self.header(ACCOUNT_HEADER, account)
     }
 
-    /// A parameter of the query; `""` is none.
-    pub fn with(mut self, name: &str, value: &str) -> Self {
+    /// Adds a query parameter, unless its value is `""`.
+    pub fn param(mut self, name: &str, value: &str) -> Self {
         if !value.is_empty() {
-            self.address.push(if self.address.contains('?') { '&' } else { '?' });
-            self.address += &format!("{}={}", part(name), part(value));
+            self.url.push(if self.url.contains('?') { '&' } else { '?' });
+            self.url += &format!("{}={}", part(name), part(value));
         }
         self
     }
 
-    /// Several parameters, as the address bar has them.
-    pub fn with_asked(self, names: &[&str]) -> Self {
-        names.iter().fold(self, |request, name| request.with(name, &crate::address::asked(name)))
+    /// Copies these parameters from the page's URL.
+    pub fn router_params(self, names: &[&str]) -> Self {
+        names
+            .iter()
+            .fold(self, |request, name| request.param(name, &crate::router::query_param(name)))
     }
 
-    /// Instants that the address bar has as fields for date and time hold them.
-    pub fn with_instants(self, names: &[&str]) -> Self {
+    /// Copies these `datetime-local` parameters from the page's URL, converted to RFC 3339.
+    pub fn router_time_params(self, names: &[&str]) -> Self {
         names.iter().fold(self, |request, name| {
-            let instant = crate::time::of_field(&crate::address::asked(name));
-            request.with(name, &instant.unwrap_or_default())
+            let instant = crate::time::from_input(&crate::router::query_param(name));
+            request.param(name, &instant.unwrap_or_default())
         })
     }
 
-    /// Path and query.
-    pub fn address(&self) -> &str {
-        &self.address
+    /// The path and query.
+    pub fn url(&self) -> &str {
+        &self.url
     }
 
     /// The body, if it is text.
-    pub fn text(&self) -> String {
+    pub fn body_text(&self) -> String {
         self.body.as_string().unwrap_or_default()
     }
 
-    /// The same as one would type it, with the placeholder of a credential.
-    pub fn as_curl(&self) -> String {
-        let base = crate::address::base_url();
-        let mut curl = format!("curl -u \"$ACCOUNT:$TOKEN\" '{base}{}'", self.address);
+    /// Returns the equivalent curl command, with placeholder credentials.
+    pub fn to_curl(&self) -> String {
+        let base = crate::router::base_url();
+        let mut curl = format!("curl -u \"$ACCOUNT:$TOKEN\" '{base}{}'", self.url);
         if !matches!(self.method, "GET" | "POST") {
             curl += &format!(" -X {}", self.method);
         }
@@ -142,44 +136,45 @@ impl<T> Request<T> {
 }
 
 impl<T: DeserializeOwned> Request<T> {
-    /// Sends it and reads the answer.
+    /// Sends the request and parses the response.
     ///
     /// # Errors
-    /// [`Failure`], in the reader's language where the server has it.
+    /// [`Failure`], in the user's language if the server has a translation.
     pub async fn send(self) -> Result<T, Failure> {
-        let text = sent(self.parts()).await?.text().await.map_err(|_| Failure::unreachable())?;
+        let text =
+            execute(self.into_parts()).await?.text().await.map_err(|_| Failure::unreachable())?;
         let text = if text.is_empty() { "null" } else { &text };
         serde_json::from_str(text).map_err(|error| {
             let title = t("服务器响应异常", "Unexpected server response");
-            Failure::told(title, &error.to_string())
+            Failure::new(title, &error.to_string())
         })
     }
 }
 
 impl Request<Raw> {
-    /// The answer as the bytes that it is.
+    /// Sends the request and returns the raw response body.
     ///
     /// # Errors
     /// As [`Request::send`].
     pub async fn bytes(self) -> Result<Vec<u8>, Failure> {
-        sent(self.parts()).await?.binary().await.map_err(|_| Failure::unreachable())
+        execute(self.into_parts()).await?.binary().await.map_err(|_| Failure::unreachable())
     }
 }
 
-/// A request without its type: one way there for all of them.
+/// A request without its response type, so that the sending code is not generic.
 pub(super) struct Parts {
     method: &'static str,
-    address: String,
+    url: String,
     headers: Vec<(&'static str, String)>,
     body: JsValue,
     anonymous: bool,
 }
 
 impl<T> Request<T> {
-    pub(super) fn parts(self) -> Parts {
+    pub(super) fn into_parts(self) -> Parts {
         Parts {
             method: self.method,
-            address: self.address,
+            url: self.url,
             headers: self.headers,
             body: self.body,
             anonymous: self.anonymous,
@@ -187,29 +182,30 @@ impl<T> Request<T> {
     }
 }
 
-/// The answer to a request that succeeded. A session that has run out is renewed once on the way.
-pub(super) async fn sent(parts: Parts) -> Result<Response, Failure> {
-    let mut credential = if parts.anonymous { None } else { session::credential().await };
+/// Sends a request and returns its successful response. On a 401, renews the token and retries
+/// once.
+pub(super) async fn execute(parts: Parts) -> Result<Response, Failure> {
+    let mut credential = if parts.anonymous { None } else { session::authorization().await };
     for renewed in [false, true] {
-        let answer = go(&parts, credential.as_deref()).await?;
-        if answer.ok() {
-            return Ok(answer);
+        let response = fetch(&parts, credential.as_deref()).await?;
+        if response.ok() {
+            return Ok(response);
         }
-        if answer.status() == 401 && !renewed && credential.is_some() {
-            credential = session::renewed().await;
+        if response.status() == 401 && !renewed && credential.is_some() {
+            credential = session::renew_token().await;
             if credential.is_some() {
                 continue;
             }
         }
-        let body = answer.text().await.unwrap_or_default();
-        return Err(Failure::of_answer(answer.status(), &body));
+        let body = response.text().await.unwrap_or_default();
+        return Err(Failure::from_response(response.status(), &body));
     }
     Err(Failure::unreachable())
 }
 
-async fn go(parts: &Parts, credential: Option<&str>) -> Result<Response, Failure> {
+async fn fetch(parts: &Parts, credential: Option<&str>) -> Result<Response, Failure> {
     let method = Method::from_bytes(parts.method.as_bytes()).unwrap_or_default();
-    let mut request = RequestBuilder::new(&crate::address::href(&parts.address))
+    let mut request = RequestBuilder::new(&crate::router::href(&parts.url))
         .method(method)
         .header("Accept", "application/json")
         .header("Accept-Language", t("zh", "en"));
@@ -219,19 +215,19 @@ async fn go(parts: &Parts, credential: Option<&str>) -> Result<Response, Failure
     if let Some(credential) = credential {
         request = request.header("Authorization", credential);
     }
-    let is_named = parts.headers.iter().any(|(name, _)| *name == ACCOUNT);
-    if let Some(account) = session::acting_in().filter(|_| !is_named) {
-        request = request.header(ACCOUNT, &account);
+    let has_account = parts.headers.iter().any(|(name, _)| *name == ACCOUNT_HEADER);
+    if let Some(account) = session::acting_account().filter(|_| !has_account) {
+        request = request.header(ACCOUNT_HEADER, &account);
     }
-    let sent = if parts.body.is_null() {
+    let result = if parts.body.is_null() {
         request.send().await
     } else {
         request.body(parts.body.clone()).map_err(|_| Failure::unreachable())?.send().await
     };
-    sent.map_err(|_| Failure::unreachable())
+    result.map_err(|_| Failure::unreachable())
 }
 
-fn fresh_key() -> String {
-    let chance = || (js_sys::Math::random() * f64::from(u32::MAX)) as u32;
-    format!("console-{:08x}{:08x}{:08x}", chance(), chance(), chance())
+fn new_idempotency_key() -> String {
+    let random = || (js_sys::Math::random() * f64::from(u32::MAX)) as u32;
+    format!("console-{:08x}{:08x}{:08x}", random(), random(), random())
 }

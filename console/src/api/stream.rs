@@ -1,5 +1,5 @@
-//! Server-sent events. The browser's own `EventSource` sends no `Authorization`, so they are read from
-//! an ordinary answer.
+//! Server-sent events, read from an ordinary response because `EventSource` cannot send
+//! `Authorization`.
 
 use js_sys::{Reflect, Uint8Array};
 use leptos::prelude::*;
@@ -7,47 +7,48 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::ReadableStreamDefaultReader;
-use yunling_console_pure::event as told;
+use yunling_console_pure::parse_sse_event;
 
 use super::Failure;
-use super::request::{Request, sent};
+use super::request::{Request, execute};
 
-/// Calls `event` with the name and the data of each event until the stream ends, then `end`. It stops in
-/// silence once `here`, a value of the page that follows, is gone.
-pub fn follow<T: 'static>(
-    here: StoredValue<()>,
+/// Calls `on_event` with each event's name and data, then `on_end` when the stream ends. Stops
+/// without calling `on_end` once `alive`, which the page owns, is disposed.
+pub fn subscribe<T: 'static>(
+    alive: StoredValue<()>,
     request: Request<T>,
-    event: impl Fn(&str, &str) + 'static,
-    end: impl FnOnce(Result<(), Failure>) + 'static,
+    on_event: impl Fn(&str, &str) + 'static,
+    on_end: impl FnOnce(Result<(), Failure>) + 'static,
 ) {
     spawn_local(async move {
-        let answer = match sent(request.header("Accept", "text/event-stream").parts()).await {
-            Ok(answer) => answer,
-            Err(failure) => return end(Err(failure)),
-        };
-        let Some(body) = answer.body() else { return end(Ok(())) };
+        let response =
+            match execute(request.header("Accept", "text/event-stream").into_parts()).await {
+                Ok(response) => response,
+                Err(failure) => return on_end(Err(failure)),
+            };
+        let Some(body) = response.body() else { return on_end(Ok(())) };
         let reader: ReadableStreamDefaultReader = body.get_reader().unchecked_into();
-        let (mut bytes, mut ended) = (Vec::new(), Ok(()));
-        while here.try_get_value().is_some() {
-            let Ok(piece) = JsFuture::from(reader.read()).await else {
-                ended = Err(Failure::unreachable());
+        let (mut bytes, mut result) = (Vec::new(), Ok(()));
+        while alive.try_get_value().is_some() {
+            let Ok(chunk) = JsFuture::from(reader.read()).await else {
+                result = Err(Failure::unreachable());
                 break;
             };
-            if Reflect::get(&piece, &"done".into()).is_ok_and(|done| done.is_truthy()) {
+            if Reflect::get(&chunk, &"done".into()).is_ok_and(|done| done.is_truthy()) {
                 break;
             }
-            let piece = Reflect::get(&piece, &"value".into()).unwrap_or_default();
-            bytes.extend(Uint8Array::new(&piece).to_vec());
-            while let Some(at) = bytes.windows(2).position(|two| two == b"\n\n") {
+            let chunk = Reflect::get(&chunk, &"value".into()).unwrap_or_default();
+            bytes.extend(Uint8Array::new(&chunk).to_vec());
+            while let Some(at) = bytes.windows(2).position(|pair| pair == b"\n\n") {
                 let block: Vec<u8> = bytes.drain(..at + 2).collect();
-                if let Some((name, data)) = told(&String::from_utf8_lossy(&block)) {
-                    event(&name, &data);
+                if let Some((name, data)) = parse_sse_event(&String::from_utf8_lossy(&block)) {
+                    on_event(&name, &data);
                 }
             }
         }
         let _ = reader.cancel();
-        if here.try_get_value().is_some() {
-            end(ended);
+        if alive.try_get_value().is_some() {
+            on_end(result);
         }
     });
 }

@@ -24,7 +24,7 @@ pub async fn load(handler: fn(&str, Value)) -> Result<(), JsValue> {
         return Ok(());
     }
     let script: HtmlElement = document().create_element("script")?.unchecked_into();
-    script.set_attribute("src", &crate::address::href("/PhoneKit/js/PhoneKit.js"))?;
+    script.set_attribute("src", &crate::router::href("/PhoneKit/js/PhoneKit.js"))?;
     let loaded = Promise::new(&mut |resolve, reject| {
         script.set_onload(Some(&resolve));
         script.set_onerror(Some(&reject));
@@ -49,7 +49,7 @@ pub async fn invoke(name: &str, params: Value) -> Result<Value, Failure> {
         "00000" => Ok(reply["data"].clone()),
         code => {
             let message = reply["statusMsg"].as_str().unwrap_or_default();
-            Err(Failure::told(&format!("{message} ({code})"), ""))
+            Err(Failure::new(&format!("{message} ({code})"), ""))
         }
     }
 }

@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 use crate::api::Failure;
 use crate::api::operations::mint_agent_token;
 use crate::lang::t;
-use crate::{address, session, time};
+use crate::{router, session, time};
 
 pub use kit::invoke;
 
 /// Set while this tab uses the phone, so that a reload reconnects on any page.
-const IN_USE: &str = "yunling.phone";
-const RECENT_CALLS: usize = 20;
+const IN_USE_KEY: &str = "yunling.phone";
+const MAX_RECENT_CALLS: usize = 20;
 
 static PHONE: OnceLock<Phone> = OnceLock::new();
 
@@ -70,14 +70,16 @@ pub fn phone() -> Phone {
     *PHONE.get_or_init(Phone::default)
 }
 
-/// Ties the phone to the console session. Called once, outside any page.
-pub fn begin() {
+/// Binds the phone to the console session. Called once, outside any page.
+pub fn init() {
     let phone = phone();
     let is_signed_in = Memo::new(|_| session::me().is_some());
     Effect::new(move |_| {
         if !is_signed_in.get() {
             phone.disconnect();
-        } else if session::tab().is_some_and(|tab| matches!(tab.get_item(IN_USE), Ok(Some(_)))) {
+        } else if session::tab_storage()
+            .is_some_and(|storage| matches!(storage.get_item(IN_USE_KEY), Ok(Some(_))))
+        {
             phone.connect();
         }
     });
@@ -149,7 +151,7 @@ impl Phone {
         let was_busy = self.is_busy.get_untracked();
         self.is_busy.set(call.call_state != "idle");
         call.was_connected = call.call_state == "connected";
-        call.started_at = time::instant(time::now());
+        call.started_at = time::to_rfc3339(time::now());
         self.calls.update(|calls| {
             if was_busy
                 && calls.first().is_some_and(|last| last.conversation_sid == call.conversation_sid)
@@ -159,27 +161,31 @@ impl Phone {
                 call.was_connected |= earlier.was_connected;
             }
             calls.insert(0, call);
-            calls.truncate(RECENT_CALLS);
+            calls.truncate(MAX_RECENT_CALLS);
         });
     }
 }
 
 fn remember(is_in_use: bool) {
-    if let Some(tab) = session::tab() {
-        let _ = if is_in_use { tab.set_item(IN_USE, "yes") } else { tab.remove_item(IN_USE) };
+    if let Some(storage) = session::tab_storage() {
+        let _ = if is_in_use {
+            storage.set_item(IN_USE_KEY, "yes")
+        } else {
+            storage.remove_item(IN_USE_KEY)
+        };
     }
 }
 
 /// Returns the agent's number.
 async fn start(lang: &str) -> Result<String, Failure> {
     let mut request = mint_agent_token();
-    if let Some(home) = untrack(session::home) {
+    if let Some(home) = untrack(session::home_account) {
         request = request.in_account(&home);
     }
     let mut params = json!(request.send().await.map_err(explain)?);
     kit::load(receive).await.map_err(|_| Failure::unreachable())?;
     let agent = params["agentNo"].as_str().unwrap_or_default().to_owned();
-    params["url"] = json!(address::base_url());
+    params["url"] = json!(router::base_url());
     params["lang"] = json!(lang);
     let state = invoke("init", params).await?;
     phone().is_signed_in.set_value(state["workStatus"] != "0");
@@ -195,7 +201,7 @@ fn explain(mut failure: Failure) -> Failure {
     failure
 }
 
-/// What to tell a user who has no agent: the cause and the remedy.
+/// The message for a user who has no agent: the cause and the remedy.
 pub fn not_linked() -> (&'static str, &'static str) {
     (
         t("您还没有关联坐席", "You are not linked to an agent"),
@@ -231,14 +237,14 @@ fn receive(name: &str, event: Value) {
 
 /// PhoneKit's toolbar.
 pub fn bar() -> AnyView {
-    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=address::href("/PhoneKit/template/template.html")></iframe> }.into_any()
+    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=router::href("/PhoneKit/template/template.html")></iframe> }.into_any()
 }
 
 /// The phone bar on other pages, during a call and its wrap-up.
 pub fn dock() -> AnyView {
     let phone = phone();
     let is_shown = Memo::new(move |_| {
-        (phone.is_busy.get() || phone.is_wrapping_up.get()) && address::path() != "/desk"
+        (phone.is_busy.get() || phone.is_wrapping_up.get()) && router::path() != "/desk"
     });
     (move || is_shown.get().then(|| view! { <div class="phone-dock">{bar()}</div> })).into_any()
 }

@@ -1,20 +1,20 @@
 use crate::AppError;
 use crate::accounts::sign_in::SignInContext;
-use crate::batches::submit::BatchRoom;
+use crate::batches::submit::BatchCapacity;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
 use crate::config::directory;
 use crate::config::directory::{Directory, MediaCache};
 use crate::config::settings::Settings;
 use crate::conversations::event_streams::EventStreams;
-use crate::conversations::live::LiveStories;
+use crate::conversations::live::LiveEventLogs;
 use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
-use crate::media::import::ImportRoom;
+use crate::media::import::ImportLimiter;
 use crate::media::speech::Synthesis;
 use crate::ports::{Centre, Nodes};
-use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
+use crate::ports::{Clock, Conversations, Events, Ids, Mailer, ObjectStorage, Random, Wake};
 use crate::recordings::RecordingContext;
 use crate::request_log::RequestLog;
 use crate::requests::cache::RequestCache;
@@ -33,44 +33,38 @@ use yunling_assets::Packs;
 use yunling_domain::error_code::SHUTTING_DOWN;
 use yunling_store::{Store, StoreError};
 
-/// When a node that stops is likely to be back, seconds.
+/// The `Retry-After` of a draining node: roughly when it will be back.
 const DRAIN_RETRY_S: u32 = 5;
 
-/// What an [`App`] is put together from.
-pub struct Parts {
-    /// The open database.
+/// The dependencies of an [`App`].
+pub struct AppParts {
     pub store: Store,
-    /// The prompt packs of every language.
+    /// The prompt packs of all languages.
     pub packs: Packs,
-    /// The node's settings.
     pub settings: Settings,
-    /// The node's own keys.
     pub keyring: Keyring,
-    /// The time.
     pub clock: Arc<dyn Clock>,
-    /// Fresh identifiers.
     pub ids: Arc<dyn Ids>,
-    /// Random bytes.
     pub random: Arc<dyn Random>,
-    /// Who is woken when rows become due.
-    pub poke: Arc<dyn Poke>,
-    /// Who watches live conversations.
+    /// Wakes the dispatcher and the delivery lanes when rows become due.
+    pub wake: Arc<dyn Wake>,
+    /// Publishes the events of live conversations.
     pub events: Arc<dyn Events>,
 }
 
-/// An [`App`] cannot be put together.
+/// An error from [`App::assemble`].
 #[derive(Debug, thiserror::Error)]
 pub enum AssembleError {
     /// The configuration cannot be read from the database.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// The keys are not those under which the database's tokens are hashed and its secrets sealed;
-    /// fault of the platform's operator.
+    /// The keyring is not the one that hashed the database's tokens and sealed its secrets. This is
+    /// an operator error.
     #[error(
         "{file} does not match this database, whose tokens and secrets use the key {expected}: restore the file from a backup",
         file = .file.display()
     )]
-    ForeignKey {
+    KeyMismatch {
         /// The key file in use.
         file: PathBuf,
         /// The name of the newest key that the database knows.
@@ -78,27 +72,27 @@ pub enum AssembleError {
     },
 }
 
-/// Everything that the use cases work with. Cheap to clone.
+/// The shared state of all use cases. Cheap to clone.
 #[derive(Clone)]
 pub struct App(Arc<Inner>);
 
 struct Inner {
-    parts: Parts,
+    parts: AppParts,
     directory: ArcSwap<Directory>,
-    /// One rebuild of the directory at a time, so that an older snapshot never replaces a newer one.
+    /// Serialises directory rebuilds, so that an older snapshot never replaces a newer one.
     rebuilding: tokio::sync::Mutex<()>,
     /// When the last successful [`App::refresh`] began.
     refreshed_at: tokio::sync::Mutex<Instant>,
     media: MediaCache,
     synthesis: Synthesis,
-    import_room: ImportRoom,
-    batch_room: BatchRoom,
+    import_capacity: ImportLimiter,
+    batch_capacity: BatchCapacity,
     rotation: Rotation,
     queue_capacity: QueueCapacity,
     request_cache: RequestCache,
     trunks: Trunks,
-    /// The version of the directory in force, for those who follow it.
-    moved: watch::Sender<i64>,
+    /// Publishes the current directory version.
+    directory_version: watch::Sender<i64>,
     sip_traces: Arc<SipTraces>,
     conversations: OnceLock<Arc<dyn Conversations>>,
     centre: OnceLock<Arc<dyn Centre>>,
@@ -107,7 +101,7 @@ struct Inner {
     exports: ExportContext,
     jobs: RunningJobs,
     event_streams: EventStreams,
-    live_stories: LiveStories,
+    live_event_logs: LiveEventLogs,
     request_log: RequestLog,
     sign_in_context: SignInContext,
     mail: MailOutbox,
@@ -115,15 +109,15 @@ struct Inner {
 }
 
 impl App {
-    /// Puts the parts together, checks that the database's secrets are the keyring's, and reads the
+    /// Creates the app, checks that the keyring matches the database's secrets, and loads the
     /// directory.
     ///
     /// # Errors
     /// [`AssembleError`].
-    pub async fn assemble(parts: Parts) -> Result<Self, AssembleError> {
-        let recorded = secrets::check_key(&parts.store, &parts.keyring).await?;
-        if let secrets::key_check::Verdict::Foreign { expected } = recorded {
-            return Err(AssembleError::ForeignKey {
+    pub async fn assemble(parts: AppParts) -> Result<Self, AssembleError> {
+        let key_status = secrets::check_key(&parts.store, &parts.keyring).await?;
+        if let secrets::key_check::KeyCheck::Mismatch { expected } = key_status {
+            return Err(AssembleError::KeyMismatch {
                 file: parts.settings.data_dir.join(Keyring::FILE_NAME),
                 expected,
             });
@@ -138,13 +132,13 @@ impl App {
             rebuilding: tokio::sync::Mutex::new(()),
             refreshed_at: tokio::sync::Mutex::new(Instant::now()),
             media,
-            import_room: ImportRoom::default(),
-            batch_room: BatchRoom::default(),
+            import_capacity: ImportLimiter::default(),
+            batch_capacity: BatchCapacity::default(),
             rotation: Rotation::default(),
             queue_capacity: QueueCapacity::default(),
             request_cache: RequestCache::default(),
             trunks: Trunks::default(),
-            moved: watch::Sender::new(-1),
+            directory_version: watch::Sender::new(-1),
             sip_traces,
             conversations: OnceLock::new(),
             centre: OnceLock::new(),
@@ -153,7 +147,7 @@ impl App {
             exports: ExportContext::default(),
             jobs: RunningJobs::default(),
             event_streams: EventStreams::default(),
-            live_stories: LiveStories::default(),
+            live_event_logs: LiveEventLogs::default(),
             request_log: RequestLog::default(),
             sign_in_context: SignInContext::default(),
             mail: MailOutbox::default(),
@@ -166,18 +160,18 @@ impl App {
         Ok(app)
     }
 
-    /// Whether this node takes requests for calls. A draining node stores them for another node.
+    /// Checks that this node accepts call requests. A draining node stores them for another node.
     ///
     /// # Errors
     /// `SHUTTING_DOWN`, with the time after which the node is likely to be back.
-    pub(crate) fn takes_requests(&self) -> Result<(), AppError> {
+    pub(crate) fn ensure_accepting_requests(&self) -> Result<(), AppError> {
         if self.is_draining() && self.nodes().and_then(|nodes| nodes.dialler()).is_none() {
             return Err(AppError::new(SHUTTING_DOWN).retry_after(DRAIN_RETRY_S));
         }
         Ok(())
     }
 
-    /// Room in accounts' queues.
+    /// The remaining capacity of accounts' queues.
     pub(crate) fn queue_capacity(&self) -> &QueueCapacity {
         &self.0.queue_capacity
     }
@@ -187,37 +181,36 @@ impl App {
         &self.0.request_cache
     }
 
-    /// The database.
     pub fn store(&self) -> &Store {
         &self.0.parts.store
     }
 
-    /// The configuration as it is now. Whoever holds on to it keeps working with this snapshot.
+    /// Returns a snapshot of the current configuration, which later changes do not affect.
     pub fn directory(&self) -> Arc<Directory> {
         self.0.directory.load_full()
     }
 
-    /// Tells of every directory that comes into force, by its version; the latest counts.
-    pub fn directory_moves(&self) -> watch::Receiver<i64> {
-        self.0.moved.subscribe()
+    /// Subscribes to the directory version. A receiver sees only the latest value.
+    pub fn watch_directory(&self) -> watch::Receiver<i64> {
+        self.0.directory_version.subscribe()
     }
 
     /// Rebuilds the directory from the database.
     ///
     /// # Errors
-    /// The configuration cannot be read; the old snapshot stays in force.
+    /// The configuration cannot be read; the old snapshot stays active.
     pub async fn reload(&self) -> Result<(), StoreError> {
-        let _one_at_a_time = self.0.rebuilding.lock().await;
+        let _guard = self.0.rebuilding.lock().await;
         self.rebuild().await
     }
 
     /// Brings the directory up to at least `version`.
     ///
     /// # Errors
-    /// The configuration cannot be read; the old snapshot stays in force.
+    /// The configuration cannot be read; the old snapshot stays active.
     pub async fn catch_up(&self, version: i64) -> Result<(), StoreError> {
         if self.directory().version() < version {
-            let _one_at_a_time = self.0.rebuilding.lock().await;
+            let _guard = self.0.rebuilding.lock().await;
             if self.directory().version() < version {
                 self.rebuild().await?;
             }
@@ -225,26 +218,26 @@ impl App {
         Ok(())
     }
 
-    /// Brings into force every change that any node committed before this call. Concurrent callers
-    /// share one query.
+    /// Loads every change that any node committed before this call. Concurrent callers share one
+    /// query.
     ///
     /// # Errors
-    /// The configuration cannot be read; the old snapshot stays in force.
+    /// The configuration cannot be read; the old snapshot stays active.
     pub async fn refresh(&self) -> Result<(), StoreError> {
         let called_at = Instant::now();
         let mut refreshed_at = self.0.refreshed_at.lock().await;
         if *refreshed_at <= called_at {
-            let began = Instant::now();
+            let started = Instant::now();
             self.catch_up(directory::stored_version(self).await?).await?;
-            *refreshed_at = began;
+            *refreshed_at = started;
         }
         Ok(())
     }
 
-    /// [`Self::refresh`] for hot paths. Saves the query on SQLite, which serves a single node.
+    /// [`Self::refresh`] for hot paths. Skips the query on SQLite, which serves a single node.
     ///
     /// # Errors
-    /// Those of [`Self::refresh`].
+    /// See [`Self::refresh`].
     pub async fn refresh_in_cluster(&self) -> Result<(), StoreError> {
         match self.store().job_pool() {
             yunling_store::JobPool::Sqlite(_) => Ok(()),
@@ -261,27 +254,26 @@ impl App {
             "configuration loaded"
         );
         let version = fresh.version();
-        self.0.trunks.follow(&fresh, self.clock().now());
+        self.0.trunks.sync_config(&fresh, self.clock().now());
         self.0.directory.store(Arc::new(fresh));
-        self.0.moved.send_replace(version);
+        self.0.directory_version.send_replace(version);
         Ok(())
     }
 
-    /// Rebuilds the directory after a change that is committed already. That it cannot be read now
-    /// does not undo the change, so it is only logged: whoever looks by [`Self::reload_if_moved`]
-    /// every second tries again.
-    pub(crate) async fn follow(&self) {
+    /// Rebuilds the directory after a committed change. A read failure does not undo the change, so
+    /// it is only logged; [`Self::reload_if_changed`] is polled every second and retries.
+    pub(crate) async fn reload_after_commit(&self) {
         if let Err(error) = self.reload().await {
             tracing::error!(%error, "the configuration was stored but is not active yet");
         }
     }
 
-    /// Rebuilds the directory if the stored configuration has moved on (another process wrote it).
-    /// Says whether it had.
+    /// Rebuilds the directory if another process has changed the stored configuration. Returns
+    /// whether it had changed.
     ///
     /// # Errors
-    /// The configuration cannot be read; the old snapshot stays in force.
-    pub async fn reload_if_moved(&self) -> Result<bool, StoreError> {
+    /// The configuration cannot be read; the old snapshot stays active.
+    pub async fn reload_if_changed(&self) -> Result<bool, StoreError> {
         let stored = directory::stored_version(self).await?;
         if stored == self.directory().version() {
             return Ok(false);
@@ -289,47 +281,41 @@ impl App {
         self.reload().await.map(|()| true)
     }
 
-    /// The prompt packs.
     pub fn packs(&self) -> &Packs {
         &self.0.parts.packs
     }
 
-    /// The node's settings.
     pub fn settings(&self) -> &Settings {
         &self.0.parts.settings
     }
 
-    /// The node's own keys.
     pub fn keyring(&self) -> &Keyring {
         &self.0.parts.keyring
     }
 
-    /// The time.
     pub fn clock(&self) -> &dyn Clock {
         &*self.0.parts.clock
     }
 
-    /// Fresh identifiers.
     pub fn ids(&self) -> &dyn Ids {
         &*self.0.parts.ids
     }
 
-    /// Random bytes.
     pub fn random(&self) -> &dyn Random {
         &*self.0.parts.random
     }
 
-    /// Who is woken when rows become due.
-    pub fn poke(&self) -> &dyn Poke {
-        &*self.0.parts.poke
+    /// Wakes the dispatcher and the delivery lanes when rows become due.
+    pub fn wake(&self) -> &dyn Wake {
+        &*self.0.parts.wake
     }
 
-    /// Who watches live conversations.
+    /// The publisher of live conversation events.
     pub fn events(&self) -> &Arc<dyn Events> {
         &self.0.parts.events
     }
 
-    /// The encoded audio of the tenants' libraries.
+    /// The cache of encoded audio from tenants' libraries.
     pub fn media(&self) -> &MediaCache {
         &self.0.media
     }
@@ -339,14 +325,14 @@ impl App {
         &self.0.synthesis
     }
 
-    /// Room for recordings on their way in.
-    pub fn import_room(&self) -> &ImportRoom {
-        &self.0.import_room
+    /// The capacity for audio imports in progress.
+    pub fn import_capacity(&self) -> &ImportLimiter {
+        &self.0.import_capacity
     }
 
-    /// Room for batches on their way in.
-    pub fn batch_room(&self) -> &BatchRoom {
-        &self.0.batch_room
+    /// The capacity for batch uploads in progress.
+    pub fn batch_capacity(&self) -> &BatchCapacity {
+        &self.0.batch_capacity
     }
 
     pub(crate) fn rotation(&self) -> &Rotation {
@@ -358,24 +344,24 @@ impl App {
         &self.0.sip_traces
     }
 
-    /// Says who carries click-to-call conversations; the first word counts.
+    /// Connects the conversation runtime. Only the first call has an effect.
     pub fn set_conversations(&self, conversations: Arc<dyn Conversations>) {
         // A process has one calls role.
         let _ = self.0.conversations.set(conversations);
     }
 
-    /// Who carries click-to-call conversations; none in a process that makes no calls.
+    /// The conversation runtime. `None` in a process that makes no calls.
     pub fn conversations(&self) -> Option<&dyn Conversations> {
         self.0.conversations.get().map(|conversations| &**conversations)
     }
 
-    /// Says where complete recordings go; without a word they stay on the disk.
-    pub fn keep_recordings_in(&self, objects: Arc<dyn Objects>) {
-        self.0.recordings.move_to(objects);
+    /// Sets the object store for finished recordings. Without one, they stay on disk.
+    pub fn set_object_store(&self, objects: Arc<dyn ObjectStorage>) {
+        self.0.recordings.set_object_store(objects);
     }
 
-    /// Where complete recordings go; none where they stay on the disk.
-    pub fn objects(&self) -> Option<&Arc<dyn Objects>> {
+    /// The object store for finished recordings. `None` if they stay on disk.
+    pub fn object_store(&self) -> Option<&Arc<dyn ObjectStorage>> {
         self.0.recordings.objects.get()
     }
 
@@ -391,42 +377,42 @@ impl App {
         &self.0.jobs
     }
 
-    /// Who follows conversations.
+    /// The subscribers to conversation events.
     pub(crate) fn event_streams(&self) -> &EventStreams {
         &self.0.event_streams
     }
 
-    /// The stories of the conversations that run here.
-    pub fn live_stories(&self) -> &LiveStories {
-        &self.0.live_stories
+    /// The event logs of the conversations on this node.
+    pub fn live_event_logs(&self) -> &LiveEventLogs {
+        &self.0.live_event_logs
     }
 
-    /// Where the requests of accounts' programs are noted.
+    /// The log of accounts' API requests.
     pub fn request_log(&self) -> &RequestLog {
         &self.0.request_log
     }
 
-    /// What this node remembers of signed-in users.
+    /// This node's in-memory state about signed-in users.
     pub(crate) fn sign_in_context(&self) -> &SignInContext {
         &self.0.sign_in_context
     }
 
-    /// Says who hands mail to a server; without a word nothing is sent.
-    pub fn send_mail_by(&self, mailer: Arc<dyn Mailer>) {
-        self.0.mail.send_by(mailer);
+    /// Sets the mailer. Without one, no email is sent.
+    pub fn set_mailer(&self, mailer: Arc<dyn Mailer>) {
+        self.0.mail.set_mailer(mailer);
     }
 
-    /// Whether links go to whom they are for by mail.
+    /// Whether links are emailed to their recipients.
     pub fn sends_mail(&self) -> bool {
-        self.0.mail.is_open()
+        self.0.mail.is_configured()
     }
 
     pub(crate) fn mail_outbox(&self) -> &MailOutbox {
         &self.0.mail
     }
 
-    /// Notes that the node is about to stop: what it accepted now would wait for the next start.
-    pub fn begin_to_drain(&self) {
+    /// Marks the node as about to stop. Work accepted now would wait for the next start.
+    pub fn start_draining(&self) {
         self.0.draining.store(true, Ordering::Relaxed);
     }
 
@@ -435,7 +421,7 @@ impl App {
         self.0.draining.load(Ordering::Relaxed)
     }
 
-    /// What this node knows of its trunks.
+    /// This node's view of its trunks.
     pub fn trunks(&self) -> &Trunks {
         &self.0.trunks
     }

@@ -1,44 +1,44 @@
-//! Long work of the processor, beside which calls and requests go on as if it were not there.
+//! Runs long CPU-bound work at low priority, so that it does not slow calls and requests.
 
 use tokio::sync::oneshot;
 
-/// How little such a thread gets while others want the processor: a tenth, by Linux's weights.
+/// Gives the thread a tenth of the normal CPU share under contention, by Linux's weights.
 #[cfg(target_os = "linux")]
 const NICENESS: i32 = 10;
 
-/// The work panicked, or the system gives no more threads.
+/// The work panicked, or no thread could be spawned.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 #[error("a background task failed")]
-pub(crate) struct Undone;
+pub(crate) struct BackgroundError;
 
-/// Does `work` on a thread of its own: on those of the runtime it would have an equal share with whoever
-/// waits for an answer. Goes on to its end even if nobody waits for it any more.
+/// Runs `work` on its own thread. On the runtime's threads it would compete equally with requests.
+/// The work runs to completion even if the future is dropped.
 ///
 /// # Errors
-/// [`Undone`]; a panic's message is in the log.
+/// [`BackgroundError`]; a panic's message is logged.
 pub(crate) async fn run<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, Undone> {
+) -> Result<T, BackgroundError> {
     let (reply, done) = oneshot::channel();
     let span = tracing::Span::current();
     let thread = move || {
-        step_back();
-        // Nobody may wait any more.
+        lower_priority();
+        // The receiver may have been dropped.
         let _ = reply.send(span.in_scope(work));
     };
-    let begun = std::thread::Builder::new().name("background".to_owned()).spawn(thread);
-    begun.map_err(|error| {
+    let spawned = std::thread::Builder::new().name("background".to_owned()).spawn(thread);
+    spawned.map_err(|error| {
         tracing::error!(%error, "failed to start a background thread");
-        Undone
+        BackgroundError
     })?;
-    done.await.map_err(|_| Undone)
+    done.await.map_err(|_| BackgroundError)
 }
 
-/// Linux has a niceness for each thread; elsewhere it would be the whole process's.
+/// Linux only: elsewhere, niceness applies to the whole process.
 #[cfg(target_os = "linux")]
-fn step_back() {
-    // A node that was started behind others stays there: root could step forward.
-    if rustix::process::getpriority_process(None).is_ok_and(|own| own >= NICENESS) {
+fn lower_priority() {
+    // Keeps a higher niceness that the node was started with; as root, setting ours would lower it.
+    if rustix::process::getpriority_process(None).is_ok_and(|current| current >= NICENESS) {
         return;
     }
     if let Err(error) = rustix::process::setpriority_process(None, NICENESS) {
@@ -47,24 +47,24 @@ fn step_back() {
 }
 
 #[cfg(not(target_os = "linux"))]
-fn step_back() {}
+fn lower_priority() {}
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_thread_steps_back_and_no_other_does() {
+    async fn lowers_only_the_worker_threads_priority() {
         let niceness = || rustix::process::getpriority_process(None).unwrap_or_default();
         let before = niceness();
-        let there = run(niceness).await;
+        let in_thread = run(niceness).await;
         let expected = if cfg!(target_os = "linux") { 10 } else { before };
-        assert_eq!(there.ok(), Some(expected.max(before)));
+        assert_eq!(in_thread.ok(), Some(expected.max(before)));
         assert_eq!(niceness(), before);
     }
 
     #[tokio::test]
-    async fn a_panic_is_told() {
+    async fn panic_becomes_an_error() {
         assert!(run(|| assert!(std::hint::black_box(false), "on purpose")).await.is_err());
     }
 }

@@ -8,56 +8,55 @@ use yunling_domain::error_code::{
 };
 use yunling_store::StoreError;
 
-/// How soon a caller may try again when the platform is too busy, seconds.
+/// The `Retry-After` when the platform is overloaded.
 const OVERLOADED_RETRY_S: u32 = 2;
 
-/// Why a use case did not do what it was asked. Its facts lie in a box, so that results stay small.
+/// A use case's error. The details are boxed to keep results small.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AppError(Box<Reason>);
+pub struct AppError(Box<ErrorDetails>);
 
-/// A row of the table, and what was wrong this time.
+/// An error code and the details of this occurrence.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reason {
-    /// The row.
+pub struct ErrorDetails {
     pub code: ErrorCode,
-    /// The field that is wrong, as the caller wrote it (`contents[2].content`).
+    /// The invalid field, as the caller wrote it (`contents[2].content`).
     pub field: Option<String>,
-    /// What was wrong and what was expected, in English. For a fault of the platform's it says
-    /// nothing about its inside: that stands in the log.
+    /// The problem and what was expected, in English. For a platform fault, internal details go
+    /// only to the log.
     pub detail: String,
-    /// When trying again may help: after so many seconds.
+    /// Seconds after which a retry may succeed.
     pub retry_after_s: Option<u32>,
 }
 
 impl Deref for AppError {
-    type Target = Reason;
+    type Target = ErrorDetails;
 
-    fn deref(&self) -> &Reason {
+    fn deref(&self) -> &ErrorDetails {
         &self.0
     }
 }
 
 impl AppError {
-    /// A refusal with the row's own words.
+    /// Creates an error with the code's default message.
     pub fn new(code: ErrorCode) -> Self {
         let detail = code.en.to_owned();
-        Self(Box::new(Reason { code, field: None, detail, retry_after_s: None }))
+        Self(Box::new(ErrorDetails { code, field: None, detail, retry_after_s: None }))
     }
 
-    /// A refusal for one field.
+    /// Creates an error about one field.
     pub fn field(code: ErrorCode, field: impl Into<String>, detail: impl Into<String>) -> Self {
         let (field, detail) = (Some(field.into()), detail.into());
-        Self(Box::new(Reason { code, field, detail, retry_after_s: None }))
+        Self(Box::new(ErrorDetails { code, field, detail, retry_after_s: None }))
     }
 
-    /// The same with other words.
+    /// Replaces the message.
     #[must_use]
     pub fn with_detail(mut self, detail: impl Into<String>) -> Self {
         self.0.detail = detail.into();
         self
     }
 
-    /// The same with a time to try again.
+    /// Sets the retry delay.
     #[must_use]
     pub fn retry_after(mut self, seconds: u32) -> Self {
         self.0.retry_after_s = Some(seconds);
@@ -80,7 +79,7 @@ impl std::error::Error for AppError {}
 
 impl From<StoreError> for AppError {
     fn from(error: StoreError) -> Self {
-        let refusal = match &error {
+        let app_error = match &error {
             StoreError::NotFound(_) => Self::new(NOT_FOUND),
             StoreError::BadCursor => {
                 return Self::field(
@@ -102,7 +101,7 @@ impl From<StoreError> for AppError {
         if error.fault() == Fault::Platform {
             tracing::error!(%error, "database operation failed");
         }
-        refusal
+        app_error
     }
 }
 

@@ -1,24 +1,24 @@
-//! Ports for tests.
+//! Fake ports and fixtures for tests.
 
 use crate::auth::{Granted, Operator, ScopeKind};
 use crate::config::documents;
 use crate::config::documents::DocumentFile;
 use crate::config::settings::Settings;
-use crate::ports::{Clock, Events, Ids, Poke, Random};
-use crate::provisioning::apply::{ApplyError, Options, Report, apply};
+use crate::ports::{Clock, Events, Ids, Random, Wake};
+use crate::provisioning::apply::{ApplyError, ApplyReport, PlanOptions, apply};
 use crate::secrets::Keyring;
-use crate::{App, AssembleError, Parts};
+use crate::{App, AppParts, AssembleError};
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock};
 use tempfile::TempDir;
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::ids::format_id;
-use yunling_domain::trunk_health::TrunkFact;
+use yunling_domain::trunk_health::TrunkObservation;
 use yunling_domain::{AccountId, ConversationId, IdKind, Micros};
 use yunling_store::{OpenOptions, Store, test_database};
 
-/// Bytes that never repeat within a test.
+/// Produces bytes that never repeat within a test.
 #[derive(Debug, Default)]
 pub(crate) struct CountingRandom {
     next: AtomicU32,
@@ -27,37 +27,37 @@ pub(crate) struct CountingRandom {
 impl Random for CountingRandom {
     fn fill(&self, bytes: &mut [u8]) {
         let count = self.next.fetch_add(1, Ordering::Relaxed).to_le_bytes();
-        for (byte, of_count) in bytes.iter_mut().zip(count.iter().cycle()) {
-            *byte = of_count ^ 0x5a;
+        for (byte, count_byte) in bytes.iter_mut().zip(count.iter().cycle()) {
+            *byte = count_byte ^ 0x5a;
         }
     }
 }
 
-/// A clock that stands until it is moved. It begins at 2026-11-24 14:00:00 in Shanghai.
+/// A manually advanced clock. It starts at 2026-11-24 14:00:00 in Shanghai.
 #[derive(Debug)]
-pub(crate) struct StandingClock {
+pub(crate) struct FakeClock {
     now: AtomicI64,
 }
 
-impl Default for StandingClock {
+impl Default for FakeClock {
     fn default() -> Self {
         Self { now: AtomicI64::new(1_795_500_000_000_000) }
     }
 }
 
-impl StandingClock {
+impl FakeClock {
     pub(crate) fn advance_ms(&self, ms: i64) {
         self.now.fetch_add(ms * 1_000, Ordering::Relaxed);
     }
 }
 
-impl Clock for StandingClock {
+impl Clock for FakeClock {
     fn now(&self) -> Micros {
         Micros(self.now.load(Ordering::Relaxed))
     }
 }
 
-/// Identifiers 1, 2, 3… of the published form.
+/// Generates IDs 1, 2, 3… in the published format.
 #[derive(Debug, Default)]
 pub(crate) struct CountingIds {
     next: AtomicU32,
@@ -67,18 +67,18 @@ impl Ids for CountingIds {
     fn mint(&self, kind: IdKind) -> String {
         let sequence = self.next.fetch_add(1, Ordering::Relaxed) + 1;
         let node = "10000".parse().expect("five digits");
-        format_id(kind, node, StandingClock::default().now(), chrono_tz::Asia::Shanghai, sequence)
+        format_id(kind, node, FakeClock::default().now(), chrono_tz::Asia::Shanghai, sequence)
     }
 }
 
-/// Counts pokes.
+/// Counts wake-ups.
 #[derive(Debug, Default)]
-pub(crate) struct CountingPoke {
+pub(crate) struct CountingWake {
     pub(crate) dispatcher: AtomicU32,
     pub(crate) deliveries: AtomicU32,
 }
 
-impl Poke for CountingPoke {
+impl Wake for CountingWake {
     fn dispatcher(&self) {
         self.dispatcher.fetch_add(1, Ordering::Relaxed);
     }
@@ -88,7 +88,7 @@ impl Poke for CountingPoke {
     }
 }
 
-/// Nobody watches.
+/// Discards events.
 #[derive(Debug, Default)]
 pub(crate) struct NoEvents;
 
@@ -101,19 +101,19 @@ pub(crate) fn keyring() -> Keyring {
     Keyring::parse("secret.key", &format!("test {}\n", "2a".repeat(32))).expect("a well-formed key")
 }
 
-/// An application over a real database in a folder of its own, with the sample tenant applied.
+/// An app on a real database in a temporary directory, with the sample tenant applied.
 pub(crate) struct World {
     pub(crate) app: App,
-    pub(crate) clock: Arc<StandingClock>,
-    pub(crate) poke: Arc<CountingPoke>,
+    pub(crate) clock: Arc<FakeClock>,
+    pub(crate) wake: Arc<CountingWake>,
     pub(crate) folder: TempDir,
 }
 
-/// The document's own sample account.
+/// The published specification's sample account.
 pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-/// Its token.
+/// The sample account's token.
 pub(crate) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
-/// Its application.
+/// The sample account's application.
 pub(crate) const APPID: &str = "11111111111111111111111111111111";
 
 /// The sample tenant, with a second application and a second account.
@@ -144,7 +144,7 @@ accounts:
 "#;
 
 impl World {
-    /// With [`TENANT`] applied as `tenant.yaml`.
+    /// Creates a world with [`TENANT`] applied as `tenant.yaml`.
     pub(crate) async fn open() -> Self {
         let world = Self::empty().await;
         let report = world.apply(TENANT).await.expect("the sample tenant can be applied");
@@ -152,7 +152,7 @@ impl World {
         world
     }
 
-    /// With nothing configured.
+    /// Creates a world with nothing configured.
     pub(crate) async fn empty() -> Self {
         static PACKS: LazyLock<Packs> =
             LazyLock::new(|| Packs::load(None).expect("the packs inside are sound"));
@@ -169,8 +169,8 @@ impl World {
         let store = Store::open(&settings.database.url, OpenOptions::default())
             .await
             .expect("a fresh database");
-        let (clock, poke) = (Arc::new(StandingClock::default()), Arc::new(CountingPoke::default()));
-        let parts = Parts {
+        let (clock, wake) = (Arc::new(FakeClock::default()), Arc::new(CountingWake::default()));
+        let parts = AppParts {
             store,
             packs: PACKS.clone(),
             settings,
@@ -178,14 +178,14 @@ impl World {
             clock: clock.clone(),
             ids: Arc::new(CountingIds::default()),
             random: Arc::new(CountingRandom::default()),
-            poke: poke.clone(),
+            wake: wake.clone(),
             events: Arc::new(NoEvents),
         };
         let app = App::assemble(parts).await.expect("an empty database can be read");
-        Self { app, clock, poke, folder }
+        Self { app, clock, wake, folder }
     }
 
-    /// Carries out one statement behind the back of every use case.
+    /// Executes a statement directly, bypassing the use cases.
     pub(crate) async fn execute(&self, sql: &'static str) {
         use yunling_store::ConnectionTrait as _;
         let writer = self.app.store().writer();
@@ -195,9 +195,9 @@ impl World {
         done.await.expect("a sound statement");
     }
 
-    /// A second application over the same database, with these keys.
-    pub(crate) async fn reopened_with(&self, keyring: Keyring) -> Result<App, AssembleError> {
-        App::assemble(Parts {
+    /// Opens a second app on the same database with this keyring.
+    pub(crate) async fn reopen_with_keyring(&self, keyring: Keyring) -> Result<App, AssembleError> {
+        App::assemble(AppParts {
             store: self.app.store().clone(),
             packs: self.app.packs().clone(),
             settings: self.app.settings().clone(),
@@ -205,15 +205,15 @@ impl World {
             clock: self.clock.clone(),
             ids: Arc::new(CountingIds::default()),
             random: Arc::new(CountingRandom::default()),
-            poke: self.poke.clone(),
+            wake: self.wake.clone(),
             events: Arc::new(NoEvents),
         })
         .await
     }
 
-    /// A second application over the same database, under other settings.
-    pub(crate) async fn reopened_under(&self, settings: Settings) -> App {
-        let parts = Parts {
+    /// Opens a second app on the same database with these settings.
+    pub(crate) async fn reopen_with_settings(&self, settings: Settings) -> App {
+        let parts = AppParts {
             store: self.app.store().clone(),
             packs: self.app.packs().clone(),
             settings,
@@ -221,49 +221,50 @@ impl World {
             clock: self.clock.clone(),
             ids: Arc::new(CountingIds::default()),
             random: Arc::new(CountingRandom::default()),
-            poke: self.poke.clone(),
+            wake: self.wake.clone(),
             events: Arc::new(NoEvents),
         };
         App::assemble(parts).await.expect("the same database")
     }
 
-    /// What `tenant.yaml` with this text means here.
+    /// Parses this text as `tenant.yaml`.
     pub(crate) fn document(&self, text: &str) -> DocumentFile {
         documents::read("tenant.yaml", text, self.folder.path(), &|_| None)
             .expect("a sound document")
     }
 
     /// Applies this text as `tenant.yaml`.
-    pub(crate) async fn apply(&self, text: &str) -> Result<Report, ApplyError> {
-        let operator = Operator::proven("test");
-        apply(&self.app, &operator, &[self.document(text)], Options::default()).await
+    pub(crate) async fn apply(&self, text: &str) -> Result<ApplyReport, ApplyError> {
+        let operator = Operator::authenticated("test");
+        apply(&self.app, &operator, &[self.document(text)], PlanOptions::default()).await
     }
 
-    /// The same, and removes what the set had before.
-    pub(crate) async fn prune(&self, text: &str) -> Result<Report, ApplyError> {
-        let (operator, options) = (Operator::proven("test"), Options { prune: true, force: false });
+    /// Applies this text and removes the set's other resources.
+    pub(crate) async fn prune(&self, text: &str) -> Result<ApplyReport, ApplyError> {
+        let (operator, options) =
+            (Operator::authenticated("test"), PlanOptions { prune: true, force: false });
         apply(&self.app, &operator, &[self.document(text)], options).await
     }
 
-    /// A trunk's calls have been silent for too long.
+    /// Reports unresponsive calls until the trunk is down.
     pub(crate) fn trunk_down(&self, trunk: &str) {
         while !self.app.trunks().known_down().contains(trunk) {
-            self.app.trunks().learn(trunk, TrunkFact::CallSilent, self.clock.now());
+            self.app.trunks().record_fact(trunk, TrunkObservation::CallSilent, self.clock.now());
         }
     }
 
-    /// A trunk gives a sign of life.
+    /// Reports a response from the trunk.
     pub(crate) fn trunk_up(&self, trunk: &str) {
-        self.app.trunks().learn(trunk, TrunkFact::CallHeard, self.clock.now());
+        self.app.trunks().record_fact(trunk, TrunkObservation::CallResponded, self.clock.now());
     }
 
-    /// Somebody who may do this in the sample account.
+    /// Returns a caller with scope `S` in the sample account.
     pub(crate) fn caller<S: ScopeKind>(&self) -> Granted<S> {
-        Operator::proven("test").in_account(AccountId::new(ACCOUNT))
+        Operator::authenticated("test").in_account(AccountId::new(ACCOUNT))
     }
 }
 
-/// A second of a saw-tooth tone, 8 kHz, 16 bits.
+/// One second of a sawtooth tone, 8 kHz, 16-bit.
 pub(crate) fn tone_wav() -> Vec<u8> {
     let samples: Vec<u8> =
         (0..8_000_i32).flat_map(|n| ((n * 661 % 12_000 - 6_000) as i16).to_le_bytes()).collect();

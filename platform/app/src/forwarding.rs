@@ -1,7 +1,7 @@
-//! Sends a request to the node that has what it is about.
+//! Forwards a request to the node that owns its subject.
 //!
-//! A use case authenticates and validates first, and then returns `CONVERSATION_ELSEWHERE` from
-//! one of these. The HTTP layer replaces that error with the other node's response.
+//! A use case authenticates and validates first, and then returns `CONVERSATION_ELSEWHERE` from one
+//! of these methods. The HTTP layer replaces that error with the other node's response.
 
 use yunling_domain::error_code::CONVERSATION_ELSEWHERE;
 use yunling_domain::{AccountId, ConversationId};
@@ -10,10 +10,10 @@ use yunling_store::{StoreError, attempts};
 use crate::{App, AppError};
 
 impl App {
-    /// Ends the request here if that node can answer it instead.
+    /// Ends the request here if that node can handle it instead.
     pub(crate) fn forward_to(&self, node: &str) -> Result<(), AppError> {
         if self.nodes().is_some_and(|nodes| nodes.forward(node)) {
-            return Err(unreachable(node));
+            return Err(unreachable_error(node));
         }
         Ok(())
     }
@@ -28,7 +28,7 @@ impl App {
             return Ok(());
         }
         let rows =
-            attempts::of_live_conversation(self.store().reader(), account, conversation).await?;
+            attempts::for_live_conversation(self.store().reader(), account, conversation).await?;
         rows.iter().find_map(|row| row.node.as_deref()).map_or(Ok(()), |node| self.forward_to(node))
     }
 
@@ -46,24 +46,24 @@ impl App {
         account: &AccountId,
         agent: Option<&str>,
     ) -> Result<(), AppError> {
-        let Some(node) = self.centre_elsewhere(account, agent).await? else { return Ok(()) };
+        let Some(node) = self.remote_centre_node(account, agent).await? else { return Ok(()) };
         self.forward_to(&node)?;
-        Err(unreachable(&node))
+        Err(unreachable_error(&node))
     }
 
-    /// The other node that runs an account's contact centre or holds the agent. If it is this
-    /// node, the account is loaded on return.
+    /// Returns the other node that runs an account's contact centre or holds the agent. If this
+    /// node does, the account is loaded on return.
     ///
     /// # Errors
     /// The database is unavailable.
-    pub async fn centre_elsewhere(
+    pub async fn remote_centre_node(
         &self,
         account: &AccountId,
         agent: Option<&str>,
     ) -> Result<Option<String>, StoreError> {
         let Some(nodes) = self.nodes() else { return Ok(None) };
-        let own = self.settings().node.0.to_string();
-        let other = nodes.centre_node(account, agent).await?.filter(|node| *node != own);
+        let own_node = self.settings().node.0.to_string();
+        let other = nodes.centre_node(account, agent).await?.filter(|node| *node != own_node);
         if let (None, Some(centre)) = (&other, self.centre()) {
             centre.adopt(account).await?;
         }
@@ -75,7 +75,7 @@ impl App {
     }
 }
 
-fn unreachable(node: &str) -> AppError {
+fn unreachable_error(node: &str) -> AppError {
     AppError::new(CONVERSATION_ELSEWHERE)
         .with_detail(format!("node {node} cannot be reached"))
         .retry_after(1)

@@ -1,5 +1,5 @@
-//! Files of YAML and bodies of JSON, mutated: whatever they hold, they are read or refused with
-//! bounded words, at a bounded cost.
+//! Fuzzes YAML files and JSON bodies: any input is parsed or rejected, with bounded cost and
+//! message length.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -12,10 +12,10 @@ use crate::config::documents;
 use crate::config::settings::Settings;
 use crate::notices::submit::NoticeRequest;
 
-/// A tree of values takes many times the bytes of its text.
+/// A parsed value tree is many times larger than its text.
 const LIMITS: Limits = Limits { cpu_ms: 2_000, fixed_bytes: 8 << 20, bytes_per_byte: 1_024 };
 
-const YAML_WORDS: &[&str] = &[
+const YAML_DICTIONARY: &[&str] = &[
     "set: ",
     "trunks:\n",
     "routes:\n",
@@ -102,12 +102,12 @@ calls: { ring_ms: 60000, queue_max_wait: { notices_s: 30 } }
 zone: Asia/Shanghai
 "#;
 
-/// References that grow with each level: 10^9 values of some hundred bytes of text.
-fn bomb() -> String {
+/// Nested YAML aliases that expand a few hundred bytes into 10^9 values.
+fn alias_bomb() -> String {
     let mut text = "a0: &a0 [x,x,x,x,x,x,x,x,x,x]\n".to_owned();
     for level in 1..9 {
-        let before = format!("*a{}", level - 1);
-        text += &format!("a{level}: &a{level} [{}]\n", [before.as_str(); 10].join(","));
+        let previous = format!("*a{}", level - 1);
+        text += &format!("a{level}: &a{level} [{}]\n", [previous.as_str(); 10].join(","));
     }
     text
 }
@@ -117,10 +117,10 @@ fn any_document_is_read_or_refused() {
     let folder = tempfile::tempdir().unwrap();
     let target = Target {
         name: "yaml_documents",
-        run_by: "test -p yunling-app --lib fuzzing",
-        seeds: vec![TENANT.into(), bomb().into(), "[".repeat(2_000).into()],
-        words: YAML_WORDS,
-        longest: 8_192,
+        cargo_args: "test -p yunling-app --lib fuzzing",
+        seeds: vec![TENANT.into(), alias_bomb().into(), "[".repeat(2_000).into()],
+        dictionary: YAML_DICTIONARY,
+        max_len: 8_192,
         limits: LIMITS,
     };
     target.run(|input| {
@@ -128,10 +128,14 @@ fn any_document_is_read_or_refused() {
         match documents::read("tenant.yaml", &text, folder.path(), &|_| None) {
             Ok(document) => (true, document.resources.len()),
             Err(errors) => {
-                let told = errors.to_string();
-                assert!(told.contains("tenant.yaml"), "{told}");
-                assert!(told.len() < 16_384 + text.len() * 64, "{} bytes of words", told.len());
-                (false, told.lines().count())
+                let message = errors.to_string();
+                assert!(message.contains("tenant.yaml"), "{message}");
+                assert!(
+                    message.len() < 16_384 + text.len() * 64,
+                    "{} bytes of words",
+                    message.len()
+                );
+                (false, message.lines().count())
             }
         }
     });
@@ -143,20 +147,26 @@ fn any_flow_scenario_is_run_or_refused() {
     let tenants = documents::load_without_secrets(&[examples.join("hotline.yaml")]).unwrap();
     let target = Target {
         name: "flow_scenarios",
-        run_by: "test -p yunling-app --lib fuzzing",
-        seeds: vec![std::fs::read(examples.join("scenarios.yaml")).unwrap(), bomb().into()],
-        words: &[
+        cargo_args: "test -p yunling-app --lib fuzzing",
+        seeds: vec![std::fs::read(examples.join("scenarios.yaml")).unwrap(), alias_bomb().into()],
+        dictionary: &[
             "{ keys: \"1#\" }, ",
             "{ timeout: true }, ",
             "{ fail: late }, ",
             "{ reply: {} }, ",
         ],
-        longest: 8_192,
+        max_len: 8_192,
         limits: LIMITS,
     };
     target.run(|input| {
-        match crate::ivr::scenarios::run("s.yaml", &String::from_utf8_lossy(input), &tenants) {
-            Ok(outcomes) => (true, outcomes.iter().filter(|one| one.failures.is_empty()).count()),
+        match crate::ivr::scenarios::run_scenarios(
+            "s.yaml",
+            &String::from_utf8_lossy(input),
+            &tenants,
+        ) {
+            Ok(outcomes) => {
+                (true, outcomes.iter().filter(|outcome| outcome.failures.is_empty()).count())
+            }
             Err(error) => {
                 assert_eq!(error.file, "s.yaml");
                 (false, error.path.len())
@@ -169,10 +179,10 @@ fn any_flow_scenario_is_run_or_refused() {
 fn any_settings_are_read_or_refused() {
     let target = Target {
         name: "yaml_settings",
-        run_by: "test -p yunling-app --lib fuzzing",
-        seeds: vec![NODE.into(), bomb().into()],
-        words: YAML_WORDS,
-        longest: 8_192,
+        cargo_args: "test -p yunling-app --lib fuzzing",
+        seeds: vec![NODE.into(), alias_bomb().into()],
+        dictionary: YAML_DICTIONARY,
+        max_len: 8_192,
         limits: LIMITS,
     };
     target.run(|input| {
@@ -180,10 +190,10 @@ fn any_settings_are_read_or_refused() {
         match Settings::from_text("yunling.yaml", &text, Path::new("/srv/yunling")) {
             Ok(settings) => (true, settings.sip.listen.len(), String::new()),
             Err(error) => {
-                let told = error.to_string();
-                assert!(told.contains("yunling.yaml"), "{told}");
-                assert!(told.len() < 4_096 + text.len() * 8, "{} bytes of words", told.len());
-                (false, 0, told.chars().filter(char::is_ascii_alphabetic).take(24).collect())
+                let message = error.to_string();
+                assert!(message.contains("yunling.yaml"), "{message}");
+                assert!(message.len() < 4_096 + text.len() * 8, "{} bytes of words", message.len());
+                (false, 0, message.chars().filter(char::is_ascii_alphabetic).take(24).collect())
             }
         }
     });
@@ -193,20 +203,20 @@ fn any_settings_are_read_or_refused() {
 fn any_body_is_an_object_or_refused() {
     let target = Target {
         name: "json_notice",
-        run_by: "test -p yunling-app --lib fuzzing",
+        cargo_args: "test -p yunling-app --lib fuzzing",
         seeds: vec![
             br#"{"appid":"1","from":"01080001001","to":"13800100001","contents":[{"type":"voice","content":"a.wav"},{"type":"digits","content":123,"lang":"en"}],"times":2,"finishkey":"1","userdata":"\u4e91"}"#.to_vec(),
             br#"{"contents":"[{\"type\":\"money\",\"content\":\"2.14\"}]"}"#.to_vec(),
             [b"[".repeat(5_000), b"{\"a\":".repeat(1_000)].concat(),
         ],
-        words: &["\\u0000", "\\ud800", "1e400", "-0", "null", "true", "{\"", "\":", "[[", "]", ",", "\\\"", "contents"],
-        longest: 65_536,
+        dictionary: &["\\u0000", "\\ud800", "1e400", "-0", "null", "true", "{\"", "\":", "[[", "]", ",", "\\\"", "contents"],
+        max_len: 65_536,
         limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 256 },
     };
     target.run(|input| match NoticeRequest::from_body(input) {
         Ok(request) => (true, request.contents.is_some(), request.to.text().is_some()),
-        Err(refusal) => {
-            assert!(!refusal.detail.is_empty() && refusal.detail.len() < 512, "{refusal}");
+        Err(error) => {
+            assert!(!error.detail.is_empty() && error.detail.len() < 512, "{error}");
             (false, false, false)
         }
     });
@@ -216,10 +226,12 @@ fn any_body_is_an_object_or_refused() {
 fn any_list_is_read_or_reported() {
     let target = Target {
         name: "lists",
-        run_by: "xtask test unit --filter any_list",
+        cargo_args: "xtask test unit --filter any_list",
         seeds: vec!["手机号,备注\r\n138 0010 0001,\"a\nb\"\r\n=\"01080001001\"\t1.38E+10\n".into()],
-        words: &["\"", "\"\"", ",", "\t", ";", "，", "\r", "\n", "sep=", "\u{feff}", "+86", "转"],
-        longest: 4_096,
+        dictionary: &[
+            "\"", "\"\"", ",", "\t", ";", "，", "\r", "\n", "sep=", "\u{feff}", "+86", "转",
+        ],
+        max_len: 4_096,
         limits: LIMITS,
     };
     target.run(|input| {
@@ -227,7 +239,7 @@ fn any_list_is_read_or_reported() {
         for row in csv::do_not_call::rows(&text) {
             assert!(!row.numbers.is_empty() || row.problem.is_some(), "{row:?}");
         }
-        let errors = csv::Records::of(&text).filter(Result::is_err).count();
+        let errors = csv::Records::new(&text).filter(Result::is_err).count();
         (errors == 0, errors)
     });
 }

@@ -1,9 +1,9 @@
-//! What Yunling does for its callers, one use case a file, over ports: no HTTP, no SIP, no clock of
-//! its own. The platform's API, its dispatcher and the workers all come in here.
+//! Yunling's use cases, one per file, built on ports: no HTTP, SIP or clock of their own. The API,
+//! the dispatcher and the workers all call them.
 //!
-//! A use case is a function that takes the [`App`] and whoever asks; the scope that it needs stands
-//! in its signature as [`Granted`]. What is refused comes back as a [`AppError`] with a code of the
-//! one table.
+//! A use case is a function that takes the [`App`] and the caller. The scope that it requires
+//! appears in its signature as [`Granted`]. A rejection is an [`AppError`] with a code from the
+//! error table.
 
 pub mod accounts;
 pub mod agents;
@@ -42,8 +42,8 @@ mod forwarding;
 #[cfg(test)]
 mod fuzzing;
 
-pub use app::{App, AssembleError, Parts};
+pub use app::{App, AppParts, AssembleError};
 pub use auth::{Granted, Operator, Principal};
 pub use config::directory::Directory;
-pub use error::{AppError, Reason};
-pub use ports::{Clock, Events, Ids, Poke, Random};
+pub use error::{AppError, ErrorDetails};
+pub use ports::{Clock, Events, Ids, Random, Wake};

@@ -1,10 +1,9 @@
-//! What the use cases need of the outside world, as traits: the time, fresh identifiers, random
-//! bytes, and somebody to wake. Production hands in the real ones, tests hand in fakes; nothing
-//! else in this crate reaches for a clock or a random number.
+//! The ports through which use cases reach the outside world: time, IDs, randomness, wake-ups and
+//! more. Tests supply fakes. Nothing else in this crate reads a clock or generates random numbers.
 
 use crate::AppError;
-use crate::requests::click_spec::{AdditionSpec, Side};
-use crate::secrets::Plain;
+use crate::requests::click_spec::{AddCallSpec, PartySpec};
+use crate::secrets::PlainSecret;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::path::Path;
@@ -24,153 +23,147 @@ use yunling_domain::{
 use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
 
-/// The one source of time.
+/// The only source of time.
 pub trait Clock: Send + Sync + 'static {
-    /// The instant now, UTC.
+    /// Returns the current UTC time.
     fn now(&self) -> Micros;
 }
 
-/// Mints identifiers in the published form (RESOLUTIONS.md, "identifiers"), behind a stored
-/// high-water mark, so that none is ever given out twice.
+/// Generates IDs in the published format (RESOLUTIONS.md, "identifiers"). A stored high-water mark
+/// prevents reuse.
 pub trait Ids: Send + Sync + 'static {
-    /// A fresh identifier of this kind.
+    /// Generates a new ID of this kind.
     fn mint(&self, kind: IdKind) -> String;
 }
 
-/// Random bytes fit for keys.
+/// A source of random bytes suitable for keys.
 pub trait Random: Send + Sync + 'static {
     /// Fills the whole slice.
     fn fill(&self, bytes: &mut [u8]);
 }
 
-/// Knows how many calls each trunk carries: whoever counts them to keep a trunk's limits.
+/// Reports each trunk's call count. Implemented by the component that enforces trunk limits.
 pub trait TrunkLoads: Send + Sync + 'static {
-    /// Calls on this trunk now.
+    /// Returns the number of active calls on the trunk.
     fn calls(&self, trunk: &str) -> u32;
 }
 
-/// Wakes whoever acts on rows, in this process or in another one. A poke carries nothing and may be lost or
-/// doubled: the rows are the truth, and both sleepers look at them from time to time anyway.
-pub trait Poke: Send + Sync + 'static {
-    /// Attempts may have become due.
+/// Wakes the tasks that act on rows, in this process or another. A wake-up carries no data and may
+/// be lost or duplicated: the rows are authoritative, and both tasks also poll them.
+pub trait Wake: Send + Sync + 'static {
+    /// Signals that attempts may be due.
     fn dispatcher(&self);
-    /// Deliveries may have become due.
+    /// Signals that deliveries may be due.
     fn deliveries(&self);
 }
 
-/// Takes the events of live conversations to whoever watches (the terminal's story, server-sent
-/// events). Never blocks; a slow watcher loses events, the stored story does not.
+/// Publishes the events of live conversations to subscribers (the terminal, server-sent events).
+/// Never blocks: a slow subscriber loses events, but the stored event log does not.
 pub trait Events: Send + Sync + 'static {
-    /// Tells one event of one conversation.
     fn publish(&self, conversation: &ConversationId, event: &ConversationEvent);
 
-    /// Hears what is told from now on; none where nobody can.
-    fn watch(&self) -> Option<Receiver<(ConversationId, ConversationEvent)>> {
+    /// Subscribes to future events. Returns `None` if subscribing is not supported.
+    fn subscribe(&self) -> Option<Receiver<(ConversationId, ConversationEvent)>> {
         None
     }
 }
 
-/// What comes of an object store, in time.
-pub type Coming<'a, T> = Pin<Box<dyn Future<Output = Result<T, ObjectError>> + Send + 'a>>;
-/// Bytes that come as they are read.
-pub type Bytes = Pin<Box<dyn AsyncRead + Send>>;
+/// The pending result of an object store operation.
+pub type ObjectFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, ObjectError>> + Send + 'a>>;
+pub type ByteStream = Pin<Box<dyn AsyncRead + Send>>;
 
-/// A store of files by name, such as one that speaks S3.
-pub trait Objects: Send + Sync + 'static {
-    /// Puts a file there under a name, in place of what was there.
-    fn put<'a>(&'a self, key: &'a str, file: &'a Path, octets: u64) -> Coming<'a, ()>;
+/// A store of named files, such as an S3-compatible service.
+pub trait ObjectStorage: Send + Sync + 'static {
+    /// Uploads a file of `size` bytes, replacing any object with that key.
+    fn put<'a>(&'a self, key: &'a str, file: &'a Path, size: u64) -> ObjectFuture<'a, ()>;
 
-    /// Gives a file, or the part from one byte to another, both included.
-    fn get<'a>(&'a self, key: &'a str, part: Option<(u64, u64)>) -> Coming<'a, Bytes>;
+    /// Downloads an object, or an inclusive byte range of it.
+    fn get<'a>(&'a self, key: &'a str, range: Option<(u64, u64)>) -> ObjectFuture<'a, ByteStream>;
 
-    /// Deletes a file.
-    fn delete<'a>(&'a self, key: &'a str) -> Coming<'a, ()>;
+    fn delete<'a>(&'a self, key: &'a str) -> ObjectFuture<'a, ()>;
 }
 
-/// Why an object store did not do what it was asked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ObjectError {
     /// The bucket exists and has no such file, or the local file to upload is missing.
     #[error("file not found")]
     NotFound,
-    /// It cannot be reached, refuses the request, or has no such bucket.
+    /// The store is unreachable, rejects the request, or has no such bucket.
     #[error("{0}")]
     Unavailable(String),
 }
 
-/// What comes of sending a letter, in time.
-pub type Sending<'a> = Pin<Box<dyn Future<Output = Result<(), MailError>> + Send + 'a>>;
+/// The pending result of sending an email.
+pub type SendMailFuture<'a> = Pin<Box<dyn Future<Output = Result<(), MailError>> + Send + 'a>>;
 
-/// Hands letters to a mail server.
+/// Submits emails to a mail server.
 pub trait Mailer: Send + Sync + 'static {
-    /// Tries once. How long that may take, and whether it is tried again, is the caller's matter.
-    fn send<'a>(&'a self, letter: &'a Letter) -> Sending<'a>;
+    /// Tries once. The caller handles timeouts and retries.
+    fn send<'a>(&'a self, email: &'a OutgoingEmail) -> SendMailFuture<'a>;
 }
 
-/// A letter in plain text.
+/// A plain-text email.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Letter {
-    /// By which a mailbox knows a second copy: letters, digits, underscores.
+pub struct OutgoingEmail {
+    /// Lets a mailbox detect duplicates. Only letters, digits and underscores.
     pub id: String,
-    /// For whom it is.
     pub to: String,
-    /// Its first line in every list.
     pub subject: String,
-    /// What it says; secret, for it holds a link.
-    pub text: Plain,
+    /// The body. It is secret because it contains a link.
+    pub text: PlainSecret,
 }
 
-/// Why a mail server did not take a letter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MailError {
-    /// It will not take it later either.
+    /// A permanent rejection.
     #[error("{0}")]
     Refused(String),
-    /// It cannot be reached, or not now.
+    /// The server is unreachable or temporarily unavailable.
     #[error("{0}")]
     Unavailable(String),
 }
 
-/// The pending audio file of a text.
-pub type Synthesising<'a> =
+/// The pending audio file for a text.
+pub type SynthesisFuture<'a> =
     Pin<Box<dyn Future<Output = Result<Vec<u8>, SynthesisError>> + Send + 'a>>;
 
 /// A text-to-speech provider.
 pub trait Synthesiser: Send + Sync + 'static {
     /// Tries once, within `speech.timeout_s`.
-    fn synthesise<'a>(&'a self, text: &'a str, lang: yunling_domain::Lang) -> Synthesising<'a>;
+    fn synthesise<'a>(&'a self, text: &'a str, lang: yunling_domain::Lang) -> SynthesisFuture<'a>;
 }
 
-/// Why a provider gave no audio. The details are for the operator.
+/// A provider's failure to synthesise. The details are for the operator.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SynthesisError {
-    /// It will not speak this text later either.
+    /// The provider permanently rejects this text.
     #[error("{0}")]
     Rejected(String),
-    /// It failed or timed out.
+    /// The request failed or timed out.
     #[error("{0}")]
     Unavailable(String),
-    /// It wants fewer requests, and may say how many milliseconds to wait.
+    /// The provider is rate limiting, and may give a wait in milliseconds.
     #[error("{0}")]
     Throttled(String, Option<i64>),
 }
 
 /// The conversations that run on this node. Absent in a process without the `calls` role.
 pub trait Conversations: Send + Sync + 'static {
-    /// Takes a line for the caller of a click that is about to be stored. The conversation takes it
-    /// over when it starts; where it does not start within some seconds, the line is given back.
+    /// Reserves a line for the caller of a click-to-call that is about to be stored. The
+    /// conversation takes it over when it starts. If it does not start within a few seconds, the
+    /// line is released.
     ///
     /// # Errors
-    /// [`Busy`]: nothing was taken.
+    /// [`Busy`]: nothing was reserved.
     fn reserve(
         &self,
         account: &AccountId,
         application: &ApplicationId,
         conversation: &ConversationId,
-        caller: &Side,
+        caller: &PartySpec,
     ) -> Result<(), Busy>;
 
-    /// Gives back what was taken for a click that was not stored after all.
+    /// Releases the reservation of a click-to-call that was not stored.
     fn release(&self, conversation: &ConversationId);
 
     /// Sends a command to a conversation of the account.
@@ -179,16 +172,16 @@ pub trait Conversations: Send + Sync + 'static {
         account: &'a AccountId,
         conversation: &'a ConversationId,
         command: Command,
-    ) -> Replying<'a>;
+    ) -> ReplyFuture<'a>;
 
-    /// How a conversation of the account stands, while it runs here.
+    /// Returns the state of an account's conversation, if it is running on this node.
     fn state(
         &self,
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Option<ConversationState>;
 
-    /// How far it is: [`Self::state`] without its story.
+    /// Returns only the phase: [`Self::state`] without the event log.
     fn phase(
         &self,
         account: &AccountId,
@@ -200,26 +193,25 @@ pub trait Conversations: Send + Sync + 'static {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Command {
-    /// End it in any state, even before it starts. Idempotent, and never fails.
+    /// End the conversation in any state, even before it starts. Idempotent, and never fails.
     Cancel,
     /// Call a third party.
-    AddParty(Box<AdditionSpec>),
+    AddParty(Box<AddCallSpec>),
     /// Connect a media stream. The reply waits for the connection.
     StartStream(Box<StreamRequest>),
     /// End a media stream, and route the caller of a two-way stream.
     StopStream(String, Box<ivr::Reply>),
 }
 
-/// A media stream that the API asks for.
+/// An API request to start a media stream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamRequest {
-    /// The stream's ID.
     pub id: String,
-    /// What to connect to.
+    /// The endpoint to connect to.
     pub spec: StreamSpec,
-    /// The limit on a two-way stream.
+    /// The duration limit of a two-way stream.
     pub max_s: u32,
-    /// Where the caller goes if a two-way stream fails.
+    /// The caller's destination if a two-way stream fails.
     pub otherwise: Option<Destination>,
 }
 
@@ -231,7 +223,7 @@ pub enum StreamRefusal {
     NotAnswered,
     /// A two-way stream needs a contact-centre call.
     NotTwoWay,
-    /// The conversation has its limit of streams.
+    /// The conversation has reached its stream limit.
     TooMany,
     /// The conversation has no such stream.
     Unknown,
@@ -247,148 +239,135 @@ pub struct Reply {
 }
 
 /// The pending reply to a command.
-pub type Replying<'a> = Pin<Box<dyn Future<Output = Result<Reply, CommandError>> + Send + 'a>>;
+pub type ReplyFuture<'a> = Pin<Box<dyn Future<Output = Result<Reply, CommandError>> + Send + 'a>>;
 
 /// Why a leg cannot be dialled now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Busy {
-    /// At its limit: `account`, or the trunk of this name.
+    /// A limit is reached: `account`, or the trunk with this name.
     Limit(String),
-    /// Calls come faster than the account or the trunk takes them: ask again at this instant. A
-    /// matter of milliseconds, which is no limit of calls.
+    /// The account's or trunk's call rate is exceeded: retry at this time, which is milliseconds
+    /// away. This is not a limit on concurrent calls.
     Paced(Micros),
-    /// Every trunk that may be used is down.
+    /// Every eligible trunk is down.
     TrunksDown,
-    /// The gate refuses it.
-    Refused {
-        /// What to answer.
-        code: ErrorCode,
-    },
+    /// The gate rejects the call.
+    Refused { code: ErrorCode },
 }
 
 /// Why a command was refused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CommandError {
-    /// The account has no such conversation here.
+    /// The account has no such conversation on this node.
     Unknown,
-    /// The conversation cannot take one in now.
+    /// The conversation cannot add a party now.
     Refused(AddRefusal),
-    /// It could be taken in, but it cannot be called now.
+    /// The party could be added, but cannot be dialled now.
     Busy(Busy),
     /// A stream command was refused.
     Stream(StreamRefusal),
 }
 
-/// How a live conversation stands.
+/// A snapshot of a live conversation.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConversationState {
-    /// Its identifier.
     pub conversation: ConversationId,
-    /// The request that asked for it.
+    /// The request that created the conversation.
     pub request: RequestId,
-    /// The application it is made for.
     pub application: ApplicationId,
-    /// When it began.
     pub started_at: Micros,
-    /// How far it is.
     pub phase: ConversationPhase,
-    /// Whether numbers of those who are called are shown masked.
+    /// Whether the called parties' numbers are masked.
     pub masked: bool,
-    /// Who takes part or took part, by `callSeq`.
+    /// Current and past parties, ordered by `callSeq`.
     pub legs: Vec<LiveLeg>,
-    /// What has happened so far.
+    /// The events so far.
     pub events: Vec<ConversationEvent>,
 }
 
 /// One party of a live conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LiveLeg {
-    /// Who.
     pub party: Party,
-    /// Its call.
     pub call: CallId,
-    /// The number called, as it is stored.
+    /// The called number, in stored form.
     pub number: String,
-    /// The line number shown to it, as it is stored.
+    /// The line number shown to the party, in stored form.
     pub line: String,
-    /// What was told of it last.
+    /// The last reported status.
     pub status: CallStatus,
-    /// When it was dialled first.
+    /// When the leg was first dialled.
     pub started_at: Micros,
-    /// The first 18x.
+    /// When the first 18x arrived.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Option<Micros>,
-    /// What it came to, once it has ended.
+    /// Set once the leg has ended.
     pub outcome: Option<LegOutcome>,
 }
 
 /// The result of an agent's operation: the new conversation, for `callOut`.
-pub type Operating<'a> =
+pub type OperationFuture<'a> =
     Pin<Box<dyn Future<Output = Result<Option<ConversationId>, AppError>> + Send + 'a>>;
 
 /// An agent who acts for an application.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AgentRef {
-    /// The agent's account.
     pub account: AccountId,
-    /// The application.
     pub application: ApplicationId,
     /// The agent's number.
     pub number: Name,
 }
 
 /// A pending result that depends on the database or another node.
-pub type Pending<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+pub type PortFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// The other nodes of a cluster. Absent on SQLite.
 pub trait Nodes: Send + Sync + 'static {
     /// Whether any other node is running.
     fn has_peers(&self) -> bool;
-    /// Has the current HTTP request answered by a node. Returns false if that is not possible.
+    /// Forwards the current HTTP request to a node. Returns false if that is not possible.
     fn forward(&self, node: &str) -> bool;
-    /// Another node that takes new calls.
+    /// Returns another node that takes new calls.
     fn dialler(&self) -> Option<String>;
     /// Whether another node's operator token has this SHA-256.
     fn knows_operator_token(&self, digest: &[u8]) -> bool;
-    /// The node that runs an account's contact centre, or holds one of its agents.
+    /// Returns the node that runs an account's contact centre, or holds one of its agents.
     fn centre_node<'a>(
         &'a self,
         account: &'a AccountId,
         agent: Option<&'a str>,
-    ) -> Pending<'a, Result<Option<String>, StoreError>>;
-    /// The events so far of a conversation that runs on a node.
-    fn story<'a>(
+    ) -> PortFuture<'a, Result<Option<String>, StoreError>>;
+    /// Fetches the events so far of a conversation that runs on `node`.
+    fn event_log<'a>(
         &'a self,
         node: &'a str,
         account: &'a AccountId,
         conversation: &'a ConversationId,
-    ) -> Pending<'a, Option<Vec<ConversationEvent>>>;
-    /// The phases of conversations, given by node. Those of an unreachable node are left out.
+    ) -> PortFuture<'a, Option<Vec<ConversationEvent>>>;
+    /// Fetches the phases of conversations, grouped by node. Omits those of unreachable nodes.
     fn phases<'a>(
         &'a self,
         account: &'a AccountId,
         by_node: HashMap<&'a str, Vec<&'a ConversationId>>,
-    ) -> Pending<'a, Vec<(ConversationId, ConversationPhase)>>;
+    ) -> PortFuture<'a, Vec<(ConversationId, ConversationPhase)>>;
 }
 
 /// The live agents and queues of this node.
 pub trait Centre: Send + Sync + 'static {
     /// Loads an account's state, if the cluster has just assigned the account to this node.
-    fn adopt<'a>(&'a self, account: &'a AccountId) -> Pending<'a, Result<(), StoreError>>;
-    /// Performs an authorised operation. `page` is the browser page that asks.
+    fn adopt<'a>(&'a self, account: &'a AccountId) -> PortFuture<'a, Result<(), StoreError>>;
+    /// Performs an authorised operation. `page` is the requesting browser page.
     fn operate<'a>(
         &'a self,
         agent: &'a AgentRef,
         page: Option<&'a str>,
         action: Action,
-    ) -> Operating<'a>;
+    ) -> OperationFuture<'a>;
     /// Whether this node takes an account's new queue calls.
-    fn runs(&self, account: &AccountId) -> bool;
+    fn accepts_calls(&self, account: &AccountId) -> bool;
     /// One agent's state.
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView>;
     /// Every agent's state.

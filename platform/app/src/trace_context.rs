@@ -1,8 +1,8 @@
-//! To which distributed trace something belongs (W3C Trace Context): taken from a caller's request,
-//! stored with what it causes, handed on with callbacks.
+//! W3C Trace Context propagation: read from a request, stored with the work that it causes, and
+//! sent with callbacks.
 //!
-//! All of it is behind [`is_on`]: where no traces are exported nothing is read, stored or sent.
-//! `tracestate` is not handed on.
+//! Unless traces are exported ([`is_enabled`]), nothing is read, stored or sent. `tracestate` is
+//! not propagated.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -15,70 +15,70 @@ use tracing_opentelemetry::OpenTelemetrySpanExt as _;
 
 /// The header's name, in lower case.
 pub const HEADER: &str = "traceparent";
-/// The field of a span that shows its trace in the log; the span has to declare it.
+/// The span field that shows the trace ID in the log. The span must declare it.
 pub const FIELD: &str = "trace_id";
 
-/// Whether spans become traces. The log's subscriber, which makes them so, is the process's too.
-static ON: AtomicBool = AtomicBool::new(false);
+/// Whether spans are exported as traces. Global, like the log subscriber that exports them.
+static ENABLED: AtomicBool = AtomicBool::new(false);
 
-/// Spans become traces from now on.
-pub fn switch_on() {
-    ON.store(true, Ordering::Relaxed);
+/// Enables trace propagation.
+pub fn enable() {
+    ENABLED.store(true, Ordering::Relaxed);
 }
 
-/// Whether spans become traces.
-pub fn is_on() -> bool {
-    ON.load(Ordering::Relaxed)
+/// Whether spans are exported as traces.
+pub fn is_enabled() -> bool {
+    ENABLED.load(Ordering::Relaxed)
 }
 
-/// Makes a span that has just been made a child of the one that `traceparent` names, if it names
-/// any: anybody may have written it.
-pub fn adopt(span: &Span, traceparent: Option<&str>) {
-    if !is_on() {
+/// Makes a new span a child of the span that `traceparent` names. The header is untrusted, and
+/// ignored if invalid.
+pub fn set_parent(span: &Span, traceparent: Option<&str>) {
+    if !is_enabled() {
         return;
     }
     if let Some(parent) = traceparent.and_then(parse) {
-        // A span that the filter turned off has no parent to be given.
-        let _no_matter = span.set_parent(Context::new().with_remote_span_context(parent));
+        // Fails for a span that the filter has disabled.
+        let _ignored = span.set_parent(Context::new().with_remote_span_context(parent));
     }
     if let Some(context) = context(span) {
         span.record(FIELD, context.trace_id().to_string());
     }
 }
 
-/// What makes others children of a span; nothing where no traces are exported.
+/// Returns a span's `traceparent` value, or `None` if traces are not exported.
 pub fn traceparent(span: &Span) -> Option<String> {
     let context = context(span)?;
     let flags = context.trace_flags().to_u8();
     Some(format!("00-{}-{}-{flags:02x}", context.trace_id(), context.span_id()))
 }
 
-/// Notes in the span that is at work that something has happened.
+/// Adds an event to the current span.
 pub fn event(name: &'static str) {
-    if is_on() {
+    if is_enabled() {
         Span::current().add_event(name, Vec::new());
     }
 }
 
-/// The traceparent of the span that is at work.
+/// Returns the current span's `traceparent` value.
 pub fn current() -> Option<String> {
     traceparent(&Span::current())
 }
 
 fn context(span: &Span) -> Option<SpanContext> {
-    if !is_on() {
+    if !is_enabled() {
         return None;
     }
     let context = span.context().span().span_context().clone();
     context.is_valid().then_some(context)
 }
 
-/// Reads a header's value: version 00, or what a later version has in common with it
-/// (W3C Trace Context, §3.2 and §4.3).
+/// Parses a header value: version 00, or the fields that a later version shares with it (W3C Trace
+/// Context, §3.2 and §4.3).
 fn parse(text: &str) -> Option<SpanContext> {
     let text = text.trim();
     let (version, rest) = text.split_at_checked(2)?;
-    let is_whole = match version {
+    let has_valid_length = match version {
         "ff" => return None,
         "00" => text.len() == 55,
         _ => text.len() == 55 || text.as_bytes().get(55) == Some(&b'-'),
@@ -88,7 +88,7 @@ fn parse(text: &str) -> Option<SpanContext> {
     let is_hex = |part: &str, length| {
         part.len() == length && part.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
     };
-    if !is_whole
+    if !has_valid_length
         || !is_hex(version, 2)
         || !is_hex(trace, 32)
         || !is_hex(span, 16)
@@ -114,7 +114,7 @@ mod tests {
     const SPAN: &str = "b7ad6b7169203331";
 
     #[test]
-    fn a_parent_is_read_or_ignored() {
+    fn parses_valid_traceparent_and_ignores_invalid() {
         let rows = [
             (format!("00-{TRACE}-{SPAN}-01"), Some(true)),
             (format!(" 00-{TRACE}-{SPAN}-00 "), Some(false)),
@@ -133,9 +133,9 @@ mod tests {
             (String::new(), None),
         ];
         for (text, expected) in rows {
-            let read = parse(&text);
-            assert_eq!(read.as_ref().map(SpanContext::is_sampled), expected, "{text:?}");
-            if let Some(context) = read {
+            let parsed = parse(&text);
+            assert_eq!(parsed.as_ref().map(SpanContext::is_sampled), expected, "{text:?}");
+            if let Some(context) = parsed {
                 assert_eq!(context.trace_id().to_string(), TRACE);
                 assert_eq!(context.span_id().to_string(), SPAN);
             }
@@ -143,10 +143,10 @@ mod tests {
     }
 
     #[test]
-    fn where_nothing_is_exported_nothing_is_handed_on() {
-        assert!(!is_on());
+    fn propagates_nothing_when_disabled() {
+        assert!(!is_enabled());
         let span = tracing::info_span!("x", trace_id = tracing::field::Empty);
-        adopt(&span, Some(&format!("00-{TRACE}-{SPAN}-01")));
+        set_parent(&span, Some(&format!("00-{TRACE}-{SPAN}-01")));
         assert_eq!(traceparent(&span), None);
         assert_eq!(current(), None);
     }

@@ -1,9 +1,11 @@
-//! Says values as a caller would hear them, into A-law WAV files: for the ear and for a recogniser.
+//! Renders values to A-law WAV files as a caller would hear them, for listening or speech
+//! recognition.
 //!
-//! Reads lines `LANG TAB KIND TAB VALUE` and writes `0.wav`, `1.wav` … into a folder, printing what
-//! each should say.
+//! Reads lines `LANG TAB KIND TAB VALUE` and writes `0.wav`, `1.wav` … into a folder, printing each
+//! one's expected text.
 //!
-//! `printf 'zh\tmoney\t2.14\n' | cargo run -p yunling-assets --example say -- FOLDER [PACKS]`
+//! `printf 'zh\tmoney\t2.14
+//! ' | cargo run -p yunling-assets --example say -- FOLDER [PACKS]`
 
 use std::error::Error;
 use std::io::BufRead;
@@ -11,7 +13,7 @@ use std::path::PathBuf;
 
 use yunling_assets::{Packs, Piece, TELEPHONE_RATE_HZ, speak};
 use yunling_domain::Lang;
-use yunling_domain::speech::{Kind, Settings, say, written};
+use yunling_domain::speech::{Kind, Settings, say, tokens_to_text};
 
 const ALAW_SILENCE: u8 = 0xD5;
 
@@ -38,7 +40,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             }
         }
         std::fs::write(folder.join(format!("{n}.wav")), alaw_wav(&alaw))?;
-        println!("{}", written(&tokens, lang));
+        println!("{}", tokens_to_text(&tokens, lang));
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Prints what a speaker must record for a pack: `token TAB text`, a line a unit.
+//! Prints the script that a speaker must record for a pack: `token TAB text`, one unit per line.
 //!
 //! `cargo run -p yunling-assets --example script -- zh`
 

@@ -1,4 +1,5 @@
-//! Where a mainland number was issued. The data is libphonenumber's; see `areas/README.md`.
+//! Looks up where a mainland number was issued. The data is libphonenumber's; see
+//! `areas/README.md`.
 
 use std::io::Read;
 use std::ops::Range;
@@ -15,12 +16,12 @@ static AREAS: LazyLock<Areas> =
     LazyLock::new(|| Areas::unpack().expect("the embedded area file is valid"));
 
 struct Areas {
-    /// Two bytes per mobile block: its position in `places` from 1, or 0.
+    /// Two bytes per mobile block: its 1-based position in `areas`, or 0 if unknown.
     blocks: Vec<u8>,
-    places: Vec<Place>,
+    areas: Vec<Area>,
 }
 
-struct Place {
+struct Area {
     code: String,
     name: String,
 }
@@ -31,34 +32,32 @@ impl Areas {
         let (mut blocks, mut text) = (vec![0; BLOCKS.len() * 2], String::new());
         file.read_exact(&mut blocks).ok()?;
         file.read_to_string(&mut text).ok()?;
-        let places = text.lines().map(|line| {
-            let (code, name) = line.split_once(' ')?;
-            Some(Place { code: code.to_owned(), name: name.to_owned() })
+        let areas = text.lines().map(|position| {
+            let (code, name) = position.split_once(' ')?;
+            Some(Area { code: code.to_owned(), name: name.to_owned() })
         });
-        Some(Self { blocks, places: places.collect::<Option<_>>()? })
+        Some(Self { blocks, areas: areas.collect::<Option<_>>()? })
     }
 }
 
-/// The Chinese place name of a mobile or landline number, such as `浙江省杭州市`.
-pub fn of(number: &Number) -> Option<&'static str> {
-    place(number).map(|place| place.name.as_str())
+/// Returns the Chinese place name of a mobile or landline number, such as `浙江省杭州市`.
+pub fn name_of(number: &Number) -> Option<&'static str> {
+    find_area(number).map(|area| area.name.as_str())
 }
 
-/// The area code of that place, such as `0571`.
+/// Returns a mobile or landline number's area code, such as `0571`.
 pub fn code_of(number: &Number) -> Option<&'static str> {
-    place(number).map(|place| place.code.as_str())
+    find_area(number).map(|area| area.code.as_str())
 }
 
-fn place(number: &Number) -> Option<&'static Place> {
+fn find_area(number: &Number) -> Option<&'static Area> {
     let national = number.national();
     match number.class() {
-        NumberClass::Landline => {
-            AREAS.places.iter().find(|place| national.starts_with(&place.code))
-        }
+        NumberClass::Landline => AREAS.areas.iter().find(|area| national.starts_with(&area.code)),
         NumberClass::Mobile => {
             let block = national.get(..7)?.parse::<usize>().ok()?.checked_sub(BLOCKS.start)?;
-            let line = u16::from_le_bytes(*AREAS.blocks.get(block * 2..)?.first_chunk()?);
-            AREAS.places.get(usize::from(line).checked_sub(1)?)
+            let position = u16::from_le_bytes(*AREAS.blocks.get(block * 2..)?.first_chunk()?);
+            AREAS.areas.get(usize::from(position).checked_sub(1)?)
         }
         _ => None,
     }
@@ -80,7 +79,7 @@ mod tests {
             ("+14155550100", None),
         ] {
             let number = Number::parse_dialable(text).expect(text);
-            assert_eq!(of(&number).zip(code_of(&number)), expected, "{text}");
+            assert_eq!(name_of(&number).zip(code_of(&number)), expected, "{text}");
         }
     }
 }

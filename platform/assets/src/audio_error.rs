@@ -1,63 +1,53 @@
-//! Why a file is not taken as audio: always the fault of whoever supplied it.
+//! Errors for audio files that cannot be imported. The cause is always the file.
 
-/// What is taken, for messages.
-pub const ACCEPTED: &str = "WAV (PCM of 8 to 32 bits, float, A-law or µ-law), MP3, AAC (M4A), \
+/// The supported formats, for error messages.
+pub const ACCEPTED_FORMATS: &str = "WAV (PCM of 8 to 32 bits, float, A-law or µ-law), MP3, AAC (M4A), \
                             Ogg Vorbis or FLAC, of 8 to 192 kHz and 1 to 8 channels";
 
-/// A file that is not taken as audio.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AudioError {
-    /// No byte at all.
-    #[error("the file has 0 bytes: expected {ACCEPTED}")]
-    Nothing,
-    /// Something that is known, and not taken.
-    #[error("the file is {found}: expected {ACCEPTED}")]
+    #[error("the file has 0 bytes: expected {ACCEPTED_FORMATS}")]
+    EmptyFile,
+    #[error("the file is {found}: expected {ACCEPTED_FORMATS}")]
     Unsupported {
-        /// What came.
+        /// A description of the file's type.
         found: &'static str,
     },
     /// No RIFF/WAVE header.
     #[error("not a WAV file: expected it to begin with RIFF…WAVE")]
     NotWav,
-    /// The file ends before its header or its data do.
+    /// The file ends inside its header or data.
     #[error(
-        "the {format} file is truncated: its {what} should have {declared} {unit} but has {present}"
+        "the {format} file is truncated: its {section} should have {declared} {unit} but has {present}"
     )]
     Truncated {
-        /// Of what format it is.
         format: &'static str,
-        /// What is cut short.
-        what: &'static str,
-        /// In what it is counted.
+        /// The part that is cut short.
+        section: &'static str,
+        /// The unit of `declared` and `present`.
         unit: &'static str,
-        /// What the file claims.
         declared: u64,
-        /// What is there.
         present: u64,
     },
     /// An Ogg file that stops before its stream ends.
     #[error(
         "the {format} file is truncated: expected a final page with the end-of-stream flag, found {found}"
     )]
-    NoEnd {
-        /// Of what format it is.
+    MissingEndOfStream {
         format: &'static str,
-        /// What stands at its end.
+        /// A description of how the file ends.
         found: &'static str,
     },
     /// Files that were concatenated and cannot be decoded as one.
     #[error("the {format} file is several files joined together: export them as one recording")]
-    Joined {
-        /// The file's format.
-        format: &'static str,
-    },
-    /// A part that every WAV file needs is not there.
+    Joined { format: &'static str },
+    /// A required WAV chunk is missing.
     #[error("the WAV file has no {0:?} chunk")]
-    NoChunk(&'static str),
+    MissingChunk(&'static str),
     /// A header whose fields contradict each other.
     #[error("invalid WAV header: {0}")]
     BadHeader(&'static str),
-    /// A coding of WAV that is not taken.
+    /// An unsupported WAV encoding.
     #[error(
         "unsupported encoding {name}(WAV format {format}, {bits} bits): expected PCM of 8, 16, 24 or 32 bits, float of 32 or 64 bits, A-law or µ-law",
         name = coding_name(.format)
@@ -65,34 +55,27 @@ pub enum AudioError {
     UnsupportedCoding {
         /// The format tag.
         format: u16,
-        /// Bits a sample.
+        /// Bits per sample.
         bits: u16,
     },
-    /// More than eight channels, or none.
     #[error("{0} channels: expected 1 to 8")]
     UnsupportedChannels(u16),
-    /// A sample rate out of range.
     #[error("sample rate {0} Hz: expected 8000 to 192000 Hz")]
     UnsupportedRate(u32),
-    /// The stream makes no sense, or stops making sense.
-    #[error("the {format} file is damaged at {at_ms} ms: {why}")]
+    /// The stream cannot be decoded from some point on.
+    #[error("the {format} file is damaged at {at_ms} ms: {reason}")]
     Damaged {
-        /// Of what format it is.
         format: &'static str,
-        /// Where, in milliseconds of what was decoded.
+        /// The position in the decoded audio.
         at_ms: u64,
-        /// What is wrong.
-        why: String,
+        reason: String,
     },
-    /// No sample at all.
     #[error("the audio is empty")]
-    Empty,
-    /// Longer than is taken.
+    NoSamples,
     #[error("the audio is at least {at_least_s} s long: expected at most {limit_s} s")]
     TooLong {
-        /// Its duration as far as it was looked at, rounded up to seconds.
+        /// The duration examined so far, rounded up.
         at_least_s: u64,
-        /// The most that is taken, in seconds.
         limit_s: u64,
     },
 }
@@ -114,8 +97,8 @@ fn coding_name(format: &u16) -> &'static str {
 
 impl AudioError {
     /// # Errors
-    /// A rate or a number of channels that is not taken.
-    pub(crate) fn check_shape(rate_hz: u32, channels: usize) -> Result<u16, Self> {
+    /// The sample rate or channel count is unsupported.
+    pub(crate) fn check_rate_and_channels(rate_hz: u32, channels: usize) -> Result<u16, Self> {
         let channels = u16::try_from(channels).unwrap_or(u16::MAX);
         if !(1..=8).contains(&channels) {
             return Err(Self::UnsupportedChannels(channels));

@@ -1,5 +1,5 @@
-//! From the bytes of an upload to samples, whatever format they are in: block by block, so that
-//! what a small file unpacks to is never whole in memory, and no further than the longest recording.
+//! Decodes an upload of any supported format to samples. It works block by block and stops at the
+//! length limit, so a highly compressed file is never fully expanded in memory.
 
 use std::io::Cursor;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,43 +17,42 @@ use crate::sniff::{AudioFormat, sniff};
 use crate::wav::Wav;
 use crate::{frames, mp4, ogg_end};
 
-/// What a file turned out to be.
+/// A file's detected format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Shape {
+pub(crate) struct StreamInfo {
     pub(crate) format: AudioFormat,
     pub(crate) rate_hz: u32,
     pub(crate) channels: u16,
 }
 
-/// Where samples go.
+/// Receives decoded samples.
 pub(crate) trait Sink {
-    /// Told once, before any sample.
-    fn begin(&mut self, shape: Shape);
-    /// The samples of some frames, those of a frame side by side, full scale ±1.
-    fn take(&mut self, interleaved: &[f32]);
+    /// Called once, before any samples.
+    fn begin(&mut self, info: StreamInfo);
+    /// Receives interleaved frames, with full scale at ±1.
+    fn write(&mut self, interleaved: &[f32]);
 }
 
-/// What there is to say of a file that was decoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Decoded {
-    pub(crate) shape: Shape,
-    /// Parts that could not be decoded and were left out, in ms.
-    pub(crate) left_out_ms: u64,
+pub(crate) struct DecodeSummary {
+    pub(crate) info: StreamInfo,
+    /// The duration of the parts that could not be decoded.
+    pub(crate) skipped_ms: u64,
 }
 
-/// Of what is decoded, so much may be damaged: a player would not stop for it either.
-const MOST_DAMAGE: f64 = 0.02;
-/// A stream that goes on for so many packets without a sample is none.
-const MOST_EMPTY_PACKETS: u32 = 1_000;
-/// Encoders disagree about so much at a stream's ends, in ms.
-const ENDS_MS: u64 = 250;
+/// The tolerated ratio of damaged to decoded audio. A player would not stop for this much either.
+const MAX_DAMAGED_RATIO: f64 = 0.02;
+/// Decoding stops after this many consecutive packets without samples.
+const MAX_EMPTY_PACKETS: u32 = 1_000;
+/// Encoders differ by up to this much at a stream's start and end.
+const LENGTH_TOLERANCE_MS: u64 = 250;
 
 /// Decodes a file that lasts at most `limit_s` into `sink`.
 pub(crate) fn decode(
     bytes: &[u8],
     limit_s: u64,
     sink: &mut dyn Sink,
-) -> Result<Decoded, AudioError> {
+) -> Result<DecodeSummary, AudioError> {
     let format = sniff(bytes)?;
     if format == AudioFormat::Wav {
         return decode_wav(bytes, limit_s, sink);
@@ -67,7 +66,7 @@ pub(crate) fn decode(
     if bytes.starts_with(b"fLaC") && bytes.windows(8).skip(1).any(starts_flac) {
         return Err(AudioError::Joined { format: format.name() });
     }
-    // A decoder that panics was made to by this file: its sender's fault, and no reason to fall.
+    // A decoder panic is caused by the file, so report the file as damaged.
     let decoding = AssertUnwindSafe(|| decode_streams(format, bytes, limit_s, sink));
     catch_unwind(decoding).unwrap_or_else(|_| Err(damaged(format, 0, "the decoder failed")))
 }
@@ -77,12 +76,12 @@ fn starts_flac(bytes: &[u8]) -> bool {
     matches!(bytes, [b'f', b'L', b'a', b'C', 0 | 0x80, 0, 0, 34])
 }
 
-/// What has been decoded of a file, over all of its streams.
+/// The decoding totals across all of a file's streams.
 #[derive(Default)]
 struct Progress {
-    shape: Option<Shape>,
+    info: Option<StreamInfo>,
     frames: u64,
-    left_out: u64,
+    skipped_frames: u64,
 }
 
 fn decode_streams(
@@ -90,56 +89,61 @@ fn decode_streams(
     bytes: &[u8],
     limit_s: u64,
     sink: &mut dyn Sink,
-) -> Result<Decoded, AudioError> {
+) -> Result<DecodeSummary, AudioError> {
     let mut progress = Progress::default();
     if matches!(format, AudioFormat::Mp3 | AudioFormat::Aac) && !mp4::is_mp4(bytes) {
         for part in frames::split(format, bytes)? {
             // The reader estimates a length only for a source that can seek.
             let source = Box::new(ReadOnlySource::new(Cursor::new(&part.bytes[..])));
             let stream = Stream::open(format, &part.bytes, source)?;
-            stream.run(&mut progress, limit_s, sink)?;
-            progress.left_out += part.lost_samples;
+            stream.decode_all(&mut progress, limit_s, sink)?;
+            progress.skipped_frames += part.lost_samples;
         }
     } else {
         let stream = Stream::open(format, bytes, Box::new(Cursor::new(bytes)))?;
-        stream.run(&mut progress, limit_s, sink)?;
+        stream.decode_all(&mut progress, limit_s, sink)?;
     }
-    let Progress { shape, frames, left_out } = progress;
-    let Some(shape) = shape else {
-        return Err(if left_out > 0 {
+    let Progress { info, frames, skipped_frames } = progress;
+    let Some(info) = info else {
+        return Err(if skipped_frames > 0 {
             damaged(format, 0, "no audio can be decoded")
         } else {
-            AudioError::Empty
+            AudioError::NoSamples
         });
     };
-    let left_out_ms = left_out.saturating_mul(1000).div_ceil(shape.rate_hz.into());
-    if left_out as f64 > frames as f64 * MOST_DAMAGE && left_out_ms > ENDS_MS {
-        let why = format!("{left_out_ms} ms cannot be decoded");
-        return Err(damaged(format, frames * 1000 / u64::from(shape.rate_hz), why));
+    let skipped_ms = skipped_frames.saturating_mul(1000).div_ceil(info.rate_hz.into());
+    if skipped_frames as f64 > frames as f64 * MAX_DAMAGED_RATIO && skipped_ms > LENGTH_TOLERANCE_MS
+    {
+        let reason = format!("{skipped_ms} ms cannot be decoded");
+        return Err(damaged(format, frames * 1000 / u64::from(info.rate_hz), reason));
     }
-    Ok(Decoded { shape, left_out_ms })
+    Ok(DecodeSummary { info, skipped_ms })
 }
 
-fn decode_wav(bytes: &[u8], limit_s: u64, sink: &mut dyn Sink) -> Result<Decoded, AudioError> {
+fn decode_wav(
+    bytes: &[u8],
+    limit_s: u64,
+    sink: &mut dyn Sink,
+) -> Result<DecodeSummary, AudioError> {
     let wav = Wav::open(bytes, limit_s)?;
-    let shape =
-        Shape { format: AudioFormat::Wav, rate_hz: wav.rate_hz(), channels: wav.channels() };
-    sink.begin(shape);
-    wav.blocks().for_each(|block| sink.take(&block));
-    Ok(Decoded { shape, left_out_ms: 0 })
+    let info =
+        StreamInfo { format: AudioFormat::Wav, rate_hz: wav.rate_hz(), channels: wav.channels() };
+    sink.begin(info);
+    wav.blocks().for_each(|block| sink.write(&block));
+    Ok(DecodeSummary { info, skipped_ms: 0 })
 }
 
-fn damaged(format: AudioFormat, at_ms: u64, why: impl ToString) -> AudioError {
-    AudioError::Damaged { format: format.name(), at_ms, why: why.to_string() }
+fn damaged(format: AudioFormat, at_ms: u64, reason: impl ToString) -> AudioError {
+    AudioError::Damaged { format: format.name(), at_ms, reason: reason.to_string() }
 }
 
-/// A file of the decoder library's.
+/// A stream opened with the decoder library.
 struct Stream<'a> {
     format: AudioFormat,
     reader: Box<dyn FormatReader + 'a>,
     decoder: Box<dyn AudioDecoder>,
     track: u32,
-    /// Frames that the file says it has.
+    /// The frame count that the file declares.
     declared: Option<u64>,
 }
 
@@ -149,20 +153,20 @@ impl<'a> Stream<'a> {
         bytes: &[u8],
         source: Box<dyn MediaSource + 'a>,
     ) -> Result<Self, AudioError> {
-        let refused = |error: Error| damaged(format, 0, error);
+        let open_error = |error: Error| damaged(format, 0, error);
         let source = MediaSourceStream::new(source, Default::default());
         let options = FormatOptions::default();
         let reader: Box<dyn FormatReader + 'a> = match format {
-            AudioFormat::Mp3 => Box::new(MpaReader::try_new(source, options).map_err(refused)?),
+            AudioFormat::Mp3 => Box::new(MpaReader::try_new(source, options).map_err(open_error)?),
             AudioFormat::Aac if mp4::is_mp4(bytes) => {
-                Box::new(IsoMp4Reader::try_new(source, options).map_err(refused)?)
+                Box::new(IsoMp4Reader::try_new(source, options).map_err(open_error)?)
             }
-            AudioFormat::Aac => Box::new(AdtsReader::try_new(source, options).map_err(refused)?),
+            AudioFormat::Aac => Box::new(AdtsReader::try_new(source, options).map_err(open_error)?),
             AudioFormat::Flac if bytes.starts_with(b"fLaC") => {
-                Box::new(FlacReader::try_new(source, options).map_err(refused)?)
+                Box::new(FlacReader::try_new(source, options).map_err(open_error)?)
             }
             AudioFormat::OggVorbis | AudioFormat::Flac => {
-                Box::new(OggReader::try_new(source, options).map_err(refused)?)
+                Box::new(OggReader::try_new(source, options).map_err(open_error)?)
             }
             AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
         };
@@ -179,7 +183,7 @@ impl<'a> Stream<'a> {
         let options = AudioDecoderOptions::default();
         let decoder: Box<dyn AudioDecoder> = match format {
             AudioFormat::Mp3 => {
-                Box::new(MpaDecoder::try_new(parameters, &options).map_err(refused)?)
+                Box::new(MpaDecoder::try_new(parameters, &options).map_err(open_error)?)
             }
             AudioFormat::Aac if parameters.codec != CODEC_ID_AAC => return Err(no_audio()),
             AudioFormat::Aac => match AacDecoder::try_new(parameters, &options) {
@@ -187,13 +191,13 @@ impl<'a> Stream<'a> {
                     let found = "AAC other than mono or stereo AAC-LC, such as HE-AAC";
                     return Err(AudioError::Unsupported { found });
                 }
-                decoder => Box::new(decoder.map_err(refused)?),
+                decoder => Box::new(decoder.map_err(open_error)?),
             },
             AudioFormat::OggVorbis => {
-                Box::new(VorbisDecoder::try_new(parameters, &options).map_err(refused)?)
+                Box::new(VorbisDecoder::try_new(parameters, &options).map_err(open_error)?)
             }
             AudioFormat::Flac => {
-                Box::new(FlacDecoder::try_new(parameters, &options).map_err(refused)?)
+                Box::new(FlacDecoder::try_new(parameters, &options).map_err(open_error)?)
             }
             AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
         };
@@ -201,51 +205,51 @@ impl<'a> Stream<'a> {
         Ok(Self { format, reader, decoder, track, declared })
     }
 
-    fn run(
+    fn decode_all(
         mut self,
         progress: &mut Progress,
         limit_s: u64,
         sink: &mut dyn Sink,
     ) -> Result<(), AudioError> {
         let format = self.format;
-        let Progress { mut shape, mut frames, mut left_out } = *progress;
-        let (before, mut empty) = (frames + left_out, 0_u32);
+        let Progress { mut info, mut frames, mut skipped_frames } = *progress;
+        let (before, mut empty) = (frames + skipped_frames, 0_u32);
         let mut samples: Vec<f32> = Vec::new();
-        let at_ms = |frames: u64, shape: &Option<Shape>| {
-            shape.map_or(0, |shape| frames * 1000 / u64::from(shape.rate_hz))
+        let at_ms = |frames: u64, info: &Option<StreamInfo>| {
+            info.map_or(0, |info| frames * 1000 / u64::from(info.rate_hz))
         };
         loop {
             let packet = match self.reader.next_packet() {
                 Ok(Some(packet)) => packet,
                 Ok(None) => break,
                 Err(Error::ResetRequired) => {
-                    let why = "another stream follows the first: join them into one";
-                    return Err(damaged(format, at_ms(frames, &shape), why));
+                    let reason = "another stream follows the first: join them into one";
+                    return Err(damaged(format, at_ms(frames, &info), reason));
                 }
-                Err(error) => return Err(damaged(format, at_ms(frames, &shape), error)),
+                Err(error) => return Err(damaged(format, at_ms(frames, &info), error)),
             };
             if packet.track_id != self.track {
                 empty += 1;
-                if empty > MOST_EMPTY_PACKETS {
+                if empty > MAX_EMPTY_PACKETS {
                     break;
                 }
                 continue;
             }
             let audio = match self.decoder.decode(&packet) {
                 Ok(audio) => audio,
-                Err(Error::DecodeError(_)) if empty < MOST_EMPTY_PACKETS => {
+                Err(Error::DecodeError(_)) if empty < MAX_EMPTY_PACKETS => {
                     empty += 1;
-                    left_out += packet.dur.get();
+                    skipped_frames += packet.dur.get();
                     continue;
                 }
-                Err(error) => return Err(damaged(format, at_ms(frames, &shape), error)),
+                Err(error) => return Err(damaged(format, at_ms(frames, &info), error)),
             };
             if audio.frames() == 0 {
                 empty += 1;
-                if empty > MOST_EMPTY_PACKETS {
+                if empty > MAX_EMPTY_PACKETS {
                     return Err(damaged(
                         format,
-                        at_ms(frames, &shape),
+                        at_ms(frames, &info),
                         "the remaining data has no audio",
                     ));
                 }
@@ -254,18 +258,18 @@ impl<'a> Stream<'a> {
             empty = 0;
             let channels = audio.num_planes();
             let rate_hz = audio.spec().rate();
-            let known = match shape {
+            let known = match info {
                 Some(known) => known,
                 None => {
-                    let channels = AudioError::check_shape(rate_hz, channels)?;
-                    let known = Shape { format, rate_hz, channels };
+                    let channels = AudioError::check_rate_and_channels(rate_hz, channels)?;
+                    let known = StreamInfo { format, rate_hz, channels };
                     sink.begin(known);
-                    *shape.insert(known)
+                    *info.insert(known)
                 }
             };
             if (rate_hz, channels) != (known.rate_hz, usize::from(known.channels)) {
-                let why = "the sample rate or channel count changes";
-                return Err(damaged(format, at_ms(frames, &shape), why));
+                let reason = "the sample rate or channel count changes";
+                return Err(damaged(format, at_ms(frames, &info), reason));
             }
             frames += audio.frames() as u64;
             let at_least_s = frames.div_ceil(rate_hz.into());
@@ -273,19 +277,19 @@ impl<'a> Stream<'a> {
                 return Err(AudioError::TooLong { at_least_s, limit_s });
             }
             audio.copy_to_vec_interleaved(&mut samples);
-            sink.take(&samples);
+            sink.write(&samples);
         }
-        *progress = Progress { shape, frames, left_out };
-        shape.map_or(Ok(()), |shape| self.check_length(shape, frames + left_out - before))
+        *progress = Progress { info, frames, skipped_frames };
+        info.map_or(Ok(()), |info| self.check_length(info, frames + skipped_frames - before))
     }
 
-    fn check_length(&self, shape: Shape, frames: u64) -> Result<(), AudioError> {
-        let ms = |frames: u64| frames.saturating_mul(1000) / u64::from(shape.rate_hz);
+    fn check_length(&self, info: StreamInfo, frames: u64) -> Result<(), AudioError> {
+        let ms = |frames: u64| frames.saturating_mul(1000) / u64::from(info.rate_hz);
         let (present, declared) = (ms(frames), self.declared.map(ms));
-        match declared.filter(|declared| present + ENDS_MS < *declared) {
+        match declared.filter(|declared| present + LENGTH_TOLERANCE_MS < *declared) {
             Some(declared) => Err(AudioError::Truncated {
                 format: self.format.name(),
-                what: "sound",
+                section: "sound",
                 unit: "ms",
                 declared,
                 present,

@@ -1,16 +1,16 @@
-//! Recordings as the telephone carries them.
+//! Audio encoded as G.711.
 
 use std::sync::Arc;
 
 use crate::g711;
 
-/// The sample rate of G.711, in Hz: one byte a sample.
+/// The sample rate of G.711, which has one byte per sample.
 pub const TELEPHONE_RATE_HZ: u32 = 8000;
 
 /// A recording in both G.711 laws (ITU-T G.711), ready to be sent; cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Encoded {
-    /// What it is called in timelines and logs: `zh/n12`, `prompt1.wav`.
+pub struct EncodedAudio {
+    /// The name shown in timelines and logs: `zh/n12`, `prompt1.wav`.
     pub name: Arc<str>,
     /// A-law, 8000 bytes a second.
     pub alaw: Arc<[u8]>,
@@ -18,25 +18,25 @@ pub struct Encoded {
     pub ulaw: Arc<[u8]>,
 }
 
-impl Encoded {
+impl EncodedAudio {
     /// Encodes samples at 8 kHz.
     pub fn from_samples(name: impl Into<Arc<str>>, samples_8k: &[i16]) -> Self {
-        Encoded {
+        EncodedAudio {
             name: name.into(),
             alaw: samples_8k.iter().map(|&sample| g711::alaw(sample)).collect(),
             ulaw: samples_8k.iter().map(|&sample| g711::ulaw(sample)).collect(),
         }
     }
 
-    /// How long it lasts, in ms, rounded up.
+    /// The duration, rounded up.
     pub fn duration_ms(&self) -> u64 {
         (self.alaw.len() as u64 * 1000).div_ceil(TELEPHONE_RATE_HZ.into())
     }
 }
 
-/// Rounds to 16 bits; what is beyond full scale stays at its limit.
+/// Rounds to 16 bits, clipping at full scale.
 pub(crate) fn to_i16(samples: &[f32]) -> Vec<i16> {
-    // The cast saturates, which is what is wanted.
+    // The cast saturates, as intended.
     samples.iter().map(|sample| (sample * 32_768.0).round() as i16).collect()
 }
 
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn duration_is_that_of_both_laws() {
-        let encoded = Encoded::from_samples("x", &[0; 8001]);
+        let encoded = EncodedAudio::from_samples("x", &[0; 8001]);
         assert_eq!((encoded.alaw.len(), encoded.ulaw.len()), (8001, 8001));
         assert_eq!(encoded.duration_ms(), 1001);
     }

@@ -1,7 +1,7 @@
 //! Splits MP3 and AAC (ADTS) files into the streams that they hold.
 //!
 //! These formats are plain sequences of frames. The decoder library stops at the length that the
-//! first header declares, or that it estimates, and so would drop the rest without a word.
+//! first header declares, or that it estimates, and so would silently drop the rest.
 
 use crate::audio_error::AudioError;
 use crate::sniff::{AudioFormat, after_id3};
@@ -63,7 +63,8 @@ impl Run {
 /// # Errors
 /// The file has no frame, ends inside one, or joins streams that do not match.
 pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, AudioError> {
-    let header: fn(&[u8]) -> Option<Frame> = if format == AudioFormat::Aac { adts } else { mp3 };
+    let header: fn(&[u8]) -> Option<Frame> =
+        if format == AudioFormat::Aac { parse_adts_header } else { parse_mp3_header };
     let mut runs: Vec<Run> = Vec::new();
     let (mut rest, mut skipped, mut in_sync) = (file, 0_u64, false);
     while !rest.is_empty() {
@@ -104,7 +105,7 @@ pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, Audio
             if run.first.info.is_none() && run.is_variable_rate {
                 return Err(AudioError::Truncated {
                     format: format.name(),
-                    what: "last frame",
+                    section: "last frame",
                     unit: "bytes",
                     declared: frame.bytes as u64,
                     present: rest.len() as u64,
@@ -120,13 +121,13 @@ pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, Audio
         (rest, skipped, in_sync) = (after, 0, true);
     }
     if runs.is_empty() {
-        let why = "there is no audio track".to_owned();
-        return Err(AudioError::Damaged { format: format.name(), at_ms: 0, why });
+        let reason = "there is no audio track".to_owned();
+        return Err(AudioError::Damaged { format: format.name(), at_ms: 0, reason });
     }
     Ok(runs.into_iter().map(Run::finish).collect())
 }
 
-/// What follows an ID3 tag at the start of `bytes`.
+/// Returns the bytes after a leading ID3 tag.
 fn after_tag(bytes: &[u8]) -> Option<&[u8]> {
     match bytes {
         [b'I', b'D', b'3', 2..=4, ..] => Some(after_id3(bytes)),
@@ -135,8 +136,8 @@ fn after_tag(bytes: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// A layer III header (ISO/IEC 11172-3, 2.4.2.3, and 13818-3).
-fn mp3(bytes: &[u8]) -> Option<Frame> {
+/// Parses a layer III header (ISO/IEC 11172-3, 2.4.2.3, and 13818-3).
+fn parse_mp3_header(bytes: &[u8]) -> Option<Frame> {
     const KBPS_1: [u32; 14] = [32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320];
     const KBPS_2: [u32; 14] = [8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160];
     const RATES_HZ: [u32; 3] = [44_100, 48_000, 32_000];
@@ -163,11 +164,11 @@ fn mp3(bytes: &[u8]) -> Option<Frame> {
         bytes: length,
         samples: samples.into(),
         shape: (rate_hz, channels),
-        info: bytes.get(4..length).and_then(|body| info(body, side_info_bytes)),
+        info: bytes.get(4..length).and_then(|body| parse_info_frame(body, side_info_bytes)),
     })
 }
 
-fn info(body: &[u8], side_info_bytes: usize) -> Option<Info> {
+fn parse_info_frame(body: &[u8], side_info_bytes: usize) -> Option<Info> {
     let word = |at: usize| body.get(at..)?.first_chunk::<4>().copied();
     let count = |at: usize| word(at).map(u32::from_be_bytes);
     if word(32) == Some(*b"VBRI") {
@@ -180,8 +181,8 @@ fn info(body: &[u8], side_info_bytes: usize) -> Option<Info> {
     Some(Info { frames: count(side_info_bytes + 8).filter(|_| has_count) })
 }
 
-/// An ADTS header (ISO/IEC 13818-7, 6.2).
-fn adts(bytes: &[u8]) -> Option<Frame> {
+/// Parses an ADTS header (ISO/IEC 13818-7, 6.2).
+fn parse_adts_header(bytes: &[u8]) -> Option<Frame> {
     let &[0xFF, kind, a, b, c, d, ..] = bytes else { return None };
     let length = (usize::from(b & 3) << 11) | (usize::from(c) << 3) | usize::from(d >> 5);
     let shape = (u32::from((a >> 2) & 0xF), ((a & 1) << 2) | (b >> 6));

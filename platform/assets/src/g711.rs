@@ -1,7 +1,8 @@
-//! ITU-T G.711 encoding, by the arithmetic of the reference code in ITU-T G.191.
+//! ITU-T G.711 encoding, using the arithmetic of the reference code in ITU-T G.191.
 //!
-//! audio-codec's A-law encoder takes negative samples half a step too high, which is audible as a
-//! rougher noise floor in quiet speech; recordings are encoded once and heard often.
+//! audio-codec's A-law encoder quantises negative samples half a step too high, which audibly
+//! roughens the noise floor in quiet speech. Recordings are encoded once and played often, so
+//! accuracy matters more.
 
 /// A-law: 13 bits with sign, even bits inverted.
 pub(crate) fn alaw(sample: i16) -> u8 {
@@ -22,12 +23,12 @@ pub(crate) fn alaw(sample: i16) -> u8 {
 /// µ-law: 14 bits with sign, all bits inverted.
 pub(crate) fn ulaw(sample: i16) -> u8 {
     const BIAS: u16 = 33;
-    const LARGEST: u16 = 0x1FFF;
+    const MAX_MAGNITUDE: u16 = 0x1FFF;
     let (sign, magnitude) = match sample {
         0.. => (0x80, sample as u16 >> 2),
         _ => (0x00, !sample as u16 >> 2),
     };
-    let biased = (magnitude + BIAS).min(LARGEST);
+    let biased = (magnitude + BIAS).min(MAX_MAGNITUDE);
     let segment = biased.ilog2() - 4;
     let code = ((segment as u16 - 1) << 4) | ((biased >> segment) & 0x0F);
     (!(code as u8) & 0x7F) | sign
@@ -56,14 +57,14 @@ mod tests {
             assert!(value >= last, "{sample}: quieter than the sample before");
             last = value;
             // Half a step of the coarser law: 1/32 of the value and µ-law's bias; it ends at 32124.
-            let miss = (i32::from(sample) - i32::from(value)).abs();
+            let deviation = (i32::from(sample) - i32::from(value)).abs();
             let half_step = (i32::from(sample) + 132) / 32 + 4;
-            assert!(miss <= half_step, "{sample} became {value}");
+            assert!(deviation <= half_step, "{sample} became {value}");
         }
     }
 
     #[test]
-    fn both_laws_are_exact_and_even() {
+    fn both_laws_are_exact_and_symmetric() {
         check(alaw, PcmaDecoder::new());
         check(ulaw, PcmuDecoder::new());
     }

@@ -1,22 +1,22 @@
-//! How loud a recording is, whether it is distorted, and where its speech begins and ends.
+//! Measures a recording's level and clipping, and finds where its speech starts and ends.
 
 use crate::encoded::TELEPHONE_RATE_HZ;
 
-/// What prompts are brought to: loud enough for a street, 9 dB below G.711's usual speech peaks.
+/// The target level of prompts: loud enough for a street, 9 dB below G.711's usual speech peaks.
 pub(crate) const TARGET_DBFS: f32 = -20.0;
-/// A level this near to the target needs no mention.
+/// A level this close to the target causes no warning.
 pub(crate) const TOLERANCE_DB: f32 = 3.0;
-/// Below this there is no speech to be measured.
+/// Audio below this level counts as silent.
 pub(crate) const SILENT_DBFS: f32 = -60.0;
 pub(crate) const FLOOR_DBFS: f32 = -120.0;
-const FRAME: usize = TELEPHONE_RATE_HZ as usize / 100;
+const FRAME_SAMPLES: usize = TELEPHONE_RATE_HZ as usize / 100;
 
 /// Silence, relative to the active level. Weak consonants (f, s, h) lie up to 25 dB below vowels.
 const SILENCE_BELOW_ACTIVE_DB: f32 = 26.0;
-const KEEP_BEFORE: usize = TELEPHONE_RATE_HZ as usize * 15 / 1000;
-const KEEP_AFTER: usize = TELEPHONE_RATE_HZ as usize * 30 / 1000;
-/// 5 ms: short enough for a plosive, long enough against clicks.
-const FADE: usize = TELEPHONE_RATE_HZ as usize * 5 / 1000;
+const LEADING_MARGIN_SAMPLES: usize = TELEPHONE_RATE_HZ as usize * 15 / 1000;
+const TRAILING_MARGIN_SAMPLES: usize = TELEPHONE_RATE_HZ as usize * 30 / 1000;
+/// 5 ms: short enough to preserve a plosive, long enough to avoid clicks.
+const FADE_SAMPLES: usize = TELEPHONE_RATE_HZ as usize * 5 / 1000;
 
 /// Converts a ratio of amplitudes to decibels.
 fn decibels(amplitude: f32) -> f32 {
@@ -32,11 +32,11 @@ fn rms(samples: &[f32]) -> f32 {
     (power / samples.len().max(1) as f64).sqrt() as f32
 }
 
-/// The level of the speech without its pauses, in dB below a full-scale square wave: the mean power
-/// of the 10 ms frames that pass a gate, first 20 dB below the mean of all, then 15.9 dB below the
-/// mean of those, the margin of ITU-T P.56.
+/// Returns the speech level without pauses, in dB relative to a full-scale square wave. This is the
+/// mean power of the 10 ms frames that pass two gates: 20 dB below the mean of all frames, then
+/// 15.9 dB (the margin of ITU-T P.56) below the mean of the remainder.
 pub(crate) fn active_dbfs(samples_8k: &[f32]) -> f32 {
-    let mut frames: Vec<f32> = samples_8k.chunks(FRAME).map(rms).collect();
+    let mut frames: Vec<f32> = samples_8k.chunks(FRAME_SAMPLES).map(rms).collect();
     for margin_db in [20.0, 15.9] {
         let gate = rms(&frames) * gain(-margin_db);
         frames.retain(|&frame| frame > gate);
@@ -44,77 +44,77 @@ pub(crate) fn active_dbfs(samples_8k: &[f32]) -> f32 {
     decibels(rms(&frames))
 }
 
-/// Milliseconds in which the signal stands at its limit.
+/// Returns how long the signal is clipped.
 pub(crate) fn clipped_ms(samples: &[f32], rate_hz: u32) -> u64 {
-    let mut clipping = Clipping::default();
-    clipping.watch(samples);
-    clipping.ms(rate_hz)
+    let mut detector = ClipDetector::default();
+    detector.scan(samples);
+    detector.duration_ms(rate_hz)
 }
 
-/// Looks for a signal that stands at its limit: three full-scale samples in a row do not happen in
-/// speech that was recorded in range.
+/// Detects clipping: three consecutive full-scale samples do not occur in speech recorded within
+/// range.
 #[derive(Debug, Default)]
-pub(crate) struct Clipping {
+pub(crate) struct ClipDetector {
     clipped: u64,
     run: u64,
 }
 
-impl Clipping {
-    pub(crate) fn watch(&mut self, samples: &[f32]) {
+impl ClipDetector {
+    pub(crate) fn scan(&mut self, samples: &[f32]) {
         const FULL_SCALE: f32 = 0.999;
-        const RUN: u64 = 3;
+        const MIN_RUN: u64 = 3;
         for sample in samples {
             if sample.abs() < FULL_SCALE {
                 self.run = 0;
                 continue;
             }
             self.run += 1;
-            self.clipped += match self.run.cmp(&RUN) {
+            self.clipped += match self.run.cmp(&MIN_RUN) {
                 std::cmp::Ordering::Less => 0,
-                std::cmp::Ordering::Equal => RUN,
+                std::cmp::Ordering::Equal => MIN_RUN,
                 std::cmp::Ordering::Greater => 1,
             };
         }
     }
 
-    /// How long it stood there, at this rate.
-    pub(crate) fn ms(&self, rate_hz: u32) -> u64 {
+    /// Returns the clipped duration at this sample rate.
+    pub(crate) fn duration_ms(&self, rate_hz: u32) -> u64 {
         (self.clipped * 1000).div_ceil(u64::from(rate_hz).max(1))
     }
 }
 
-/// The frames from the first that is loud to the last, in samples; none where nothing is.
-fn spoken(samples_8k: &[f32]) -> Option<std::ops::Range<usize>> {
+/// Returns the sample range from the first loud frame to the last; `None` if all are silent.
+fn speech_range(samples_8k: &[f32]) -> Option<std::ops::Range<usize>> {
     let active = active_dbfs(samples_8k);
     let threshold = gain(active - SILENCE_BELOW_ACTIVE_DB);
     let loud = |frame: &[f32]| active > SILENT_DBFS && rms(frame) > threshold;
-    let frames = || samples_8k.chunks(FRAME);
+    let frames = || samples_8k.chunks(FRAME_SAMPLES);
     let (first, last) = (frames().position(loud)?, frames().rposition(loud)?);
-    Some(first * FRAME..((last + 1) * FRAME).min(samples_8k.len()))
+    Some(first * FRAME_SAMPLES..((last + 1) * FRAME_SAMPLES).min(samples_8k.len()))
 }
 
-/// How long it is silent before and after, in ms; none where it is silent altogether.
+/// Returns the leading and trailing silence; `None` if the whole recording is silent.
 pub(crate) fn silent_ends_ms(samples_8k: &[f32]) -> Option<[u64; 2]> {
-    let spoken = spoken(samples_8k)?;
+    let speech = speech_range(samples_8k)?;
     let ms = |samples: usize| samples as u64 * 1000 / u64::from(TELEPHONE_RATE_HZ);
-    Some([ms(spoken.start), ms(samples_8k.len() - spoken.end)])
+    Some([ms(speech.start), ms(samples_8k.len() - speech.end)])
 }
 
-/// Cuts the silence before and after, and fades the ends. A silent recording comes back empty.
-pub(crate) fn trimmed(samples_8k: &[f32]) -> Vec<f32> {
-    let Some(spoken) = spoken(samples_8k) else {
+/// Trims leading and trailing silence, and fades the ends. A silent recording becomes empty.
+pub(crate) fn trim_silence(samples_8k: &[f32]) -> Vec<f32> {
+    let Some(speech) = speech_range(samples_8k) else {
         return Vec::new();
     };
-    let start = spoken.start.saturating_sub(KEEP_BEFORE);
-    let end = (spoken.end + KEEP_AFTER).min(samples_8k.len());
-    let mut kept = samples_8k[start..end].to_vec();
-    fade_ends(&mut kept);
-    kept
+    let start = speech.start.saturating_sub(LEADING_MARGIN_SAMPLES);
+    let end = (speech.end + TRAILING_MARGIN_SAMPLES).min(samples_8k.len());
+    let mut trimmed = samples_8k[start..end].to_vec();
+    fade_ends(&mut trimmed);
+    trimmed
 }
 
 fn fade_ends(samples: &mut [f32]) {
     let length = samples.len();
-    let fade = FADE.min(length / 2);
+    let fade = FADE_SAMPLES.min(length / 2);
     for n in 0..fade {
         let factor = n as f32 / fade as f32;
         samples[n] *= factor;
@@ -143,20 +143,20 @@ mod tests {
     }
 
     #[test]
-    fn trimming_keeps_speech_and_a_breath_around_it() {
+    fn trimming_preserves_speech_with_a_margin() {
         let recording =
             [hum(0.0002, 700), hum(0.1, 300), hum(0.0, 100), hum(0.02, 100), hum(0.0, 900)];
-        let kept = trimmed(&recording.concat());
-        assert_eq!(kept.len() / 8, 15 + 500 + 30);
-        assert!(kept[0].abs() < 1e-6 && kept[kept.len() - 1].abs() < 1e-6);
-        assert!(trimmed(&hum(0.0, 500)).is_empty());
-        assert!(trimmed(&[]).is_empty());
+        let trimmed = trim_silence(&recording.concat());
+        assert_eq!(trimmed.len() / 8, 15 + 500 + 30);
+        assert!(trimmed[0].abs() < 1e-6 && trimmed[trimmed.len() - 1].abs() < 1e-6);
+        assert!(trim_silence(&hum(0.0, 500)).is_empty());
+        assert!(trim_silence(&[]).is_empty());
     }
 
     #[test]
     fn trimming_twice_changes_no_length() {
-        let once = trimmed(&[hum(0.0, 300), hum(0.1, 300), hum(0.0, 300)].concat());
-        assert_eq!(trimmed(&once).len(), once.len());
+        let once = trim_silence(&[hum(0.0, 300), hum(0.1, 300), hum(0.0, 300)].concat());
+        assert_eq!(trim_silence(&once).len(), once.len());
     }
 
     #[test]

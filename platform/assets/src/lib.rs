@@ -1,9 +1,9 @@
-//! What the binary carries in itself, and how recordings get in: prompt packs and media files.
+//! Embedded prompt packs, and audio file import.
 //!
-//! A *pack* holds the recordings of one language: a unit for every token of the speech grammar
-//! (`yunling_domain::speech`), and phrases. The default packs are embedded; an operator replaces one
-//! by a folder of studio recordings ([`Packs::load`]). [`speak`] turns a reading into the pieces to
-//! play, and [`import`] takes a tenant's own recording.
+//! A *pack* holds one language's recordings: a unit for every token of the speech grammar
+//! (`yunling_domain::speech`), and phrases. The default packs are embedded; an operator can replace
+//! one with a folder of studio recordings ([`Packs::load`]). [`speak`] converts tokens to pieces to
+//! play, and [`import`] converts a tenant's own audio file.
 
 pub mod area;
 mod audio_error;
@@ -30,12 +30,14 @@ pub mod tones;
 mod unit;
 mod wav;
 
-pub use audio_error::{ACCEPTED, AudioError};
-pub use encoded::{Encoded, TELEPHONE_RATE_HZ};
-pub use import::{ImportOptions, Imported, LONGEST_S, Level, Warning, import};
+pub use audio_error::{ACCEPTED_FORMATS, AudioError};
+pub use encoded::{EncodedAudio, TELEPHONE_RATE_HZ};
+pub use import::{
+    DEFAULT_MAX_LENGTH_S, ImportOptions, ImportWarning, ImportedAudio, LevelMode, import,
+};
 pub use loudness::Loudness;
 pub use manifest::Gaps;
-pub use pack::{Pack, Place};
+pub use pack::{Pack, UnitPosition};
 pub use packs::{PackError, Packs};
 pub use preview::preview_wav;
 pub use sniff::AudioFormat;

@@ -1,4 +1,4 @@
-//! `manifest.json`: what a pack says about itself.
+//! A pack's `manifest.json`.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use yunling_domain::speech::Gap;
 
 /// The format of manifests that this version reads.
 pub(crate) const FORMAT: u32 = 1;
-/// The version of the grammar's token list; a token that is renamed or added raises it.
+/// The version of the grammar's token list. Raise it when a token is renamed or added.
 pub(crate) const GRAMMAR: u32 = 1;
 
 #[derive(Debug, Clone, Deserialize)]
@@ -19,34 +19,34 @@ pub(crate) struct Manifest {
     pub(crate) version: String,
     pub(crate) lang: Lang,
     pub(crate) grammar: u32,
-    /// Who speaks.
+    /// The speaker.
     #[serde(default)]
     pub(crate) voice: String,
-    /// The licence of the recordings, as an SPDX expression or in words.
+    /// The recordings' licence, as an SPDX expression or free text.
     #[serde(default)]
     pub(crate) licence: String,
-    /// Who must be named when the recordings are passed on.
+    /// The credit required when the recordings are redistributed.
     #[serde(default)]
     pub(crate) attribution: String,
-    /// Where the recordings come from.
+    /// The recordings' source.
     #[serde(default)]
     pub(crate) origin: String,
     #[serde(default)]
     pub(crate) gaps_ms: Gaps,
-    /// By token. One that is left out is looked for as `units/TOKEN.wav`.
+    /// By token. An unlisted unit is read from `units/TOKEN.wav`.
     #[serde(default)]
     pub(crate) units: BTreeMap<String, UnitEntry>,
-    /// By name. One that is left out is looked for as `phrases/NAME.wav`.
+    /// By name. An unlisted phrase is read from `phrases/NAME.wav`.
     #[serde(default)]
     pub(crate) phrases: BTreeMap<String, FileEntry>,
 }
 
-/// A recording. `text` (what is said) and `ms` (how long) may stand beside these, for people.
+/// A recording. The entry may also have `text` and `ms` fields, which are informational.
 #[derive(Debug, Clone, Deserialize)]
 pub(crate) struct FileEntry {
     /// Relative to the manifest, with `/`.
     pub(crate) file: String,
-    /// Of the file, in hex; checked where given.
+    /// The file's hash in hex; verified if given.
     #[serde(default)]
     pub(crate) sha256: Option<String>,
 }
@@ -55,15 +55,15 @@ pub(crate) struct FileEntry {
 pub(crate) struct UnitEntry {
     #[serde(flatten)]
     pub(crate) base: FileEntry,
-    /// Spoken as when more follows; used instead of the base there.
+    /// A variant with mid-sentence intonation, used instead of `base` in that position.
     #[serde(default)]
     pub(crate) mid: Option<FileEntry>,
-    /// Spoken as at the end of a sentence; used instead of the base there.
+    /// A variant with sentence-final intonation, used instead of `base` in that position.
     #[serde(default)]
     pub(crate) end: Option<FileEntry>,
 }
 
-/// The pauses between what a pack says, in ms.
+/// The pauses between a pack's units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Gaps {
@@ -88,8 +88,8 @@ impl Default for Gaps {
 }
 
 impl Gaps {
-    /// The length of a pause of the grammar.
-    pub fn of(&self, gap: Gap) -> u32 {
+    /// Returns the length of one of the grammar's pauses.
+    pub fn duration_ms(&self, gap: Gap) -> u32 {
         match gap {
             Gap::Join => self.join_ms,
             Gap::Part => self.part_ms,

@@ -2,7 +2,7 @@
 
 use crate::audio_error::AudioError;
 
-/// Whether the file starts as MP4 does.
+/// Whether the file starts with an MP4 `ftyp` box.
 pub(crate) fn is_mp4(bytes: &[u8]) -> bool {
     bytes.get(4..8) == Some(b"ftyp")
 }
@@ -27,7 +27,7 @@ pub(crate) fn check(bytes: &[u8]) -> Result<(), AudioError> {
             None if matches!(&name, b"mdat" | b"moov" | b"moof") => {
                 return Err(AudioError::Truncated {
                     format: "MP4",
-                    what: "last box",
+                    section: "last box",
                     unit: "bytes",
                     declared,
                     present: rest.len() as u64,

@@ -1,23 +1,21 @@
-//! A pack: every recording that one language needs.
+//! A prompt pack: all the recordings for one language.
 
 use std::collections::BTreeMap;
 
 use yunling_domain::Lang;
 use yunling_domain::speech::required_tokens;
 
-use crate::encoded::Encoded;
+use crate::encoded::EncodedAudio;
 use crate::manifest::{FORMAT, FileEntry, GRAMMAR, Gaps, Manifest, UnitEntry};
 use crate::packs::PackError;
 use crate::phrase;
 use crate::source::Source;
-use crate::unit::{Found, load};
+use crate::unit::{LoadOutcome, load};
 
-/// Where in a reading a unit stands.
+/// A unit's position in an utterance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Place {
-    /// More follows.
+pub enum UnitPosition {
     Mid,
-    /// The last of the reading.
     End,
 }
 
@@ -33,29 +31,28 @@ pub struct Pack {
     origin: String,
     gaps: Gaps,
     units: BTreeMap<&'static str, Unit>,
-    phrases: BTreeMap<String, Encoded>,
+    phrases: BTreeMap<String, EncodedAudio>,
     warnings: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
 struct Unit {
-    base: Encoded,
-    mid: Option<Encoded>,
-    end: Option<Encoded>,
+    base: EncodedAudio,
+    mid: Option<EncodedAudio>,
+    end: Option<EncodedAudio>,
 }
 
 impl Pack {
-    /// Its language.
     pub fn lang(&self) -> Lang {
         self.lang
     }
 
-    /// Its name and version, as `default-zh 1.0.0`.
+    /// Returns its name and version, such as `default-zh 1.0.0`.
     pub fn title(&self) -> String {
         format!("{} {}", self.id, self.version)
     }
 
-    /// Who speaks, under what licence, whom to name and where it comes from; each may be empty.
+    /// Returns the voice, licence, attribution and origin; each may be empty.
     pub fn credits(&self) -> [&str; 4] {
         [&self.voice, &self.licence, &self.attribution, &self.origin]
     }
@@ -65,39 +62,39 @@ impl Pack {
         self.gaps
     }
 
-    /// The recording of a token of the grammar; there is one for every token of its language.
-    pub fn unit(&self, token: &str) -> Option<&Encoded> {
+    /// Returns a token's recording. Every token of the pack's language has one.
+    pub fn unit(&self, token: &str) -> Option<&EncodedAudio> {
         self.units.get(token).map(|unit| &unit.base)
     }
 
-    /// The recording of a token that suits its place best.
-    pub fn unit_at(&self, token: &str, place: Place) -> Option<&Encoded> {
+    /// Returns the variant of a token's recording that best suits its position.
+    pub fn unit_at(&self, token: &str, position: UnitPosition) -> Option<&EncodedAudio> {
         let unit = self.units.get(token)?;
-        let variant = match place {
-            Place::Mid => unit.mid.as_ref(),
-            Place::End => unit.end.as_ref(),
+        let variant = match position {
+            UnitPosition::Mid => unit.mid.as_ref(),
+            UnitPosition::End => unit.end.as_ref(),
         };
         Some(variant.unwrap_or(&unit.base))
     }
 
-    /// A whole sentence by name; those of [`phrase::ALL`] are always there.
-    pub fn phrase(&self, name: &str) -> Option<&Encoded> {
+    /// Returns a phrase by name. Those in [`phrase::ALL`] always exist.
+    pub fn phrase(&self, name: &str) -> Option<&EncodedAudio> {
         self.phrases.get(name)
     }
 
-    /// The names of its sentences.
+    /// Returns the names of its phrases.
     pub fn phrases(&self) -> impl Iterator<Item = &str> {
         self.phrases.keys().map(String::as_str)
     }
 
-    /// What its maker should know, in sentences: levels out of range, distortion, phrases that are
-    /// taken from the default pack.
+    /// Returns warnings for the pack's author: levels out of range, distortion, and phrases taken
+    /// from the default pack.
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }
 
-    /// Loads a pack of a language. Phrases that it lacks come from `fallback`; tokens must be whole,
-    /// because two voices within one number would not be understood.
+    /// Loads a language's pack. Missing phrases come from `fallback`. Every token is required,
+    /// because a number spoken in two voices would not be understood.
     pub(crate) fn load(
         source: &Source,
         lang: Lang,
@@ -140,26 +137,26 @@ impl Pack {
 }
 
 fn read_manifest(source: &Source, lang: Lang) -> Result<Manifest, PackError> {
-    let refused = |reason: String| PackError::Manifest { pack: source.to_string(), reason };
+    let invalid = |reason: String| PackError::Manifest { pack: source.to_string(), reason };
     let bytes = source
         .read("manifest.json")
-        .map_err(|error| refused(error.to_string()))?
-        .ok_or_else(|| refused("file not found".to_owned()))?;
+        .map_err(|error| invalid(error.to_string()))?
+        .ok_or_else(|| invalid("file not found".to_owned()))?;
     let manifest: Manifest =
-        serde_json::from_slice(&bytes).map_err(|error| refused(error.to_string()))?;
+        serde_json::from_slice(&bytes).map_err(|error| invalid(error.to_string()))?;
     for (field, found, expected) in [
         ("format", manifest.format.to_string(), FORMAT.to_string()),
         ("grammar", manifest.grammar.to_string(), GRAMMAR.to_string()),
         ("lang", manifest.lang.to_string(), lang.to_string()),
     ] {
         if found != expected {
-            return Err(refused(format!("{field} is {found}, expected {expected}")));
+            return Err(invalid(format!("{field} is {found}, expected {expected}")));
         }
     }
     Ok(manifest)
 }
 
-/// Collects everything that is wrong, so that one attempt tells it all.
+/// Collects all errors, so that one load reports them together.
 struct Loader<'a> {
     source: &'a Source,
     lang: Lang,
@@ -181,12 +178,13 @@ impl<'a> Loader<'a> {
         let mut units = BTreeMap::new();
         for token in required {
             let entry = entries.get(token);
-            let base = entry.map_or_else(|| unlisted("units", token), |entry| entry.base.clone());
+            let base =
+                entry.map_or_else(|| default_entry("units", token), |entry| entry.base.clone());
             let variants = entry.map(|entry| [entry.mid.clone(), entry.end.clone()]);
             let [mid, end] = variants.unwrap_or_default();
-            let base = self.file(token, &base);
-            let mid = mid.and_then(|mid| self.file(token, &mid));
-            let end = end.and_then(|end| self.file(token, &end));
+            let base = self.load_file(token, &base);
+            let mid = mid.and_then(|mid| self.load_file(token, &mid));
+            let end = end.and_then(|end| self.load_file(token, &end));
             if let Some(base) = base {
                 units.insert(token, Unit { base, mid, end });
             }
@@ -194,34 +192,36 @@ impl<'a> Loader<'a> {
         units
     }
 
-    fn phrases(&mut self, entries: &BTreeMap<String, FileEntry>) -> BTreeMap<String, Encoded> {
-        let mut wanted: BTreeMap<String, FileEntry> =
-            phrase::ALL.iter().map(|&name| (name.to_owned(), unlisted("phrases", name))).collect();
+    fn phrases(&mut self, entries: &BTreeMap<String, FileEntry>) -> BTreeMap<String, EncodedAudio> {
+        let mut wanted: BTreeMap<String, FileEntry> = phrase::ALL
+            .iter()
+            .map(|&name| (name.to_owned(), default_entry("phrases", name)))
+            .collect();
         wanted.extend(entries.iter().map(|(name, entry)| (name.clone(), entry.clone())));
         let mut phrases = BTreeMap::new();
         for (name, entry) in wanted {
-            if let Some(recording) = self.file(&format!("phrase {name}"), &entry) {
+            if let Some(recording) = self.load_file(&format!("phrase {name}"), &entry) {
                 phrases.insert(name, recording);
             }
         }
         phrases
     }
 
-    fn file(&mut self, what: &str, entry: &FileEntry) -> Option<Encoded> {
-        let name = format!("{}/{what}", self.lang);
+    fn load_file(&mut self, label: &str, entry: &FileEntry) -> Option<EncodedAudio> {
+        let name = format!("{}/{label}", self.lang);
         match load(self.source, &name, entry) {
-            Found::Taken(recording, warnings) => {
+            LoadOutcome::Loaded(recording, warnings) => {
                 self.warnings.extend(warnings);
                 return Some(recording);
             }
-            Found::Missing => self.missing.push(what.to_owned()),
-            Found::Faulty(reason) => self.faults.push(reason),
+            LoadOutcome::Missing => self.missing.push(label.to_owned()),
+            LoadOutcome::Faulty(reason) => self.faults.push(reason),
         }
         None
     }
 }
 
-/// The file of a recording that the manifest does not list.
-fn unlisted(folder: &str, name: &str) -> FileEntry {
+/// Returns the default file for a recording that the manifest does not list.
+fn default_entry(folder: &str, name: &str) -> FileEntry {
     FileEntry { file: format!("{folder}/{name}.wav"), sha256: None }
 }

@@ -1,4 +1,4 @@
-//! The packs in force: the operator's where there is one, else the default.
+//! The active packs: the operator's if present, otherwise the default.
 
 use std::path::{Path, PathBuf};
 
@@ -7,41 +7,33 @@ use yunling_domain::Lang;
 use crate::pack::Pack;
 use crate::source::Source;
 
-/// A pack that cannot be used: the fault of whoever made it.
+/// A pack is unusable, and its author must fix it.
 #[derive(Debug, thiserror::Error)]
 pub enum PackError {
-    /// The operator's folder cannot be looked at.
     #[error("cannot read the prompt pack folder {folder}: {reason}")]
-    Folder {
-        /// The folder.
-        folder: PathBuf,
-        /// What the system says.
-        reason: String,
-    },
-    /// A manifest that is not there or not understood.
+    Folder { folder: PathBuf, reason: String },
+    /// The manifest is missing or invalid.
     #[error("manifest.json of {pack}: {reason}")]
     Manifest {
-        /// Which pack.
         pack: String,
-        /// What is wrong, and where.
+        /// The error and its position.
         reason: String,
     },
-    /// A pack with gaps or bad files; everything that is wrong is listed.
-    #[error("prompt pack {pack} is not usable{}{}", listed("missing", .missing), listed("faulty", .faults))]
+    /// The pack has missing or invalid recordings, all of which are listed.
+    #[error("prompt pack {pack} is not usable{}{}", format_list("missing", .missing), format_list("faulty", .faults))]
     Unusable {
-        /// Which pack.
         pack: String,
         /// The tokens and phrases without a recording.
         missing: Vec<String>,
-        /// The recordings that are not taken, with the reason.
+        /// The rejected recordings, each with its reason.
         faults: Vec<String>,
     },
 }
 
-fn listed(what: &str, items: &[String]) -> String {
+fn format_list(label: &str, items: &[String]) -> String {
     match items.len() {
         0 => String::new(),
-        count => format!("; {count} {what}: {}", items.join(", ")),
+        count => format!("; {count} {label}: {}", items.join(", ")),
     }
 }
 
@@ -54,18 +46,19 @@ pub struct Packs {
 
 impl Packs {
     /// Loads the packs. `operator_dir` may hold a folder for each language, `zh` and `en`, with a
-    /// `manifest.json` in it; such a folder replaces the default pack of that language as a whole,
-    /// except for phrases that it lacks.
+    /// `manifest.json`. Such a folder replaces that language's whole default pack, except for
+    /// phrases that it lacks.
     ///
     /// # Errors
     ///
-    /// [`PackError`] if a folder is there but not usable: a wrong pack is never passed over in
-    /// silence.
+    /// [`PackError`] if a folder exists but is unusable. An invalid pack is never silently ignored.
     pub fn load(operator_dir: Option<&Path>) -> Result<Packs, PackError> {
-        Ok(Packs { zh: in_force(Lang::Zh, operator_dir)?, en: in_force(Lang::En, operator_dir)? })
+        Ok(Packs {
+            zh: load_effective(Lang::Zh, operator_dir)?,
+            en: load_effective(Lang::En, operator_dir)?,
+        })
     }
 
-    /// The pack of a language.
     pub fn get(&self, lang: Lang) -> &Pack {
         match lang {
             Lang::Zh => &self.zh,
@@ -74,7 +67,7 @@ impl Packs {
     }
 }
 
-fn in_force(lang: Lang, operator_dir: Option<&Path>) -> Result<Pack, PackError> {
+fn load_effective(lang: Lang, operator_dir: Option<&Path>) -> Result<Pack, PackError> {
     let default = Pack::load(&Source::Embedded(lang), lang, None)?;
     let Some(operator_dir) = operator_dir else {
         return Ok(default);

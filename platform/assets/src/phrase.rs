@@ -2,17 +2,17 @@
 
 /// "Your verification code is", before a captcha.
 pub const CODE_IS: &str = "code-is";
-/// One minute is left of the call.
+/// One minute of the call remains.
 pub const ONE_MINUTE_LEFT: &str = "one-minute-left";
 /// 1 confirms, 2 repeats.
 pub const CONFIRM: &str = "confirm";
-/// That key means nothing here.
+/// The DTMF key is not a valid choice.
 pub const INVALID_CHOICE: &str = "invalid-choice";
 /// All agents are busy, please wait.
 pub const HOLD: &str = "hold";
-/// Before a caller's place in the queue.
+/// Before a caller's position in the queue.
 pub const QUEUE_BEFORE: &str = "queue-before";
-/// After a caller's place in the queue.
+/// After a caller's position in the queue.
 pub const QUEUE_AFTER: &str = "queue-after";
 /// The end of a call.
 pub const GOODBYE: &str = "goodbye";
@@ -37,7 +37,7 @@ pub const QUEUE_POSITION: &str = "queue-position";
 /// Please leave a message after the tone. The tone is not included.
 pub const LEAVE_MESSAGE: &str = "leave-message";
 
-/// All of them: a default pack has each.
+/// Every phrase. The default packs have them all.
 pub const ALL: [&str; 18] = [
     CODE_IS,
     ONE_MINUTE_LEFT,

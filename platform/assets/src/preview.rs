@@ -1,4 +1,4 @@
-//! A recording as callees hear it, as a file that any computer plays.
+//! Converts A-law audio to a widely playable WAV file.
 
 use audio_codec::Decoder;
 use audio_codec::pcma::PcmaDecoder;
@@ -8,8 +8,8 @@ use crate::encoded::TELEPHONE_RATE_HZ;
 const BITS: u16 = 16;
 const PCM: u16 = 1;
 
-/// A WAV file, 8 kHz, 16 bits, mono, of what this A-law decodes to. Beyond 2 GiB, which no recording
-/// reaches, its header's lengths end at their limit.
+/// Decodes A-law to an 8 kHz, 16-bit mono WAV file. Beyond 2 GiB, which no recording reaches, the
+/// header's lengths saturate.
 pub fn preview_wav(alaw: &[u8]) -> Vec<u8> {
     let samples: Vec<i16> = PcmaDecoder::new().decode(alaw);
     let bytes = u32::try_from(samples.len() * 2).unwrap_or(u32::MAX - 36);
@@ -47,8 +47,8 @@ mod tests {
         assert_eq!((spec.channels, spec.sample_rate, spec.bits_per_sample), (1, 8000, 16));
         let read: Vec<i16> = reader.samples().map(Result::unwrap).collect();
         assert_eq!(read.len(), 800);
-        for (heard, sample) in read.iter().zip(&samples) {
-            assert!((i32::from(*heard) - i32::from(*sample)).abs() < 600, "{heard} {sample}");
+        for (decoded, sample) in read.iter().zip(&samples) {
+            assert!((i32::from(*decoded) - i32::from(*sample)).abs() < 600, "{decoded} {sample}");
         }
     }
 }

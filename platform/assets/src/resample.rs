@@ -37,7 +37,7 @@ pub(crate) struct Resampler {
     /// In `f64`, so that the result does not depend on the processor's SIMD instructions.
     filter: Option<Async<f64>>,
     /// Input that does not fill a chunk yet.
-    held: Vec<f64>,
+    pending: Vec<f64>,
     inputs: u64,
     outputs: u64,
     /// Outputs of the leading silence that are still to be dropped.
@@ -48,7 +48,7 @@ impl Resampler {
     /// `rate_hz` must not be 0.
     pub(crate) fn from_rate(rate_hz: u32) -> Self {
         let mut this =
-            Self { rate_hz, filter: None, held: Vec::new(), inputs: 0, outputs: 0, skip: 0 };
+            Self { rate_hz, filter: None, pending: Vec::new(), inputs: 0, outputs: 0, skip: 0 };
         if rate_hz == TELEPHONE_RATE_HZ {
             return this;
         }
@@ -72,7 +72,7 @@ impl Resampler {
         // Silence pads the filter's delay to a whole number of output samples.
         let periods =
             (taps..taps + to).find(|outputs| (outputs * from).is_multiple_of(to)).unwrap_or(to);
-        this.held = vec![0.0; (periods * from / to).saturating_sub(taps / 2 - 1 / phases)];
+        this.pending = vec![0.0; (periods * from / to).saturating_sub(taps / 2 - 1 / phases)];
         this.skip = periods - 1;
         this
     }
@@ -83,12 +83,13 @@ impl Resampler {
             return resampled.extend_from_slice(samples);
         };
         self.inputs += samples.len() as u64;
-        self.held.extend(samples.iter().copied().map(f64::from));
-        for chunk in self.held.chunks_exact(CHUNK) {
-            let room = filter.output_frames_max();
-            let mut block = vec![0.0; room];
+        self.pending.extend(samples.iter().copied().map(f64::from));
+        for chunk in self.pending.chunks_exact(CHUNK) {
+            let capacity = filter.output_frames_max();
+            let mut block = vec![0.0; capacity];
             let input = InterleavedSlice::new(chunk, 1, CHUNK).expect("one channel");
-            let mut output = InterleavedSlice::new_mut(&mut block, 1, room).expect("one channel");
+            let mut output =
+                InterleavedSlice::new_mut(&mut block, 1, capacity).expect("one channel");
             let (_, written) =
                 filter.process_into_buffer(&input, &mut output, None).expect("a full chunk");
             let skipped = self.skip.min(written);
@@ -96,7 +97,7 @@ impl Resampler {
             self.skip -= skipped;
             self.outputs += (written - skipped) as u64;
         }
-        self.held.drain(..self.held.len() / CHUNK * CHUNK);
+        self.pending.drain(..self.pending.len() / CHUNK * CHUNK);
     }
 
     /// Appends the rest, as if silence followed.
@@ -122,7 +123,8 @@ mod tests {
         (0..rate_hz).map(sample).collect()
     }
 
-    /// Level in dB against a full-scale sine, without the ends, where the filter swings in.
+    /// Returns the level in dB relative to a full-scale sine, excluding the filter's transients at
+    /// both ends.
     fn level_db(samples: &[f32]) -> f64 {
         let inner = &samples[400..samples.len() - 400];
         let power = inner.iter().map(|s| f64::from(*s).powi(2)).sum::<f64>() / inner.len() as f64;
@@ -133,13 +135,13 @@ mod tests {
     fn telephone_speech_passes() {
         for rate_hz in RATES_HZ {
             for frequency_hz in [50.0, 300.0, 1000.0, 2500.0, 3400.0] {
-                let heard = to_telephone_rate(tone(frequency_hz, rate_hz), rate_hz);
-                let db = level_db(&heard);
+                let resampled = to_telephone_rate(tone(frequency_hz, rate_hz), rate_hz);
+                let db = level_db(&resampled);
                 assert!(db.abs() < 0.5, "{frequency_hz} Hz at {rate_hz}: {db:.2} dB");
                 let expected = tone(frequency_hz, TELEPHONE_RATE_HZ);
                 let difference: Vec<f32> =
-                    heard.iter().zip(&expected).map(|(a, b)| a - b).collect();
-                // Also in time: a shift of one sample in 50 would show here.
+                    resampled.iter().zip(&expected).map(|(a, b)| a - b).collect();
+                // Also checks timing: a shift of 1/50 of a sample would fail.
                 let db = level_db(&difference);
                 assert!(db < -24.0, "{frequency_hz} Hz at {rate_hz} is late or bent: {db:.1} dB");
             }
@@ -147,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn what_8_khz_cannot_carry_is_stopped() {
+    fn frequencies_above_the_passband_are_filtered() {
         for rate_hz in RATES_HZ {
             for frequency_hz in (4300..rate_hz / 2).step_by(371) {
                 let db = level_db(&to_telephone_rate(tone(frequency_hz.into(), rate_hz), rate_hz));
@@ -157,18 +159,22 @@ mod tests {
     }
 
     #[test]
-    fn pieces_give_what_the_whole_gives() {
+    fn chunked_input_gives_the_same_output() {
         for rate_hz in [8000, 11_025, 44_100, 48_000, 47_999] {
             let whole = tone(1234.0, rate_hz);
             let expected = to_telephone_rate(whole.clone(), rate_hz);
             for piece in [1, 7, 160, 4096, 100_000] {
-                let (mut resampler, mut heard) = (Resampler::from_rate(rate_hz), Vec::new());
+                let (mut resampler, mut resampled) = (Resampler::from_rate(rate_hz), Vec::new());
                 for samples in whole.chunks(piece) {
-                    resampler.push(samples, &mut heard);
-                    assert!(resampler.held.len() < 2000 + piece, "held {}", resampler.held.len());
+                    resampler.push(samples, &mut resampled);
+                    assert!(
+                        resampler.pending.len() < 2000 + piece,
+                        "held {}",
+                        resampler.pending.len()
+                    );
                 }
-                resampler.finish(&mut heard);
-                assert!(heard == expected, "{rate_hz} Hz in pieces of {piece}");
+                resampler.finish(&mut resampled);
+                assert!(resampled == expected, "{rate_hz} Hz in pieces of {piece}");
             }
         }
     }

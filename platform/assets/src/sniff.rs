@@ -1,10 +1,10 @@
-//! What a file is, by its content: names and media types of uploads are whatever their sender's
-//! computer made of them.
+//! Detects a file's format from its content, because an upload's name and media type are
+//! unreliable.
 
 use crate::audio_error::AudioError;
 use crate::mp4::is_mp4;
 
-/// A format that is taken.
+/// A supported format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AudioFormat {
     /// RIFF/WAVE.
@@ -13,14 +13,14 @@ pub enum AudioFormat {
     Mp3,
     /// Vorbis in Ogg.
     OggVorbis,
-    /// FLAC, by itself or in Ogg.
+    /// FLAC, native or in Ogg.
     Flac,
     /// AAC-LC, in MP4 (M4A) or ADTS.
     Aac,
 }
 
 impl AudioFormat {
-    /// As people call it.
+    /// Returns the format's display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Wav => "WAV",
@@ -32,8 +32,8 @@ impl AudioFormat {
     }
 }
 
-/// First bytes of what is often sent by mistake, and what to call it.
-const KNOWN: [(&[u8], &str); 17] = [
+/// Magic bytes and descriptions of file types that are often uploaded by mistake.
+const UNSUPPORTED_SIGNATURES: [(&[u8], &str); 17] = [
     (b"RF64", "an RF64 file"),
     (b"RIFX", "a big-endian WAV file"),
     (b"FORM", "an AIFF file"),
@@ -53,14 +53,14 @@ const KNOWN: [(&[u8], &str); 17] = [
     (b"GIF8", "an image"),
 ];
 
-/// Names the format of a file.
+/// Detects a file's format.
 ///
 /// # Errors
-/// [`AudioError::Nothing`], or [`AudioError::Unsupported`] with what it is as far as it can be told.
+/// [`AudioError::EmptyFile`], or [`AudioError::Unsupported`] with the best available description.
 pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
     let unsupported = |found| Err(AudioError::Unsupported { found });
     if bytes.is_empty() {
-        return Err(AudioError::Nothing);
+        return Err(AudioError::EmptyFile);
     }
     if bytes.starts_with(b"RIFF") {
         return match bytes.get(8..12) {
@@ -70,7 +70,7 @@ pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
         };
     }
     if bytes.starts_with(b"OggS") {
-        return ogg(bytes);
+        return sniff_ogg(bytes);
     }
     if bytes.starts_with(b"fLaC") {
         return Ok(AudioFormat::Flac);
@@ -78,20 +78,22 @@ pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
     if is_mp4(bytes) {
         return Ok(AudioFormat::Aac);
     }
-    if let Some((_, found)) = KNOWN.iter().find(|(magic, _)| bytes.starts_with(magic)) {
+    if let Some((_, found)) =
+        UNSUPPORTED_SIGNATURES.iter().find(|(magic, _)| bytes.starts_with(magic))
+    {
         return unsupported(found);
     }
-    match mpeg(after_id3(bytes)) {
+    match sniff_mpeg(after_id3(bytes)) {
         Some(found) => found,
-        // Cover art may make the tag longer than what was sent of the file.
+        // Cover art may make the tag longer than the uploaded part of the file.
         None if bytes.starts_with(b"ID3") => Ok(AudioFormat::Mp3),
         None if is_text(bytes) => unsupported("a text file"),
         None => unsupported("in an unknown format"),
     }
 }
 
-/// What the first page of an Ogg file carries (RFC 3533, section 6).
-fn ogg(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
+/// Detects the codec in an Ogg file's first page (RFC 3533, section 6).
+fn sniff_ogg(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
     let segments = bytes.get(26).copied().unwrap_or(0);
     let packet = bytes.get(27 + usize::from(segments)..).unwrap_or(&[]);
     let unsupported = |found| Err(AudioError::Unsupported { found });
@@ -105,7 +107,7 @@ fn ogg(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
     }
 }
 
-/// What follows an ID3v2 tag, whose length has 7 bits a byte.
+/// Returns the bytes after an ID3v2 tag, whose length field has 7 bits per byte.
 pub(crate) fn after_id3(bytes: &[u8]) -> &[u8] {
     if !bytes.starts_with(b"ID3") {
         return bytes;
@@ -117,9 +119,9 @@ pub(crate) fn after_id3(bytes: &[u8]) -> &[u8] {
     bytes.get(10 + length..).unwrap_or(&[])
 }
 
-/// The head of an MPEG audio frame: eleven bits of synchronisation, version, layer (ISO/IEC 11172-3,
-/// 2.4.2.3); AAC's ADTS has the layer 0 there. Encoders leave zeros between the tag and it.
-fn mpeg(bytes: &[u8]) -> Option<Result<AudioFormat, AudioError>> {
+/// Detects an MPEG audio frame header: 11 sync bits, version and layer (ISO/IEC 11172-3, 2.4.2.3).
+/// AAC's ADTS has layer 0. Skips the zeros that encoders leave after the tag.
+fn sniff_mpeg(bytes: &[u8]) -> Option<Result<AudioFormat, AudioError>> {
     let start = bytes.iter().take(4096).position(|&byte| byte != 0)?;
     let &[0xFF, head, ..] = &bytes[start..] else {
         return None;
@@ -141,7 +143,7 @@ fn is_text(bytes: &[u8]) -> bool {
     let start = &bytes[..bytes.len().min(256)];
     let text = match std::str::from_utf8(start) {
         Ok(text) => text,
-        // A character may be cut through by the limit.
+        // The limit may split a character.
         Err(error) if start.len() - error.valid_up_to() < 4 => {
             std::str::from_utf8(&start[..error.valid_up_to()]).unwrap_or("\0")
         }
@@ -155,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_are_known_by_what_is_in_them() {
+    fn detects_format_from_content() {
         let ogg = |packet: &[u8]| [&b"OggS"[..], &[0; 22], &[1, 30], packet].concat();
         let tagged = |rest: &[u8]| [b"ID3\x03\0\0\0\0\0\x05tag..", rest].concat();
         let cases: Vec<(Vec<u8>, Result<AudioFormat, &str>)> = vec![
@@ -179,6 +181,6 @@ mod tests {
             let expected = expected.map_err(|found| AudioError::Unsupported { found });
             assert_eq!(sniff(&bytes), expected, "{:?}", &bytes[..bytes.len().min(12)]);
         }
-        assert_eq!(sniff(&[]), Err(AudioError::Nothing));
+        assert_eq!(sniff(&[]), Err(AudioError::EmptyFile));
     }
 }

@@ -1,4 +1,4 @@
-//! Where a pack's files lie: in this binary or in an operator's folder.
+//! Reads a pack's files from this binary or from an operator's folder.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -8,8 +8,8 @@ use std::path::{Component, Path, PathBuf};
 use rust_embed::RustEmbed;
 use yunling_domain::Lang;
 
-/// More than ten minutes of 48 kHz stereo at 24 bits; a pack's unit has some 20 kB.
-const LARGEST_FILE_BYTES: u64 = 256 * 1024 * 1024;
+/// More than ten minutes of 24-bit, 48 kHz stereo. A typical unit is about 20 kB.
+const MAX_FILE_BYTES: u64 = 256 * 1024 * 1024;
 
 #[derive(RustEmbed)]
 #[folder = "packs/zh/"]
@@ -26,9 +26,10 @@ pub(crate) enum Source {
 }
 
 impl Source {
-    /// A file's bytes; none if there is no such file.
+    /// Reads a file; `None` if it does not exist.
     ///
-    /// `file` is relative with `/` and stays inside the pack: anything else is "not found".
+    /// `file` must be a relative path with `/` that stays inside the pack. Any other path counts as
+    /// missing.
     pub(crate) fn read(&self, file: &str) -> io::Result<Option<Cow<'static, [u8]>>> {
         match self {
             Source::Embedded(Lang::Zh) => Ok(DefaultZh::get(file).map(|found| found.data)),
@@ -49,7 +50,7 @@ impl std::fmt::Display for Source {
 
 fn read_inside(folder: &Path, file: &str) -> io::Result<Option<Cow<'static, [u8]>>> {
     let relative = Path::new(file);
-    let plain = |part| matches!(part, Component::Normal(_));
+    let plain = |component| matches!(component, Component::Normal(_));
     if file.is_empty() || !relative.components().all(plain) {
         return Ok(None);
     }
@@ -59,6 +60,6 @@ fn read_inside(folder: &Path, file: &str) -> io::Result<Option<Cow<'static, [u8]
         Err(error) => return Err(error),
     };
     let mut bytes = Vec::new();
-    open.take(LARGEST_FILE_BYTES).read_to_end(&mut bytes)?;
+    open.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
     Ok(Some(Cow::Owned(bytes)))
 }

@@ -1,48 +1,46 @@
-//! From a reading to what is played.
+//! Converts speech tokens to pieces to play.
 
 use yunling_domain::Lang;
 use yunling_domain::speech::Token;
 
-use crate::encoded::Encoded;
-use crate::pack::{Pack, Place};
+use crate::encoded::EncodedAudio;
+use crate::pack::{Pack, UnitPosition};
 
-/// A stretch of what is played.
+/// One segment of playback.
 #[derive(Debug, Clone)]
 pub enum Piece {
-    /// A recording.
-    Play(Encoded),
-    /// A pause.
+    Play(EncodedAudio),
     Silence {
-        /// How long, in ms; never 0.
+        /// Never 0.
         ms: u32,
     },
 }
 
-/// A token that the pack does not have, which means that the reading is of another language.
+/// The pack lacks a token, which means that the tokens are in another language.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the {lang} pack has no unit {token}: the text is in another language")]
 pub struct UnknownToken {
     /// The pack's language.
     pub lang: Lang,
-    /// The token.
     pub token: &'static str,
 }
 
-/// Joins the units of a reading with the pack's pauses between them; none before or after.
+/// Joins the tokens' units with the pack's pauses between them, and none at either end.
 ///
 /// # Errors
 ///
-/// [`UnknownToken`] if the reading is not of the pack's language: a mistake of the caller's.
+/// [`UnknownToken`] if the tokens are not in the pack's language, which is a bug in the calling
+/// code.
 pub fn speak(tokens: &[Token], pack: &Pack) -> Result<Vec<Piece>, UnknownToken> {
     let mut pieces = Vec::with_capacity(tokens.len() * 2);
     for (n, token) in tokens.iter().enumerate() {
-        let place = if n + 1 == tokens.len() { Place::End } else { Place::Mid };
+        let position = if n + 1 == tokens.len() { UnitPosition::End } else { UnitPosition::Mid };
         let unit = pack
-            .unit_at(token.name(), place)
+            .unit_at(token.name(), position)
             .ok_or(UnknownToken { lang: pack.lang(), token: token.name() })?;
         pieces.push(Piece::Play(unit.clone()));
-        let ms = pack.gaps().of(token.gap());
-        if place == Place::Mid && ms > 0 {
+        let ms = pack.gaps().duration_ms(token.gap());
+        if position == UnitPosition::Mid && ms > 0 {
             pieces.push(Piece::Silence { ms });
         }
     }

@@ -1,58 +1,60 @@
-//! What the network would let a caller hear, and music for who waits: made by arithmetic, so that
-//! nothing has to be licensed or shipped. Tones are those of mainland China (GF 002-9002.1): 450 Hz.
+//! Call progress tones and hold music, synthesised so that nothing has to be licensed or shipped.
+//! The tones are mainland China's (GF 002-9002.1): 450 Hz.
 
 use std::f64::consts::TAU;
 use std::sync::LazyLock;
 
-use crate::encoded::{Encoded, TELEPHONE_RATE_HZ, to_i16};
+use crate::encoded::{EncodedAudio, TELEPHONE_RATE_HZ, to_i16};
 
-/// The one frequency of the network's tones.
 const TONE_HZ: f64 = 450.0;
-/// Some -13 dBm0: as loud as exchanges send tones.
+/// About -13 dBm0, the level at which exchanges send tones.
 const TONE_LEVEL: f64 = 0.155;
-/// How often the busy tone comes before the call is given up: some five seconds.
-const BUSY_TIMES: usize = 7;
+/// Busy tone periods before the call is dropped: about five seconds.
+const BUSY_REPEATS: usize = 7;
 
 /// Ringback tone: 1 s on, 4 s off. One period, to be repeated.
-pub fn ringback() -> Encoded {
-    static TONE: LazyLock<Encoded> = LazyLock::new(|| cadence("tone/ringback", 1_000, 4_000, 1));
+pub fn ringback() -> EncodedAudio {
+    static TONE: LazyLock<EncodedAudio> =
+        LazyLock::new(|| cadence("tone/ringback", 1_000, 4_000, 1));
     TONE.clone()
 }
 
-/// Busy tone: 0.35 s on, 0.35 s off, for some five seconds.
-pub fn busy() -> Encoded {
-    static TONE: LazyLock<Encoded> = LazyLock::new(|| cadence("tone/busy", 350, 350, BUSY_TIMES));
+/// Busy tone: 0.35 s on, 0.35 s off, for about five seconds.
+pub fn busy() -> EncodedAudio {
+    static TONE: LazyLock<EncodedAudio> =
+        LazyLock::new(|| cadence("tone/busy", 350, 350, BUSY_REPEATS));
     TONE.clone()
 }
 
 /// The tone before a voicemail, and before a call that is answered automatically.
-pub fn beep() -> Encoded {
-    static TONE: LazyLock<Encoded> = LazyLock::new(|| cadence("tone/beep", 300, 0, 1));
+pub fn beep() -> EncodedAudio {
+    static TONE: LazyLock<EncodedAudio> = LazyLock::new(|| cadence("tone/beep", 300, 0, 1));
     TONE.clone()
 }
 
-/// Hold music: a quiet pentatonic melody of 19.2 s, whose end leads into its beginning.
-pub fn hold_music() -> Encoded {
-    static MUSIC: LazyLock<Encoded> = LazyLock::new(|| melody("tone/hold"));
+/// Hold music: a quiet pentatonic melody of 19.2 s that loops seamlessly.
+pub fn hold_music() -> EncodedAudio {
+    static MUSIC: LazyLock<EncodedAudio> = LazyLock::new(|| melody("tone/hold"));
     MUSIC.clone()
 }
 
-fn samples_of(ms: u32) -> usize {
+fn samples_in(ms: u32) -> usize {
     (ms as usize) * (TELEPHONE_RATE_HZ as usize) / 1_000
 }
 
-/// 450 Hz has a whole number of half periods in both lengths, so it ends without a click.
-fn cadence(name: &str, on_ms: u32, off_ms: u32, times: usize) -> Encoded {
+/// Generates an on/off tone. Both lengths hold a whole number of half periods of 450 Hz, so the
+/// tone ends without a click.
+fn cadence(name: &str, on_ms: u32, off_ms: u32, repeats: usize) -> EncodedAudio {
     let tone = |n: usize| {
         let at_s = n as f64 / f64::from(TELEPHONE_RATE_HZ);
         (TONE_LEVEL * (TAU * TONE_HZ * at_s).sin()) as f32
     };
-    let mut period: Vec<f32> = (0..samples_of(on_ms)).map(tone).collect();
-    period.resize(samples_of(on_ms) + samples_of(off_ms), 0.0);
-    Encoded::from_samples(name, &to_i16(&period.repeat(times)))
+    let mut period: Vec<f32> = (0..samples_in(on_ms)).map(tone).collect();
+    period.resize(samples_in(on_ms) + samples_in(off_ms), 0.0);
+    EncodedAudio::from_samples(name, &to_i16(&period.repeat(repeats)))
 }
 
-/// Half steps above the A below middle C; `None` rests. Each lasts a beat.
+/// One note per beat, in semitones above the A below middle C. `None` is a rest.
 const MELODY: [Option<i32>; 32] = {
     const fn n(step: i32) -> Option<i32> {
         Some(step)
@@ -92,36 +94,36 @@ const MELODY: [Option<i32>; 32] = {
         None,
     ]
 };
-/// The basses, a bar of four beats each.
+/// One bass note per bar of four beats.
 const BASSES: [i32; 8] = [-9, -9, -7, -7, -2, -2, -9, -9];
 const BEAT_MS: u32 = 600;
 const A3_HZ: f64 = 220.0;
 
-fn melody(name: &str) -> Encoded {
-    let mut sound = vec![0.0_f32; samples_of(BEAT_MS) * MELODY.len()];
+fn melody(name: &str) -> EncodedAudio {
+    let mut sound = vec![0.0_f32; samples_in(BEAT_MS) * MELODY.len()];
     for (beat, note) in MELODY.iter().enumerate() {
         if let Some(step) = note {
-            pluck(&mut sound, samples_of(BEAT_MS) * beat, *step, 0.11, 1.1);
+            pluck(&mut sound, samples_in(BEAT_MS) * beat, *step, 0.11, 1.1);
         }
     }
     for (bar, step) in BASSES.iter().enumerate() {
-        pluck(&mut sound, samples_of(BEAT_MS) * bar * 4, *step, 0.08, 1.8);
+        pluck(&mut sound, samples_in(BEAT_MS) * bar * 4, *step, 0.08, 1.8);
     }
-    Encoded::from_samples(name, &to_i16(&sound))
+    EncodedAudio::from_samples(name, &to_i16(&sound))
 }
 
-/// A plucked string that dies away; what is left at the end sounds on at the beginning.
-fn pluck(sound: &mut [f32], from: usize, step: i32, level: f64, lasts_s: f64) {
+/// Adds a decaying plucked-string note. A tail past the end of `sound` wraps to the start.
+fn pluck(sound: &mut [f32], from: usize, step: i32, level: f64, decay_s: f64) {
     let rate = f64::from(TELEPHONE_RATE_HZ);
     let hz = A3_HZ * (f64::from(step) / 12.0).exp2();
-    let whole = sound.len();
-    for n in 0..(lasts_s * 2.0 * rate) as usize {
+    let len = sound.len();
+    for n in 0..(decay_s * 2.0 * rate) as usize {
         let at_s = n as f64 / rate;
-        // The first 5 ms swell, or the string would click.
-        let swell = (at_s / 0.005).min(1.0);
-        let fade = (-3.0 * at_s / lasts_s).exp();
+        // A 5 ms attack avoids a click.
+        let attack = (at_s / 0.005).min(1.0);
+        let fade = (-3.0 * at_s / decay_s).exp();
         let wave = (TAU * hz * at_s).sin() + 0.35 * (2.0 * TAU * hz * at_s).sin();
-        sound[(from + n) % whole] += (level * swell * fade * wave) as f32;
+        sound[(from + n) % len] += (level * attack * fade * wave) as f32;
     }
 }
 
@@ -131,12 +133,12 @@ mod tests {
     use audio_codec::Decoder;
     use audio_codec::pcma::PcmaDecoder;
 
-    fn heard(encoded: &Encoded) -> Vec<i16> {
+    fn decode(encoded: &EncodedAudio) -> Vec<i16> {
         PcmaDecoder::new().decode(&encoded.alaw)
     }
 
-    /// The power at a frequency, as a share of the power of all (Goertzel).
-    fn share_at(hz: f64, samples: &[i16]) -> f64 {
+    /// Returns the power at a frequency as a fraction of the total power (Goertzel).
+    fn power_share_at(hz: f64, samples: &[i16]) -> f64 {
         let coefficient = 2.0 * (TAU * hz / f64::from(TELEPHONE_RATE_HZ)).cos();
         let (mut last, mut before, mut all) = (0.0, 0.0, 0.0);
         for sample in samples {
@@ -156,27 +158,27 @@ mod tests {
 
     #[test]
     fn tones_are_450_hz_in_their_cadences() {
-        let ringing = heard(&ringback());
+        let ringing = decode(&ringback());
         assert_eq!(ringing.len(), 40_000);
-        assert!(share_at(450.0, &ringing[..8_000]) > 0.98);
+        assert!(power_share_at(450.0, &ringing[..8_000]) > 0.98);
         assert!(level(&ringing[8_000..]) < 10.0, "4 s of silence");
-        let busy = heard(&busy());
+        let busy = decode(&busy());
         assert_eq!(busy.len(), 7 * 5_600);
         for period in busy.chunks_exact(5_600) {
-            assert!(share_at(450.0, &period[..2_800]) > 0.98);
+            assert!(power_share_at(450.0, &period[..2_800]) > 0.98);
             assert!(level(&period[..2_800]) > 2_000.0);
             assert!(level(&period[2_800..]) < 10.0);
         }
     }
 
     #[test]
-    fn the_music_is_no_tone_never_silent_for_long_and_not_too_loud() {
-        let music = heard(&hold_music());
+    fn hold_music_is_continuous_quiet_and_unlike_a_tone() {
+        let music = decode(&hold_music());
         assert_eq!(music.len(), 32 * 4_800);
         let twice = [&music[..], &music[..]].concat();
         for second in twice.chunks_exact(8_000) {
             assert!(level(second) > 100.0);
-            assert!(share_at(450.0, second) < 0.5);
+            assert!(power_share_at(450.0, second) < 0.5);
         }
         assert!(music.iter().all(|sample| sample.unsigned_abs() < 20_000));
         let seam = (i32::from(music[0]) - i32::from(*music.last().unwrap_or(&0))).abs();

@@ -1,7 +1,7 @@
-//! Reads WAV files that strangers made: every length in them may be a lie.
+//! Reads untrusted WAV files, in which any length field may be wrong.
 //!
-//! Of its own although the decoder of the other formats knows WAV too: that one plays a file that is
-//! cut short to where it ends, and here an upload that broke off is told from a whole one.
+//! The decoder for the other formats also reads WAV, but it accepts truncated files. This reader
+//! detects an incomplete upload.
 //!
 //! Sources: Microsoft's "Multimedia Programming Interface and Data Specifications 1.0" (RIFF) and
 //! "Multiple Channel Audio Data and WAVE Files" (WAVE_FORMAT_EXTENSIBLE).
@@ -19,14 +19,14 @@ const ALAW: u16 = 0x0006;
 const ULAW: u16 = 0x0007;
 const EXTENSIBLE: u16 = 0xFFFE;
 
-/// Whether a data length is what a writer to a pipe leaves behind. FFmpeg writes the largest value;
-/// SoX, GStreamer and arecord write about 2 GiB, rounded to whole frames.
+/// Whether a data length is a placeholder written when streaming to a pipe. FFmpeg writes the
+/// maximum value; SoX, GStreamer and arecord write about 2 GiB, rounded to whole frames.
 fn is_placeholder(length: u32) -> bool {
     matches!(length, 0x7FFF_0000..=0x8000_0000 | u32::MAX)
 }
 
-/// Frames that are decoded at a time.
-const BLOCK: usize = 4096;
+/// Frames decoded at a time.
+const BLOCK_FRAMES: usize = 4096;
 
 /// Decoded audio, mixed to mono, full scale ±1.
 #[derive(Debug)]
@@ -35,11 +35,10 @@ pub(crate) struct Audio {
     pub(crate) samples: Vec<f32>,
 }
 
-/// Decodes a whole file that lasts at most `limit_s`. Allocates no more than the samples that are
-/// really there.
+/// Decodes a whole file of at most `limit_s`. Allocates only for the samples actually present.
 pub(crate) fn read(bytes: &[u8], limit_s: u64) -> Result<Audio, AudioError> {
     let wav = Wav::open(bytes, limit_s)?;
-    let mut mixdown = Mixdown::of(wav.channels());
+    let mut mixdown = Mixdown::new(wav.channels());
     let (mut samples, mut mono) = (Vec::new(), Vec::new());
     for block in wav.blocks() {
         mixdown.mix(&block, &mut mono);
@@ -48,7 +47,7 @@ pub(crate) fn read(bytes: &[u8], limit_s: u64) -> Result<Audio, AudioError> {
     Ok(Audio { rate_hz: wav.rate_hz(), samples })
 }
 
-/// A file whose head was read.
+/// A WAV file with a parsed header.
 #[derive(Debug)]
 pub(crate) struct Wav<'a> {
     format: Format,
@@ -56,18 +55,18 @@ pub(crate) struct Wav<'a> {
 }
 
 impl<'a> Wav<'a> {
-    /// Reads the head of a file that lasts at most `limit_s`.
+    /// Parses the header. Fails if the audio is longer than `limit_s`.
     pub(crate) fn open(bytes: &'a [u8], limit_s: u64) -> Result<Self, AudioError> {
         let (format, data) = chunks(bytes)?;
-        let whole = data.len() / format.frame_bytes();
-        if whole == 0 {
-            return Err(AudioError::Empty);
+        let frames = data.len() / format.frame_bytes();
+        if frames == 0 {
+            return Err(AudioError::NoSamples);
         }
-        let at_least_s = (whole as u64).div_ceil(format.rate_hz.into());
+        let at_least_s = (frames as u64).div_ceil(format.rate_hz.into());
         if at_least_s > limit_s {
             return Err(AudioError::TooLong { at_least_s, limit_s });
         }
-        Ok(Self { format, data: &data[..whole * format.frame_bytes()] })
+        Ok(Self { format, data: &data[..frames * format.frame_bytes()] })
     }
 
     pub(crate) fn rate_hz(&self) -> u32 {
@@ -78,13 +77,13 @@ impl<'a> Wav<'a> {
         self.format.channels
     }
 
-    /// Its samples in order, those of a frame side by side, full scale ±1.
+    /// Returns blocks of interleaved samples, full scale ±1.
     pub(crate) fn blocks(&self) -> impl Iterator<Item = Vec<f32>> + use<'_, 'a> {
         let Format { coding, sample_bytes, .. } = self.format;
         let decode = move |block: &[u8]| {
             block.chunks_exact(sample_bytes).map(|sample| coding.decode(sample)).collect()
         };
-        self.data.chunks(BLOCK * self.format.frame_bytes()).map(decode)
+        self.data.chunks(BLOCK_FRAMES * self.format.frame_bytes()).map(decode)
     }
 }
 
@@ -101,7 +100,7 @@ enum Coding {
 }
 
 impl Coding {
-    fn of(format: u16, bits: u16) -> Result<Self, AudioError> {
+    fn from_format(format: u16, bits: u16) -> Result<Self, AudioError> {
         match (format, bits) {
             (PCM, 8) => Ok(Coding::Unsigned8),
             (PCM, 16) => Ok(Coding::Signed16),
@@ -115,7 +114,7 @@ impl Coding {
         }
     }
 
-    /// One sample of exactly this coding's width; anything else is silence.
+    /// Decodes one sample. Input of the wrong width decodes as silence.
     fn decode(self, bytes: &[u8]) -> f32 {
         match (self, bytes) {
             (Coding::Unsigned8, &[byte]) => (f32::from(byte) - 128.0) / 128.0,
@@ -159,7 +158,7 @@ impl Format {
     }
 
     fn parse(chunk: &[u8]) -> Result<Self, AudioError> {
-        let truncated = cut_short("fmt chunk", 16, chunk.len());
+        let truncated = truncated_error("fmt chunk", 16, chunk.len());
         let word = |at: usize| {
             let bytes = chunk.get(at..at + 2)?;
             Some(u16::from_le_bytes([bytes[0], bytes[1]]))
@@ -178,8 +177,8 @@ impl Format {
         };
         let rate_hz = u32::from(rate_low) | u32::from(rate_high) << 16;
 
-        AudioError::check_shape(rate_hz, channels.into())?;
-        let coding = Coding::of(format, bits)?;
+        AudioError::check_rate_and_channels(rate_hz, channels.into())?;
+        let coding = Coding::from_format(format, bits)?;
         let sample_bytes = usize::from(bits / 8);
         if usize::from(align) != sample_bytes * usize::from(channels) {
             return Err(AudioError::BadHeader("block size, channels and bits disagree"));
@@ -188,21 +187,21 @@ impl Format {
     }
 }
 
-/// The format and the bytes of the samples. Other chunks are skipped.
+/// Returns the format and the sample data, skipping other chunks.
 fn chunks(bytes: &[u8]) -> Result<(Format, &[u8]), AudioError> {
     if bytes.get(0..4) != Some(b"RIFF") || bytes.get(8..12) != Some(b"WAVE") {
         return Err(AudioError::NotWav);
     }
     let mut rest = &bytes[12..];
     let mut format = None;
-    while let Some((head, body)) = rest.split_first_chunk::<8>() {
-        let [name @ .., a, b, c, d] = *head;
+    while let Some((header, body)) = rest.split_first_chunk::<8>() {
+        let [name @ .., a, b, c, d] = *header;
         let declared = u32::from_le_bytes([a, b, c, d]);
         let present = body.len();
         let length = usize::try_from(declared).unwrap_or(usize::MAX);
         match &name {
             b"data" => {
-                let format = format.ok_or(AudioError::NoChunk("fmt "))?;
+                let format = format.ok_or(AudioError::MissingChunk("fmt "))?;
                 // A recorder that never finalised the header leaves the RIFF length short too.
                 let riff = u32::from_le_bytes([bytes[4], bytes[5], bytes[6], bytes[7]]);
                 let is_unfinished = declared == 0
@@ -212,10 +211,10 @@ fn chunks(bytes: &[u8]) -> Result<(Format, &[u8]), AudioError> {
                 }
                 let (data, after) = body
                     .split_at_checked(length)
-                    .ok_or_else(|| cut_short("data", declared.into(), present))?;
+                    .ok_or_else(|| truncated_error("data", declared.into(), present))?;
                 if after
                     .windows(12)
-                    .any(|head| head.starts_with(b"RIFF") && head.ends_with(b"WAVE"))
+                    .any(|header| header.starts_with(b"RIFF") && header.ends_with(b"WAVE"))
                 {
                     return Err(AudioError::Joined { format: "WAV" });
                 }
@@ -227,13 +226,13 @@ fn chunks(bytes: &[u8]) -> Result<(Format, &[u8]), AudioError> {
         // Chunks are padded to even lengths.
         rest = body.get(length.saturating_add(length % 2)..).unwrap_or(&[]);
     }
-    Err(AudioError::NoChunk(match format {
+    Err(AudioError::MissingChunk(match format {
         None => "fmt ",
         Some(_) => "data",
     }))
 }
 
-fn cut_short(what: &'static str, declared: u64, present: usize) -> AudioError {
+fn truncated_error(section: &'static str, declared: u64, present: usize) -> AudioError {
     let present = present as u64;
-    AudioError::Truncated { format: "WAV", what, unit: "bytes", declared, present }
+    AudioError::Truncated { format: "WAV", section, unit: "bytes", declared, present }
 }

@@ -1,53 +1,51 @@
-//! Counting of permits: how many calls at once, and how many new ones a second, an account or a
-//! trunk may have. Pure: the time is an argument. The dispatcher owns the gauges, takes a permit
-//! from every one concerned in one step, and gives it back when the call is over.
+//! Concurrency and call-rate limits for accounts and trunks. The dispatcher owns the gauges, takes
+//! a permit from all that apply in one step, and releases it when the call ends.
 
 mod lease;
 
-pub use self::lease::{Grant, Lease, Ledger, Shortage, Situation};
+pub use self::lease::{Grant, Lease, LeaseContext, Ledger, Shortage};
 use crate::Micros;
 
 const MICROS_PER_S: i64 = 1_000_000;
-/// How much of a second's worth of calls may come at once, one part in so many (at least one call):
-/// a dispatcher that wakes a little late catches up, and a trunk still sees hardly more than its
-/// rate in any second.
+/// The burst size is the per-second rate divided by this, and at least one call. A dispatcher that
+/// wakes slightly late can catch up, while a trunk barely exceeds its rate in any second.
 const BURST_DIVISOR: u32 = 10;
 
-/// How far the INVITEs that wait to be sent may run behind before new calls wait too.
+/// How far pending INVITEs may lag before new calls also wait.
 const SEND_BACKLOG_MS: i64 = 250;
 
-/// What an account or a trunk may have; absent: without limit.
+/// The limits of an account or trunk. `None` is unlimited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Limits {
-    /// Calls at once.
+    /// Concurrent calls.
     pub max_calls: Option<u32>,
-    /// New calls a second. 0 lets none through.
+    /// New calls per second. 0 blocks all calls.
     pub max_cps: Option<u32>,
 }
 
 impl Limits {
-    /// What is left of them where so many percent, and at least one call where there are two, are
-    /// kept for others. A limit of one is not divided.
+    /// Returns the limits that remain after reserving a percentage, at least one call, for other
+    /// traffic. A limit of one is not divided.
     #[must_use]
-    pub fn less(self, kept_percent: u32) -> Self {
+    pub fn minus_reserve(self, reserved_percent: u32) -> Self {
         let rest = |limit: u32| {
-            if kept_percent == 0 || limit < 2 {
+            if reserved_percent == 0 || limit < 2 {
                 return limit;
             }
-            let kept = u64::from(limit) * u64::from(kept_percent.min(100));
-            let kept = u32::try_from(kept.div_ceil(100)).unwrap_or(limit).max(1);
-            limit.saturating_sub(kept).max(1)
+            let reserved = u64::from(limit) * u64::from(reserved_percent.min(100));
+            let reserved = u32::try_from(reserved.div_ceil(100)).unwrap_or(limit).max(1);
+            limit.saturating_sub(reserved).max(1)
         };
         Self { max_calls: self.max_calls.map(rest), max_cps: self.max_cps.map(rest) }
     }
 }
 
-/// Why no permit was given.
+/// The reason that a permit was denied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Wait {
-    /// As many calls are up as may be: when one is over, ask again.
+    /// At the limit. Retry when a call ends.
     ForRelease,
-    /// Calls came too fast: ask again then.
+    /// Rate limited. Retry at this time.
     Until(Micros),
 }
 
@@ -56,52 +54,51 @@ pub enum Wait {
 pub struct Gauge {
     limits: Limits,
     in_use: u32,
-    /// When a bucket that holds one second's share would be full again (the generic cell rate
-    /// algorithm of ITU-T I.371: a token bucket kept as one instant).
+    /// When the token bucket will be full again. This is the generic cell rate algorithm of ITU-T
+    /// I.371, which stores a bucket as one instant.
     full_at: Micros,
-    /// The same for the INVITEs, which leave after a commit that may be slow.
+    /// Like `full_at`, but for INVITEs, which are sent after a possibly slow commit.
     sent_full_at: Micros,
 }
 
 impl Gauge {
-    /// A gauge with nothing in use and a full bucket.
+    /// Creates a gauge with no permits in use and a full bucket.
     pub fn new(limits: Limits) -> Self {
         Self::with_in_use(limits, 0)
     }
 
-    /// A gauge that is rebuilt from the calls that are already up.
+    /// Creates a gauge that counts calls already in progress.
     pub fn with_in_use(limits: Limits, in_use: u32) -> Self {
         Self { limits, in_use, full_at: Micros(i64::MIN), sent_full_at: Micros(i64::MIN) }
     }
 
-    /// Calls that hold a permit.
+    /// The number of calls that hold a permit.
     pub const fn in_use(&self) -> u32 {
         self.in_use
     }
 
-    /// The limits in force.
     pub const fn limits(&self) -> Limits {
         self.limits
     }
 
-    /// Takes changed limits; calls that are up stay up.
+    /// Changes the limits without affecting calls in progress.
     pub fn set_limits(&mut self, limits: Limits) {
         self.limits = limits;
     }
 
-    /// Whether a permit could be taken now.
+    /// Checks whether a permit is available now.
     ///
     /// # Errors
-    /// [`Wait`] says for what.
+    /// Returns the condition to [`Wait`] for.
     pub fn check(&self, now: Micros) -> Result<(), Wait> {
-        if self.limits.max_calls.is_some_and(|most| self.in_use >= most) {
+        if self.limits.max_calls.is_some_and(|max| self.in_use >= max) {
             return Err(Wait::ForRelease);
         }
         match self.limits.max_cps {
             None => Ok(()),
             Some(0) => Err(Wait::ForRelease),
             Some(cps) => {
-                let from = next_at(self.full_at, cps);
+                let from = next_token_at(self.full_at, cps);
                 if now >= from { Ok(()) } else { Err(Wait::Until(from)) }
             }
         }
@@ -110,14 +107,14 @@ impl Gauge {
     /// Takes a permit.
     ///
     /// # Errors
-    /// [`Wait`] says for what; nothing was taken then.
+    /// Returns the condition to [`Wait`] for, and takes nothing.
     pub fn try_take(&mut self, now: Micros) -> Result<(), Wait> {
         self.check(now)?;
         self.take(now);
         Ok(())
     }
 
-    /// Gives a permit back. One too many is not counted: an in-use count never wraps.
+    /// Releases a permit. The count saturates at zero.
     pub fn release(&mut self) {
         self.in_use = self.in_use.saturating_sub(1);
     }
@@ -130,15 +127,15 @@ impl Gauge {
         }
     }
 
-    /// The earliest time at which the INVITE of a call with a permit keeps to the rate.
+    /// Returns the earliest time at which a permitted call's INVITE stays within the rate.
     pub fn send_at(&self, now: Micros) -> Micros {
         match self.limits.max_cps {
-            Some(cps @ 1..) => next_at(self.sent_full_at, cps).max(now),
+            Some(cps @ 1..) => next_token_at(self.sent_full_at, cps).max(now),
             _ => now,
         }
     }
 
-    /// Counts an INVITE that leaves `at`, as if `nodes` nodes each sent one then.
+    /// Counts an INVITE sent at `at`, as if each of `nodes` nodes sent one.
     pub fn count_send(&mut self, at: Micros, nodes: u32) {
         if let Some(cps @ 1..) = self.limits.max_cps {
             let base = self.sent_full_at.max(at);
@@ -148,8 +145,8 @@ impl Gauge {
     }
 }
 
-/// From when on a bucket holds a token.
-fn next_at(full_at: Micros, cps: u32) -> Micros {
+/// Returns when the bucket next holds a token.
+fn next_token_at(full_at: Micros, cps: u32) -> Micros {
     let burst = i64::from((cps / BURST_DIVISOR).max(1));
     Micros(full_at.0.saturating_sub((burst - 1) * interval_us(cps)))
 }
@@ -163,7 +160,7 @@ fn interval_us(cps: u32) -> i64 {
 /// Takes a permit from every gauge, or from none.
 ///
 /// # Errors
-/// The [`Wait`] of the first that refuses for lack of a release, else the latest instant asked for.
+/// [`Wait::ForRelease`] if any gauge returns it, otherwise the latest retry time.
 pub fn try_take_all(gauges: &mut [&mut Gauge], now: Micros) -> Result<(), Wait> {
     let waits = gauges.iter().filter_map(|gauge| gauge.check(now).err());
     let longest = waits.reduce(|a, b| match (a, b) {

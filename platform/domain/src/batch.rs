@@ -1,5 +1,4 @@
-//! Batches, decided purely: what a number's result counts as, how many numbers of each batch are
-//! queued next, and when a batch is likely to be done.
+//! Batch logic: classifying results, sharing the dispatcher's queue and estimating completion.
 
 use std::collections::HashMap;
 
@@ -7,53 +6,50 @@ use serde::{Deserialize, Serialize};
 
 use crate::{AccountId, Micros};
 
-/// The rule that is stored with numbers that a cancelled batch did not call any more.
+/// The rule stored with numbers that were not called because their batch was cancelled.
 pub const CANCELLED_RULE: &str = "batch_cancelled";
-/// Numbers of one account that are queued for the dispatcher. Few rows keep its indexes small.
+/// The maximum numbers queued for the dispatcher per account. Few rows keep its indexes small.
 pub const WINDOW: u32 = 256;
-/// Numbers of a batch that are queued at least, however many batches the account has.
-const LEAST: u32 = 16;
-/// Numbers of a cancelled batch that are given their results at a time.
+/// The minimum window of a batch, however many batches the account has.
+const MIN_WINDOW: u32 = 16;
+/// How many numbers of a cancelled batch are given a result at a time.
 const CANCELLED_WINDOW: u32 = 500;
-/// The time over which a batch's rate is taken, milliseconds.
-pub const RATE_OVER_MS: i64 = 60_000;
+/// The period over which a batch's rate is measured.
+pub const RATE_WINDOW_MS: i64 = 60_000;
 
-/// What became of one number of a batch.
+/// The outcome for one number of a batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(i16)]
 pub enum BatchOutcome {
-    /// Somebody answered.
     Answered = 0,
-    /// It rang, and nobody answered (reason 1).
+    /// The call rang and was not answered (reason 1).
     Unanswered = 1,
-    /// It was dialled in vain (reason 2).
+    /// The call was dialled and failed (reason 2).
     Failed = 2,
-    /// The gate or a limit let no call through.
+    /// The gate or a limit blocked the call.
     Refused = 3,
-    /// It is no number that can be called.
+    /// The entry is not a callable number.
     Invalid = 4,
-    /// The batch was cancelled before its turn.
+    /// The batch was cancelled before this number was dialled.
     Cancelled = 5,
 }
 
-/// What is known of the call of a number when it is over.
+/// The final state of the call to one number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NumberResult<'a> {
-    /// The callee answered.
     pub answered: bool,
     /// The result callback's reason.
     pub reason: Option<u8>,
-    /// It was dialled.
     pub dialled: bool,
-    /// The entry could be read as a number.
+    /// The entry parsed as a number.
     pub readable: bool,
-    /// The rule that decided.
+    /// The rule that decided the result.
     pub rule: Option<&'a str>,
 }
 
 impl BatchOutcome {
-    /// All, in the order in which they are stored and shown.
+    /// All outcomes, in storage and display order.
     pub const ALL: [Self; 6] = [
         Self::Answered,
         Self::Unanswered,
@@ -63,8 +59,7 @@ impl BatchOutcome {
         Self::Cancelled,
     ];
 
-    /// What a number counts as.
-    pub fn of(result: &NumberResult<'_>) -> Self {
+    pub fn from_result(result: &NumberResult<'_>) -> Self {
         match result {
             NumberResult { answered: true, .. } => Self::Answered,
             NumberResult { dialled: true, reason: Some(1), .. } => Self::Unanswered,
@@ -79,19 +74,18 @@ impl BatchOutcome {
 /// A batch whose numbers are not all queued yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Backlog {
-    /// Whose it is.
     pub account: AccountId,
-    /// It was cancelled: its numbers only get their results.
+    /// The batch was cancelled, so its numbers get results without being dialled.
     pub is_cancelled: bool,
-    /// Its numbers that are queued for the dispatcher already.
+    /// Numbers already queued for the dispatcher.
     pub queued: u32,
-    /// Its numbers that are not queued yet.
-    pub left: u32,
+    /// Numbers not yet queued.
+    pub remaining: u32,
 }
 
-/// How many numbers of each batch are to be queued now, at most `turn` together. The running batches
-/// of an account share its [`WINDOW`] equally, so that they go out side by side.
-pub fn shares(backlogs: &[Backlog], turn: u32) -> Vec<u32> {
+/// Returns how many numbers of each batch to queue now, at most `budget` in total. An account's
+/// running batches share its [`WINDOW`] equally, so that they progress together.
+pub fn shares(backlogs: &[Backlog], budget: u32) -> Vec<u32> {
     let mut running: HashMap<&AccountId, u32> = HashMap::new();
     for backlog in backlogs.iter().filter(|backlog| !backlog.is_cancelled) {
         *running.entry(&backlog.account).or_default() += 1;
@@ -99,48 +93,51 @@ pub fn shares(backlogs: &[Backlog], turn: u32) -> Vec<u32> {
     let wanted: Vec<u32> = backlogs
         .iter()
         .map(|backlog| {
-            let beside = running.get(&backlog.account).copied().unwrap_or(1).max(1);
-            let window =
-                if backlog.is_cancelled { CANCELLED_WINDOW } else { (WINDOW / beside).max(LEAST) };
-            window.saturating_sub(backlog.queued).min(backlog.left)
+            let batch_count = running.get(&backlog.account).copied().unwrap_or(1).max(1);
+            let window = if backlog.is_cancelled {
+                CANCELLED_WINDOW
+            } else {
+                (WINDOW / batch_count).max(MIN_WINDOW)
+            };
+            window.saturating_sub(backlog.queued).min(backlog.remaining)
         })
         .collect();
-    level(&wanted, turn)
+    fair_shares(&wanted, budget)
 }
 
-/// Fills every want as far as `total` goes, the small ones first and wholly.
-fn level(wanted: &[u32], total: u32) -> Vec<u32> {
+/// Divides `total` fairly among the demands, satisfying the smallest first.
+fn fair_shares(wanted: &[u32], total: u32) -> Vec<u32> {
     let mut given = vec![0; wanted.len()];
     let mut by_size: Vec<usize> = (0..wanted.len()).collect();
     by_size.sort_by_key(|index| wanted[*index]);
-    let mut left = total;
-    for (place, index) in by_size.iter().enumerate() {
-        let open = u32::try_from(wanted.len() - place).unwrap_or(u32::MAX);
-        let share = wanted[*index].min(left.div_ceil(open));
+    let mut remaining = total;
+    for (position, index) in by_size.iter().enumerate() {
+        let unserved = u32::try_from(wanted.len() - position).unwrap_or(u32::MAX);
+        let share = wanted[*index].min(remaining.div_ceil(unserved));
         given[*index] = share;
-        left -= share;
+        remaining -= share;
     }
     given
 }
 
-/// How fast a batch goes.
+/// A batch's rate of progress.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Pace {
-    /// Results a second over the last [`RATE_OVER_MS`], or since the batch began.
+    /// Results per second over the last [`RATE_WINDOW_MS`], or since the batch started.
     pub per_s: f64,
-    /// When the last result is likely to be there; none where nothing goes on.
+    /// The estimated completion time. `None` if there is no recent or remaining work.
     pub done_at: Option<Micros>,
 }
 
-/// The pace of a batch that began at `began_at`, has had `recent` results within the last
-/// [`RATE_OVER_MS`], and lacks `left`.
-pub fn pace(began_at: Micros, recent: u32, left: u32, now: Micros) -> Pace {
-    let over_ms = now.ms_since(began_at).clamp(1_000, RATE_OVER_MS);
+/// Computes the pace from `recent` results within the last [`RATE_WINDOW_MS`], with `remaining`
+/// numbers to go.
+pub fn pace(started_at: Micros, recent: u32, remaining: u32, now: Micros) -> Pace {
+    let window_ms = now.ms_since(started_at).clamp(1_000, RATE_WINDOW_MS);
     #[expect(clippy::cast_precision_loss, reason = "at most 60,000")]
-    let per_s = f64::from(recent) * 1_000.0 / over_ms as f64;
-    let done_at = (recent > 0 && left > 0).then(|| {
-        let left_ms = i64::from(left) * over_ms / i64::from(recent);
-        now.plus_ms(left_ms)
+    let per_s = f64::from(recent) * 1_000.0 / window_ms as f64;
+    let done_at = (recent > 0 && remaining > 0).then(|| {
+        let remaining_ms = i64::from(remaining) * window_ms / i64::from(recent);
+        now.plus_ms(remaining_ms)
     });
     Pace { per_s, done_at }
 }
@@ -150,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_result_counts_once_and_as_the_right_thing() {
+    fn classifies_every_result() {
         let result = NumberResult {
             answered: false,
             reason: Some(2),
@@ -168,7 +165,7 @@ mod tests {
                 BatchOutcome::Invalid,
             ),
             (NumberResult { rule: Some(CANCELLED_RULE), ..result }, BatchOutcome::Cancelled),
-            // A cancelled batch's invalid entry was never looked at.
+            // A cancelled batch's invalid entry is never validated.
             (
                 NumberResult { readable: false, rule: Some(CANCELLED_RULE), ..result },
                 BatchOutcome::Cancelled,
@@ -180,12 +177,12 @@ mod tests {
             ),
         ];
         for (result, expected) in cases {
-            assert_eq!(BatchOutcome::of(&result), expected, "{result:?}");
+            assert_eq!(BatchOutcome::from_result(&result), expected, "{result:?}");
         }
     }
 
-    fn backlog(account: &str, queued: u32, left: u32) -> Backlog {
-        Backlog { account: AccountId::new(account), is_cancelled: false, queued, left }
+    fn backlog(account: &str, queued: u32, remaining: u32) -> Backlog {
+        Backlog { account: AccountId::new(account), is_cancelled: false, queued, remaining }
     }
 
     #[test]
@@ -211,8 +208,8 @@ mod tests {
             ("cancelled", vec![cancelled, backlog("a", 0, 9_000)], 1_000, vec![400, 256]),
             ("none is left out", many, 10_000, vec![16; 64]),
         ];
-        for (name, backlogs, turn, expected) in cases {
-            let mut shares = shares(&backlogs, turn);
+        for (name, backlogs, budget, expected) in cases {
+            let mut shares = shares(&backlogs, budget);
             if name == "a turn has an end" {
                 shares[..2].sort_unstable_by(|a, b| b.cmp(a));
             }
@@ -221,9 +218,9 @@ mod tests {
     }
 
     #[test]
-    fn a_pace_is_of_the_last_minute() {
-        let began = Micros(0);
-        // (elapsed ms, recent, left, per second, done after ms)
+    fn pace_is_measured_over_the_last_minute() {
+        let started = Micros(0);
+        // (elapsed ms, recent, remaining, per second, done after ms)
         let cases = [
             (600_000, 600, 1_200, 10.0, Some(120_000)),
             (10_000, 100, 50, 10.0, Some(5_000)),
@@ -231,9 +228,9 @@ mod tests {
             (600_000, 0, 1_200, 0.0, None),
             (600_000, 60, 0, 1.0, None),
         ];
-        for (elapsed_ms, recent, left, per_s, after_ms) in cases {
-            let now = began.plus_ms(elapsed_ms);
-            let found = pace(began, recent, left, now);
+        for (elapsed_ms, recent, remaining, per_s, after_ms) in cases {
+            let now = started.plus_ms(elapsed_ms);
+            let found = pace(started, recent, remaining, now);
             assert!((found.per_s - per_s).abs() < 1e-9, "{elapsed_ms} {recent}: {found:?}");
             assert_eq!(found.done_at, after_ms.map(|ms| now.plus_ms(ms)), "{elapsed_ms} {recent}");
         }

@@ -36,7 +36,7 @@ impl Calendar {
         self.workdays.contains(&date)
     }
 
-    /// The first invalid field, and what is wrong with it.
+    /// Returns the first invalid field and a description of the problem.
     pub fn problem(&self) -> Option<(&'static str, String)> {
         let is_reversed = |days: &&Holiday| days.to.is_some_and(|to| to < days.from);
         if let Some(days) = self.holidays.iter().find(is_reversed) {

@@ -1,28 +1,28 @@
-//! What a termination means: the published causes, whose fault it was, and whether another trunk
-//! may be tried (RESOLUTIONS, "Why a leg failed").
+//! Maps a termination to its published cause and fault, and decides on trunk failover (RESOLUTIONS,
+//! "Why a leg failed").
 
 use serde::{Deserialize, Serialize};
 
 use crate::Fault;
-use crate::conversation::HangUpWhy;
+use crate::conversation::HangUpReason;
 use crate::termination::{EndKind, Termination};
 
-/// `callCause`, `cause` of the published interface.
+/// The published `callCause` or `cause`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CallCause {
-    /// Busy, rejected, cancelled, no reply, anything else.
+    /// Busy, rejected, cancelled, no reply, or any other failure.
     Failed,
-    /// The network says that nobody answered.
+    /// The network reported no answer.
     NoAnswer,
-    /// Our own ring timer ran out.
+    /// Our own ring timer expired.
     TimeOut,
-    /// It was answered and ended.
+    /// The call was answered and has ended.
     Completed,
 }
 
 impl CallCause {
-    /// Its value on the published surface.
+    /// Returns the published value.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Failed => "failed",
@@ -32,8 +32,8 @@ impl CallCause {
         }
     }
 
-    /// `reason` of a notice's or captcha's result callback: absent when it was answered, 1 for not
-    /// answered, 2 for all else (RESOLUTIONS, result callback).
+    /// Returns the `reason` of a notice or captcha result callback: `None` if answered, 1 if not
+    /// answered, otherwise 2 (RESOLUTIONS, result callback).
     pub const fn reason(self) -> Option<u8> {
         match self {
             Self::Completed => None,
@@ -43,29 +43,27 @@ impl CallCause {
     }
 }
 
-/// What we know of a leg besides how it ended.
+/// A leg's history before its termination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct LegFacts {
-    /// A 180, 183 or other 18x came: somebody may have been rung.
+    /// An 18x arrived, so the callee's phone may have rung.
     pub saw_18x: bool,
-    /// It was answered; not by a 200 that crossed our CANCEL.
+    /// The leg was answered. A 200 that crossed our CANCEL does not count.
     pub answered: bool,
-    /// What we asked its end for first, if we did.
-    pub hung_up: Option<HangUpWhy>,
+    /// The reason for our first hang-up request, if any.
+    pub hung_up: Option<HangUpReason>,
 }
 
-/// What a leg's end means.
+/// The classification of a leg's termination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Verdict {
-    /// The published cause.
     pub call_cause: CallCause,
-    /// Whose fault it was.
     pub fault: Fault,
 }
 
-/// Judges a leg's end, in the order of RESOLUTIONS: our own ring timer, our own CANCEL, Q.850, 480,
-/// 408 or 487 after an 18x, everything else.
-pub fn judge(termination: &Termination, facts: &LegFacts) -> Verdict {
+/// Classifies a termination in the order of RESOLUTIONS: our own ring timer, our own CANCEL, Q.850,
+/// 480, 408 or 487 after an 18x, everything else.
+pub fn classify(termination: &Termination, facts: &LegFacts) -> Verdict {
     if facts.answered {
         return Verdict {
             call_cause: CallCause::Completed,
@@ -73,29 +71,29 @@ pub fn judge(termination: &Termination, facts: &LegFacts) -> Verdict {
         };
     }
     let (call_cause, fault) = match facts.hung_up {
-        Some(HangUpWhy::RingTimeout) => (CallCause::TimeOut, Fault::Callee),
-        Some(HangUpWhy::NoReply) => (CallCause::Failed, Fault::Trunk),
-        Some(HangUpWhy::PlatformFault) => (CallCause::Failed, Fault::Platform),
+        Some(HangUpReason::RingTimeout) => (CallCause::TimeOut, Fault::Callee),
+        Some(HangUpReason::NoReply) => (CallCause::Failed, Fault::Trunk),
+        Some(HangUpReason::PlatformFault) => (CallCause::Failed, Fault::Platform),
         Some(_) => (CallCause::Failed, Fault::Client),
-        None => unasked(termination, facts.saw_18x),
+        None => classify_unrequested(termination, facts.saw_18x),
     };
     Verdict { call_cause, fault }
 }
 
-/// Whether the next trunk may be dialled: only before any 18x and any answer, on 5xx, 408 or no
-/// reply, so that nobody is rung twice (RESOLUTIONS, failover). A trunk that cannot be reached at
-/// all counts as one that gives no reply. A leg that we ended for any other reason is not retried.
+/// Whether the next trunk may be dialled: only on 5xx, 408 or no reply, and before any 18x or
+/// answer, so that the callee is not rung twice (RESOLUTIONS, failover). An unreachable trunk
+/// counts as no reply. A leg that we ended for any other reason is not retried.
 ///
-/// A trunk whose first reply comes too late has taken the call on. It is left for the next one only
-/// if it says that the call is off (487, or a failure that would have allowed it anyway): as long as
-/// it says nothing, the phone may be about to ring.
+/// A trunk whose first reply arrives late has accepted the call. Failover then requires it to
+/// confirm the end (487, or a failure that allows failover anyway), because until then the phone
+/// may be about to ring.
 pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
     if facts.saw_18x || facts.answered {
         return false;
     }
     let gave_up_on_silence = match facts.hung_up {
         None => false,
-        Some(HangUpWhy::NoReply) => true,
+        Some(HangUpReason::NoReply) => true,
         Some(_) => return false,
     };
     match termination.kind {
@@ -113,13 +111,13 @@ pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
         | EndKind::ConnectionLost
         | EndKind::SessionExpired
         | EndKind::Refused
-        | EndKind::NoRoom
+        | EndKind::NoCapacity
         | EndKind::EngineFault => false,
     }
 }
 
-/// A failure that we did not ask for.
-fn unasked(termination: &Termination, saw_18x: bool) -> (CallCause, Fault) {
+/// Classifies a failure that did not follow our own hang-up.
+fn classify_unrequested(termination: &Termination, saw_18x: bool) -> (CallCause, Fault) {
     match (termination.q850, termination.sip_code) {
         _ if termination.kind == EndKind::RemoteCancel => (CallCause::NoAnswer, Fault::Caller),
         (Some(18 | 19), _) => (CallCause::NoAnswer, Fault::Callee),
@@ -131,7 +129,7 @@ fn unasked(termination: &Termination, saw_18x: bool) -> (CallCause, Fault) {
 
 fn fault_of(kind: EndKind, sip_code: Option<u16>) -> Fault {
     match (kind, sip_code) {
-        (EndKind::NoRoom | EndKind::EngineFault, _) => Fault::Platform,
+        (EndKind::NoCapacity | EndKind::EngineFault, _) => Fault::Platform,
         (EndKind::Refused, _) => Fault::Client,
         (EndKind::MediaFailed, _) => Fault::Callee,
         // RFC 3261 §21.4.24, §21.6: busy, away, unwilling; RFC 8197: unwanted
@@ -147,8 +145,8 @@ fn fault_after_answer(termination: &Termination, facts: &LegFacts) -> Fault {
         (EndKind::EngineFault, _) => Fault::Platform,
         (EndKind::RemoteBye, _) => Fault::Nobody,
         (EndKind::SessionExpired, _) => Fault::Trunk,
-        (_, Some(HangUpWhy::PlatformFault)) => Fault::Platform,
-        (_, Some(HangUpWhy::MediaLost)) => Fault::Trunk,
+        (_, Some(HangUpReason::PlatformFault)) => Fault::Platform,
+        (_, Some(HangUpReason::MediaLost)) => Fault::Trunk,
         _ => Fault::Nobody,
     }
 }

@@ -2,15 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// How a conversation turned out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CallOutcome {
-    /// The callee answered.
     Answered,
-    /// Nobody answered.
     NoAnswer,
-    /// The line was busy.
     Busy,
     /// The callee declined the call.
     Declined,
@@ -27,9 +23,9 @@ pub enum CallOutcome {
 /// The last leg of a conversation whose callee did not answer.
 #[derive(Debug, Clone, Copy)]
 pub struct LastLeg<'a> {
-    /// It was answered, is inbound or is an agent's.
+    /// The leg was answered, is inbound or is an agent's.
     pub was_waiting: bool,
-    /// It reached a trunk or a phone.
+    /// The leg reached a trunk or a phone.
     pub was_dialled: bool,
     /// The published cause.
     pub cause: &'a str,
@@ -51,8 +47,8 @@ impl CallOutcome {
         (Self::NoAnswer, &[408, 480, 487], &[18, 19, 20]),
     ];
 
-    /// Why the callee did not answer.
-    pub fn of_unanswered(leg: &LastLeg<'_>) -> Self {
+    /// Classifies a conversation whose callee did not answer.
+    pub fn from_unanswered(leg: &LastLeg<'_>) -> Self {
         if leg.was_waiting {
             return Self::NotConnected;
         }
@@ -69,7 +65,7 @@ impl CallOutcome {
         signalled.map_or(Self::Failed, |(outcome, ..)| outcome)
     }
 
-    /// Its name in the API.
+    /// Returns the name used in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Answered => "answered",
@@ -109,7 +105,7 @@ mod tests {
             (LastLeg { was_dialled: false, ..failed(None, None) }, CallOutcome::NotDialled),
             (LastLeg { was_waiting: true, ..failed(Some(486), None) }, CallOutcome::NotConnected),
         ] {
-            assert_eq!(CallOutcome::of_unanswered(&leg), outcome, "{leg:?}");
+            assert_eq!(CallOutcome::from_unanswered(&leg), outcome, "{leg:?}");
         }
     }
 }

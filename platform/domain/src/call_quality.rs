@@ -18,12 +18,10 @@ const LOSS_ROBUSTNESS: f64 = 25.1;
 /// One packet at the sender and one in the receiver's jitter buffer.
 const FIXED_DELAY_MS: f64 = 40.0;
 
-/// What was measured on a leg.
+/// RTP and RTCP measurements of a leg.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Measurements {
-    /// Packets that arrived.
     pub received_packets: u64,
-    /// Packets that never arrived.
     pub lost_packets: u64,
     /// The fraction of our packets that the peer reported lost.
     pub reported_loss: Option<f32>,
@@ -45,7 +43,7 @@ impl Mos {
     /// Scores below this are poor. The index `call_account_poor_started_at_call_id` depends on it.
     pub const ACCEPTABLE: Self = Self(400);
 
-    /// The score of an answered leg. `None` if it ended before any packet arrived.
+    /// Scores an answered leg. Returns `None` if it ended before any packet arrived.
     pub fn estimate(leg: &Measurements) -> Option<Self> {
         if leg.no_media {
             return Some(Self::WORST);

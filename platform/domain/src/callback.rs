@@ -6,49 +6,46 @@ use serde_json::Value;
 
 use crate::Micros;
 
-/// Whose result it is.
+/// The type of request that a result belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ResultKind {
-    /// A notice, single or of a batch.
+    /// A notice, on its own or in a batch.
     Notice,
-    /// A captcha: its callback has no `inputkey`.
+    /// A captcha, whose callback has no `inputkey`.
     Captcha,
 }
 
-/// The facts of one number's result.
+/// The inputs to one number's result callback.
 #[derive(Debug, Clone)]
 pub struct ResultFacts<'a> {
-    /// Whose result it is.
     pub kind: ResultKind,
-    /// The request.
     pub request_id: &'a str,
-    /// The call; none where it was never dialled.
+    /// `None` if the number was never dialled.
     pub call_id: Option<&'a str>,
-    /// The application.
     pub app_id: &'a str,
-    /// The number called as [`crate::numbers::echo`] shows it.
+    /// The called number, as formatted by [`crate::numbers::echo`].
     pub to: &'a str,
-    /// When dialling began, or, never dialled, when that was decided.
+    /// When dialling started, or when it was decided not to dial.
     pub started_at: Micros,
-    /// The first 18x.
+    /// When the first 18x arrived.
     pub ring_at: Option<Micros>,
-    /// The answer; none for one that crossed our CANCEL.
+    /// `None` if unanswered, or if the answer crossed our CANCEL.
     pub answered_at: Option<Micros>,
-    /// The end; never dialled: the same as `started_at`.
+    /// Equals `started_at` if the number was never dialled.
     pub ended_at: Micros,
-    /// 1 not answered, 2 all else; ignored where it was answered.
+    /// 1 if not answered, otherwise 2. Ignored for answered calls.
     pub reason: Option<u8>,
-    /// As the request gave it.
+    /// Echoed from the request.
     pub userdata: Option<&'a str>,
-    /// The confirming key.
+    /// The DTMF key that the callee pressed to confirm.
     pub input_key: Option<char>,
-    /// The account's zone.
+    /// The account's time zone.
     pub zone: Tz,
-    /// The application's switch: send `answerime`, the sample's slip, too.
+    /// The application's option to also send `answerime`, a typo in the published sample.
     pub answerime: bool,
 }
 
-/// The body, in the document's order of fields: every value a string, absent ones `""`.
+/// The callback body, with fields in the published order. All values are strings, `""` if absent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ResultCallback {
     requestid: String,
@@ -70,7 +67,7 @@ pub struct ResultCallback {
 }
 
 impl ResultCallback {
-    /// The body for these facts (RESOLUTIONS, result callback).
+    /// Builds the body (RESOLUTIONS, result callback).
     pub fn new(facts: &ResultFacts<'_>) -> Self {
         let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(facts.zone)).unwrap_or_default();
         let text = |text: Option<&str>| text.unwrap_or_default().to_owned();
@@ -95,20 +92,19 @@ impl ResultCallback {
         }
     }
 
-    /// The very text that is signed, sent and repeated.
+    /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a struct of strings is always JSON")
     }
 }
 
-/// Talk time in seconds: the difference of the printed stamps, so that whoever subtracts them finds
-/// it; 0 unanswered.
+/// Returns the talk time in seconds, or 0 if unanswered. Uses whole-second timestamps, so that it
+/// equals the difference of the published times.
 pub fn duration_s(answered_at: Option<Micros>, ended_at: Micros) -> i64 {
     answered_at.map_or(0, |answered_at| (ended_at.second() - answered_at.second()).max(0))
 }
 
-/// The body as a value; its text with the document's order of fields is
-/// [`ResultCallback::to_json`].
+/// Returns the body as a JSON value. Use [`ResultCallback::to_json`] for the published field order.
 pub fn result_callback(facts: &ResultFacts<'_>) -> Value {
     serde_json::to_value(ResultCallback::new(facts)).expect("a struct of strings is always JSON")
 }

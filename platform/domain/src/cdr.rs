@@ -1,8 +1,9 @@
-//! 呼叫话单, the call detail record of a conversation, as it is looked up, searched, exported and
-//! pushed again: the same object everywhere (RESOLUTIONS, CDR push, re-push, batch push, query). For
-//! click-to-call its first fields are those of the callback, in the same order; a notice or captcha
-//! has one leg and no `byeType`. Every value is a string, an absent one is `""`; what is ours stands
-//! behind what the document lists.
+//! The call detail record (呼叫话单) of a conversation. Look-ups, searches, exports and re-pushes
+//! all use this object (RESOLUTIONS, CDR push, re-push, batch push, query).
+//!
+//! For click-to-call, the first fields are those of the callback, in the same order. A notice or
+//! captcha has one leg and no `byeType`. All values are strings, `""` if absent. Our additions
+//! follow the published fields.
 
 use chrono_tz::Tz;
 use serde::Serialize;
@@ -12,36 +13,30 @@ use crate::call_outcome::CallOutcome;
 use crate::call_quality::Mos;
 use crate::callback::duration_s;
 
-/// What is known of a conversation that is over.
+/// The inputs to a finished conversation's CDR.
 #[derive(Debug, Clone)]
 pub struct CdrFacts<'a> {
-    /// The tenant.
     pub account: &'a str,
-    /// The application.
     pub application: &'a str,
-    /// The conversation.
     pub conversation: &'a str,
-    /// The request that asked for it.
+    /// The request that started the conversation.
     pub request: &'a str,
     /// `notice`, `captcha`, `batch` or `click`.
     pub kind: &'a str,
-    /// Where the recording can be had, if there is one.
     pub recording_url: Option<&'a str>,
-    /// Its length.
     pub recording_duration_s: Option<u64>,
-    /// As the request gave it.
+    /// Echoed from the request.
     pub user_data: Option<&'a str>,
-    /// How a click-to-call conversation ended.
     pub ending: Option<CdrEnding<'a>>,
     /// 0 if and only if the callee answered.
     pub result: u8,
-    /// Why a notice or captcha was not answered.
+    /// The reason that a notice or captcha was not answered.
     pub reason: Option<u8>,
-    /// The confirming key.
+    /// The DTMF key that the callee pressed to confirm.
     pub input_key: Option<&'a str>,
-    /// Its legs by `callSeq`.
+    /// Ordered by `callSeq`.
     pub legs: Vec<CdrLegFacts<'a>>,
-    /// The account's zone.
+    /// The account's time zone.
     pub zone: Tz,
 }
 
@@ -56,24 +51,21 @@ pub struct CdrEnding<'a> {
     pub hangup_reason: &'a str,
 }
 
-/// What is known of one leg.
+/// The inputs to one leg's CDR.
 #[derive(Debug, Clone)]
 pub struct CdrLegFacts<'a> {
     /// `callSeq`
     pub seq: u16,
-    /// Its call.
     pub call: &'a str,
-    /// The line number shown, national form.
+    /// The caller ID, in national form.
     pub from: &'a str,
-    /// The number called, national form, masked where the reader may not see it.
+    /// The called number, in national form. Masked if the reader may not see it.
     pub to: &'a str,
-    /// The first dial.
+    /// When the leg was first dialled.
     pub started_at: Micros,
-    /// The first 18x.
+    /// When the first 18x arrived.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Micros,
     /// The published cause.
     pub cause: &'a str,
@@ -97,72 +89,64 @@ pub struct CdrLegFacts<'a> {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CdrObject {
-    /// The tenant.
     pub account_sid: String,
-    /// The application.
     pub app_sid: String,
-    /// The conversation.
     pub conversation_sid: String,
-    /// Where the recording can be had; the link expires.
+    /// An expiring link to the recording.
     pub recording_url: String,
-    /// Its length, seconds.
+    /// In seconds.
     pub recording_duration: String,
-    /// As the request gave it.
+    /// Echoed from the request.
     pub user_data: String,
     /// How a click-to-call conversation ended, 0 to 5.
     pub bye_type: String,
-    /// Its legs, newest first.
+    /// The legs, newest first.
     pub cdrs: Vec<CdrLegObject>,
-    /// Who or what ended it.
+    /// The party or event that ended the conversation.
     pub ended_by: String,
-    /// Why.
     pub hangup_reason: String,
     /// `notice`, `captcha`, `batch` or `click`.
     pub call_type: String,
-    /// The request that asked for it.
+    /// The request that started the conversation.
     pub request_id: String,
     /// `0` if and only if the callee answered, else `1`.
     pub result: String,
-    /// Of a notice or captcha that was not answered: `1` not answered in time, `2` all else.
+    /// For an unanswered notice or captcha: `1` if not answered in time, otherwise `2`.
     pub reason: String,
-    /// The confirming key.
+    /// The DTMF key that the callee pressed to confirm.
     pub input_key: String,
     /// Known for stored records; left out of a call's own callback.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CallOutcome>,
 }
 
-/// One leg of it.
+/// One leg of a call detail record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CdrLegObject {
-    /// From 0; the caller of a click is 0, the callee 1.
+    /// Starts at 0. In click-to-call, the caller is 0 and the callee 1.
     pub call_seq: String,
-    /// Its call.
     pub call_sid: String,
-    /// The line number shown.
+    /// The caller ID.
     pub from: String,
-    /// The number called.
+    /// The called number.
     pub to: String,
-    /// The first dial, 14 digits in the account's zone, as all stamps.
+    /// When the leg was first dialled. All timestamps are 14 digits in the account's time zone.
     pub start_time: String,
-    /// The first sign of ringing.
+    /// When ringing started.
     pub ring_time: String,
-    /// The answer.
     pub answer_time: String,
-    /// The end.
     pub stop_time: String,
     /// Seconds from the answer to the end.
     pub duration: String,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     pub cause: String,
-    /// Why it ended.
     pub hangup_reason: String,
     /// The final SIP status.
     pub sip_code: String,
-    /// The number of the agent whose telephone was called.
+    /// The number of the agent whose phone was called.
     pub agent_no: String,
-    /// The queue that it came through.
+    /// The queue that the call came through.
     pub queue: String,
     /// `1` if it was answered but no media arrived; otherwise left out.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -176,7 +160,6 @@ pub struct CdrLegObject {
 }
 
 impl CdrObject {
-    /// The object for these facts.
     pub fn new(facts: &CdrFacts<'_>) -> Self {
         let (bye_type, ended_by, hangup_reason) = match facts.ending {
             Some(ending) => (ending.bye_type.to_string(), ending.by, ending.hangup_reason),
@@ -187,7 +170,7 @@ impl CdrObject {
             app_sid: facts.application.to_owned(),
             conversation_sid: facts.conversation.to_owned(),
             recording_url: facts.recording_url.unwrap_or_default().to_owned(),
-            recording_duration: text_of(facts.recording_duration_s),
+            recording_duration: string_or_empty(facts.recording_duration_s),
             user_data: facts.user_data.unwrap_or_default().to_owned(),
             bye_type,
             cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
@@ -196,13 +179,13 @@ impl CdrObject {
             call_type: facts.kind.to_owned(),
             request_id: facts.request.to_owned(),
             result: facts.result.to_string(),
-            reason: text_of(facts.reason),
+            reason: string_or_empty(facts.reason),
             input_key: facts.input_key.unwrap_or_default().to_owned(),
             outcome: None,
         }
     }
 
-    /// The text of a line of an export, and of what is pushed again.
+    /// Returns the JSON used for export lines and re-pushes.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a struct of strings is always JSON")
     }
@@ -223,9 +206,9 @@ impl CdrLegObject {
             duration: duration_s(leg.answered_at, leg.ended_at).to_string(),
             cause: leg.cause.to_owned(),
             hangup_reason: leg.hangup_reason.to_owned(),
-            sip_code: text_of(leg.sip_code),
-            agent_no: text_of(leg.agent),
-            queue: text_of(leg.queue),
+            sip_code: string_or_empty(leg.sip_code),
+            agent_no: string_or_empty(leg.agent),
+            queue: string_or_empty(leg.queue),
             no_media: leg.no_media.then(|| "1".to_owned()),
             mos: leg.mos.map(|mos| mos.to_string()),
             disposition: leg.disposition.map(str::to_owned),
@@ -233,8 +216,7 @@ impl CdrLegObject {
     }
 }
 
-/// Every value is a string, an absent one is `""`.
-pub(crate) fn text_of(value: Option<impl ToString>) -> String {
+pub(crate) fn string_or_empty(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
@@ -289,7 +271,7 @@ mod tests {
 
     /// RESOLUTIONS, CDR push, re-push, batch push, query: the same object everywhere.
     #[test]
-    fn the_object_of_a_click_begins_as_its_callback() {
+    fn click_to_call_cdr_starts_with_its_callback_fields() {
         let facts = click();
         let callback = CdrCallback::new(&conversation::CdrFacts {
             account: facts.account,

@@ -1,19 +1,19 @@
-//! Rules of single request fields of the click-to-call surface. What comes in is the field's text;
-//! absent, `""` and `null` are the caller's to tell apart from it.
+//! Parses click-to-call request fields from their text. The caller handles absent, `""` and `null`
+//! values.
 
-use crate::conversation::{Record, Ringback};
+use crate::conversation::{RecordMode, Ringback};
 use crate::parameter::ParameterError;
 
-/// The longest `userData`, in bytes of UTF-8 (RESOLUTIONS, userData on ctc).
+/// The maximum length of `userData` in UTF-8 (RESOLUTIONS, userData on ctc).
 pub const MAX_USER_DATA_BYTES: usize = 256;
-/// The longest `maxDuration`: a day, in seconds.
+/// The maximum `maxDuration`: one day.
 pub const MAX_DURATION_S: u32 = 86_400;
-/// How long a third party may ring where the request does not say, seconds (RESOLUTIONS, timeout).
+/// The default ring timeout for a third party (RESOLUTIONS, timeout).
 pub const DEFAULT_TIMEOUT_S: u32 = 120;
-/// The longest that a third party may ring, seconds.
+/// The maximum ring timeout for a third party.
 pub const MAX_TIMEOUT_S: u32 = 600;
 
-/// `ringbackMode`: 0 (where absent) or 1.
+/// Parses `ringbackMode`: 0 (the default) or 1.
 ///
 /// # Errors
 /// [`ParameterError`].
@@ -25,51 +25,51 @@ pub fn ringback(text: Option<&str>) -> Result<Ringback, ParameterError> {
     }
 }
 
-/// `record` of click2call: 0 (where absent), 1, 2, or a boolean, of which `true` is 2 (RESOLUTIONS,
-/// record).
+/// Parses click2call's `record`: 0 (the default), 1, 2, or a boolean, where `true` means 2
+/// (RESOLUTIONS, record).
 ///
 /// # Errors
 /// [`ParameterError`].
-pub fn record(text: Option<&str>) -> Result<Record, ParameterError> {
+pub fn record(text: Option<&str>) -> Result<RecordMode, ParameterError> {
     match text.map(|text| text.trim().to_ascii_lowercase()).as_deref() {
-        None | Some("0" | "false") => Ok(Record::Off),
-        Some("1") => Ok(Record::FromRinging),
-        Some("2" | "true") => Ok(Record::FromAnswer),
+        None | Some("0" | "false") => Ok(RecordMode::Off),
+        Some("1") => Ok(RecordMode::FromRinging),
+        Some("2" | "true") => Ok(RecordMode::FromAnswer),
         Some(_) => Err(ParameterError::bad("record", "0, 1, 2, true or false")),
     }
 }
 
-/// `maxDuration` in seconds. Absent and 0 are no limit: the document's default is empty, and 0
-/// could mean nothing else.
+/// Parses `maxDuration`. Absent and 0 mean no limit: the published default is empty, and 0 has no
+/// other possible meaning.
 ///
 /// # Errors
 /// [`ParameterError`].
 pub fn max_duration_s(text: Option<&str>) -> Result<Option<u32>, ParameterError> {
     let Some(text) = text else { return Ok(None) };
-    match whole(text) {
+    match parse_digits(text) {
         Some(0) => Ok(None),
         Some(seconds @ 1..=MAX_DURATION_S) => Ok(Some(seconds)),
         _ => Err(ParameterError::bad("maxDuration", "whole seconds from 1 to 86400")),
     }
 }
 
-/// `timeout` of addCall in seconds; absent and 0 are the default (RESOLUTIONS, timeout).
+/// Parses addCall's `timeout`. Absent and 0 mean the default (RESOLUTIONS, timeout).
 ///
 /// # Errors
 /// [`ParameterError`].
 pub fn timeout_s(text: Option<&str>) -> Result<u32, ParameterError> {
     let Some(text) = text else { return Ok(DEFAULT_TIMEOUT_S) };
-    match whole(text) {
+    match parse_digits(text) {
         Some(0) => Ok(DEFAULT_TIMEOUT_S),
         Some(seconds @ 1..=MAX_TIMEOUT_S) => Ok(seconds),
         _ => Err(ParameterError::bad("timeout", "whole seconds from 1 to 600")),
     }
 }
 
-/// `userData`: given back in the callbacks as it came.
+/// Validates `userData`, which callbacks echo unchanged.
 ///
 /// # Errors
-/// [`ParameterError`] beyond [`MAX_USER_DATA_BYTES`].
+/// [`ParameterError`] if longer than [`MAX_USER_DATA_BYTES`].
 pub fn user_data(text: &str) -> Result<&str, ParameterError> {
     if text.len() > MAX_USER_DATA_BYTES {
         return Err(ParameterError::bad("userData", "at most 256 bytes of UTF-8"));
@@ -77,7 +77,7 @@ pub fn user_data(text: &str) -> Result<&str, ParameterError> {
     Ok(text)
 }
 
-/// Additive `maskedCallee`: a boolean, as JSON or as text; 1 and 0 are taken too.
+/// Parses the additive `maskedCallee`: a JSON or string boolean, 1 or 0.
 ///
 /// # Errors
 /// [`ParameterError`].
@@ -89,8 +89,8 @@ pub fn masked(text: Option<&str>) -> Result<bool, ParameterError> {
     }
 }
 
-/// Digits only: `+5` and `5.0` are no seconds.
-fn whole(text: &str) -> Option<u32> {
+/// Accepts digits only, so `+5` and `5.0` are rejected.
+fn parse_digits(text: &str) -> Option<u32> {
     let text = text.trim();
     let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     digits.then(|| text.parse().unwrap_or(u32::MAX))
@@ -113,12 +113,12 @@ mod tests {
             assert_eq!(ringback(text).ok(), expected, "{text:?}");
         }
         let records = [
-            (None, Some(Record::Off)),
-            (Some("0"), Some(Record::Off)),
-            (Some("false"), Some(Record::Off)),
-            (Some("1"), Some(Record::FromRinging)),
-            (Some("2"), Some(Record::FromAnswer)),
-            (Some("True"), Some(Record::FromAnswer)),
+            (None, Some(RecordMode::Off)),
+            (Some("0"), Some(RecordMode::Off)),
+            (Some("false"), Some(RecordMode::Off)),
+            (Some("1"), Some(RecordMode::FromRinging)),
+            (Some("2"), Some(RecordMode::FromAnswer)),
+            (Some("True"), Some(RecordMode::FromAnswer)),
             (Some("3"), None),
             (Some("yes"), None),
         ];

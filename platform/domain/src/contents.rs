@@ -1,10 +1,10 @@
-//! What a notice says and which keys it listens for.
+//! A notice's spoken content and DTMF rules.
 
 mod extension;
 mod key_rule;
+mod normalise;
 mod notice_spec;
 mod spoken;
-mod tidy;
 
 pub use extension::extension;
 pub(crate) use extension::{DialStep, dial_step};
@@ -12,5 +12,5 @@ pub use key_rule::{BadKeyRule, KeyRule};
 pub use notice_spec::{MAX_CONTENTS, NoticeSpec};
 pub use spoken::{Content, ContentError, MAX_TEXT_CHARS, check_text_total};
 
-/// The rule of a call that was not dialled because its text could not be synthesised.
+/// The rule stored with a call that was not dialled because its text could not be synthesised.
 pub const SPEECH_RULE: &str = "speech_unavailable";

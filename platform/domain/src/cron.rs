@@ -1,9 +1,9 @@
-//! Recurring times as cron writes them: minute, hour, day of the month, month, day of the week.
+//! Cron expressions: minute, hour, day of the month, month, day of the week.
 //!
-//! Each field is `*`, a number, a range `1-5`, any of these with a step `/2`, or several with commas
-//! between; months and days of the week may be given by their first three letters, and 7 is Sunday
-//! too. Where both the day of the month and the day of the week are limited, a day that fits either
-//! is meant (POSIX, crontab). Shortcuts such as `@daily` stand for all five fields.
+//! Each field is `*`, a number, a range `1-5`, any of these with a step `/2`, or a comma-separated
+//! list. Months and days of the week may be three-letter names, and 7 is also Sunday. If both day
+//! fields are restricted, a day matching either applies (POSIX, crontab). Shortcuts such as
+//! `@daily` replace all five fields.
 
 use std::fmt;
 use std::str::FromStr;
@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 
-/// Zones skip an hour as a rule, and a whole day where they cross the date line.
+/// The step for searching past a time zone gap. Gaps are usually an hour, or a day when a zone
+/// crosses the date line.
 const GAP_STEP_MIN: i64 = 15;
 const GAP_STEPS: i64 = 2 * 24 * 60 / GAP_STEP_MIN;
 /// The name and range of each field.
@@ -37,7 +38,7 @@ const SHORTCUTS: [(&str, &str); 7] = [
     ("@annually", "0 0 1 1 *"),
 ];
 
-/// A recurring time.
+/// A parsed cron expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Cron {
@@ -45,7 +46,7 @@ pub struct Cron {
     pattern: Box<croner::Cron>,
 }
 
-/// Not a recurring time: fault of the client.
+/// An invalid cron expression (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BadCron {
     /// Too few or too many fields.
@@ -58,9 +59,8 @@ pub enum BadCron {
         "{field}: expected {range}; {found:?} is out of range or not of the form *, 5, 1-5 (ascending), */2 or a list of these"
     )]
     Field {
-        /// The field's name.
         field: &'static str,
-        /// Its valid range.
+        /// The field's valid range.
         range: &'static str,
         /// The invalid text.
         found: String,
@@ -99,20 +99,21 @@ impl FromStr for Cron {
 }
 
 impl Cron {
-    /// The first time after an instant, in a zone. A time skipped by daylight saving comes right after
-    /// the gap, and a repeated time comes once. `None` if no day matches (30 February).
+    /// Returns the first occurrence after `after`. A time skipped by daylight saving occurs right
+    /// after the gap, and a repeated time occurs once. Returns `None` if no day matches (30
+    /// February).
     pub fn next_after(&self, zone: Tz, after: Micros) -> Option<Micros> {
         let next = |local: &NaiveDateTime| self.pattern.find_next_occurrence(local, false).ok();
         // Start a little earlier: a skipped time is moved forward by up to one step past the gap.
         let from = DateTime::from_timestamp(after.second() - GAP_STEP_MIN * 60, 0)?;
         let from = from.with_timezone(&zone).naive_local();
         std::iter::successors(next(&from), next)
-            .filter_map(|local| instant(zone, local))
+            .filter_map(|local| resolve_local(zone, local))
             .find(|at| *at > after)
     }
 }
 
-fn instant(zone: Tz, local: NaiveDateTime) -> Option<Micros> {
+fn resolve_local(zone: Tz, local: NaiveDateTime) -> Option<Micros> {
     (0..=GAP_STEPS)
         .find_map(|step| {
             zone.from_local_datetime(&(local + TimeDelta::minutes(step * GAP_STEP_MIN))).earliest()
@@ -151,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_time_is_the_next_that_fits() {
+    fn finds_the_next_matching_time() {
         let shanghai = Tz::Asia__Shanghai;
         // 2026-11-24 is a Tuesday. (cron, zone, after, next)
         let cases = [
@@ -172,7 +173,7 @@ mod tests {
             ("0 9 * * mon-sun", shanghai, "2026-11-28T09:00:00+08:00", "2026-11-29T09:00:00+08:00"),
             ("@daily", shanghai, "2026-11-24T10:00:00+08:00", "2026-11-25T00:00:00+08:00"),
             ("@Weekly", shanghai, "2026-11-24T10:00:00+08:00", "2026-11-29T00:00:00+08:00"),
-            // Skipped on 2026-03-29, and shown twice on 2026-10-25.
+            // 02:30 is skipped on 2026-03-29 and repeated on 2026-10-25.
             ("30 2 * * *", Tz::Europe__Berlin, "2026-03-28T12:00:00Z", "2026-03-29T01:00:00Z"),
             ("30 2 * * *", Tz::Europe__Berlin, "2026-10-25T00:30:00Z", "2026-10-26T01:30:00Z"),
         ];
@@ -185,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_time_is_refused() {
+    fn rejects_invalid_expressions() {
         let cases = [
             ("", "five fields"),
             ("* * * *", "five fields"),
@@ -202,9 +203,9 @@ mod tests {
             ("1,,2 * * * *", "not of the form"),
             ("@reboot", "five fields"),
         ];
-        for (text, said) in cases {
+        for (text, expected) in cases {
             let problem = text.parse::<Cron>().unwrap_err().to_string();
-            assert!(problem.contains(said), "{text:?}: {problem}");
+            assert!(problem.contains(expected), "{text:?}: {problem}");
         }
     }
 

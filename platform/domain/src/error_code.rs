@@ -1,34 +1,33 @@
-//! The one table of everything that can go wrong, for every surface.
+//! The error codes of every API surface.
 //!
-//! Numbers, names and their meaning are append-only: customers' programs compare them. A number's
-//! first two digits are its [`Area`].
+//! Numbers, names and meanings are append-only, because customers' programs compare them. A
+//! number's first two digits are its [`Area`].
 //!
 //! Long because it is one table.
 
 use serde::{Serialize, Serializer};
 
-/// Whose fault something was.
+/// The party responsible for a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fault {
-    /// Nobody's: all went as it should.
+    /// No failure.
     Nobody,
-    /// The calling party of a conversation.
+    /// The calling party.
     Caller,
-    /// The called party: busy, away, unwilling.
+    /// The called party: busy, unavailable or declining.
     Callee,
     /// The carrier.
     Trunk,
-    /// Us.
+    /// This platform.
     Platform,
-    /// The tenant's configuration with us.
     TenantConfiguration,
     /// The program that sent the request.
     Client,
 }
 
 impl Fault {
-    /// Its stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Nobody => "nobody",
@@ -42,31 +41,31 @@ impl Fault {
     }
 }
 
-/// What a code is about: the first two digits of its number.
+/// A code's category, given by the first two digits of its number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Area {
-    /// 10xxx: who asks.
+    /// 10xxx: authentication and authorisation.
     Authorization,
-    /// 11xxx: the request's form, before its fields are looked at.
+    /// 11xxx: the request as a whole, before field validation.
     RequestForm,
-    /// 12xxx: its fields.
+    /// 12xxx: request fields.
     Parameter,
-    /// 13xxx: audio and what is to be spoken.
+    /// 13xxx: audio and spoken content.
     Media,
-    /// 20xxx: refused by a rule of the gate.
+    /// 20xxx: refused by a gate rule.
     Gate,
     /// 21xxx: refused by a limit.
     Limit,
-    /// 22xxx: refused by a conversation's state.
+    /// 22xxx: refused because of a conversation's state.
     Conversation,
-    /// 30xxx: the carriers.
+    /// 30xxx: carriers.
     Trunk,
-    /// 50xxx: ourselves.
+    /// 50xxx: this platform.
     Platform,
 }
 
-/// The voice surface on which a refusal is answered; a missing field has two codes there.
+/// The voice API that returns an error. A missing field has a different status code on each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum VoiceSurface {
     /// VoiceNotices and BatchVoiceNotices.
@@ -75,27 +74,26 @@ pub enum VoiceSurface {
     Captcha,
 }
 
-/// One row of the table.
+/// One entry of the error table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ErrorCode {
-    /// Five digits; `errorCode` of every surface.
+    /// The five-digit `errorCode` of every surface.
     pub number: u32,
     /// Stable snake_case name.
     pub name: &'static str,
     /// `statusCode` of the voice surface, -1 to -6. See [`Self::surface_on`].
     pub surface: i8,
-    /// The status on our own interfaces, and on the published ones where an application has
-    /// switched semantic statuses on.
+    /// The HTTP status on our own APIs, and on the published ones if the application enables
+    /// semantic statuses.
     pub http_status: u16,
-    /// What is wrong, in Chinese.
+    /// The Chinese message.
     pub zh: &'static str,
-    /// What is wrong, in English.
+    /// The English message.
     pub en: &'static str,
-    /// What the reader can do about it, in Chinese.
+    /// The suggested remedy, in Chinese.
     pub what_to_do_zh: &'static str,
-    /// What the reader can do about it, in English.
+    /// The suggested remedy, in English.
     pub what_to_do_en: &'static str,
-    /// Whose fault it is.
     pub fault: Fault,
 }
 
@@ -107,7 +105,6 @@ impl<'de> serde::Deserialize<'de> for ErrorCode {
 }
 
 impl ErrorCode {
-    /// What the code is about.
     pub fn area(&self) -> Area {
         match self.number / 1_000 {
             10 => Area::Authorization,
@@ -122,8 +119,8 @@ impl ErrorCode {
         }
     }
 
-    /// `statusCode` on one of the voice surfaces: a missing field is `-4` for a notice and `-2` for
-    /// a captcha, as the published samples have it (RESOLUTIONS, a required field is missing).
+    /// Returns the `statusCode` on a voice surface. A missing field is `-4` for a notice and `-2`
+    /// for a captcha, as in the published samples (RESOLUTIONS, a required field is missing).
     pub fn surface_on(&self, surface: VoiceSurface) -> i8 {
         match surface {
             VoiceSurface::Captcha if self.number == MISSING_PARAMETER.number => -2,
@@ -131,18 +128,16 @@ impl ErrorCode {
         }
     }
 
-    /// The row with this number.
     pub fn by_number(number: u32) -> Option<&'static Self> {
         ALL.iter().find(|code| code.number == number)
     }
 
-    /// The row with this name.
     pub fn by_name(name: &str) -> Option<&'static Self> {
         ALL.iter().find(|code| code.name == name)
     }
 }
 
-/// Written as its number in five digits, as `errorCode` shows it.
+/// Serialises as the five-digit `errorCode`.
 impl Serialize for ErrorCode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&format_args!("{:05}", self.number))
@@ -166,13 +161,13 @@ macro_rules! error_codes {
                 fault: Fault::$fault,
             };
         )+
-        /// The whole table, by number.
+        /// All error codes, ordered by number.
         pub const ALL: &[ErrorCode] = &[$($constant),+];
     };
 }
 
 error_codes! {
-    // 10xxx: who asks
+    // 10xxx: authentication and authorisation
     10001 UNAUTHORIZED "unauthorized" -1 401 Client
         "鉴权失败：缺少 Authorization 头，或账号与令牌不匹配"
         "The Authorization header is missing or the credentials are invalid"
@@ -274,7 +269,7 @@ error_codes! {
         "请管理员创建密码重置链接"
         "Ask an administrator for a password reset link";
 
-    // 11xxx: the request's form
+    // 11xxx: the request as a whole
     11001 MALFORMED_JSON "malformed_json" -2 400 Client
         "请求体不是合法的 UTF-8 JSON 对象"
         "The request body is not a valid UTF-8 JSON object"
@@ -351,7 +346,7 @@ error_codes! {
         "启动一个带 workers 角色的进程（--roles workers）后重试"
         "Start a process with --roles workers, then retry";
 
-    // 12xxx: its fields
+    // 12xxx: request fields
     12001 MISSING_PARAMETER "missing_parameter" -4 400 Client
         "缺少必要参数"
         "A required field is missing"
@@ -393,7 +388,7 @@ error_codes! {
         "先创建被引用的对象，或改正名称"
         "Create the referenced resource first, or correct the name";
 
-    // 13xxx: audio and what is to be spoken
+    // 13xxx: audio and spoken content
     13001 UNKNOWN_MEDIA "unknown_media" -4 404 Client
         "该应用下不存在此语音文件"
         "Audio file not found in the application's media library"
@@ -455,7 +450,7 @@ error_codes! {
         "检查文本及其语言；若其他文本也失败，请联系平台运营方"
         "Check the text and its language; if other texts fail too, contact the platform operator";
 
-    // 20xxx: refused by a rule of the gate
+    // 20xxx: refused by a gate rule
     20001 CALLER_ID_NOT_OWNED "caller_id_not_owned" -5 403 Client
         "from 不是该账号的号码"
         "The caller ID in `from` does not belong to the account"
@@ -544,7 +539,7 @@ error_codes! {
         "按 Retry-After 稍后重试，或申请提高上限"
         "Retry after the delay in Retry-After, or request a higher limit";
 
-    // 22xxx: refused by a conversation's state
+    // 22xxx: refused because of a conversation's state
     22001 NOT_BRIDGED "not_bridged" -5 409 Client
         "双方尚未接通，不能加入第三方"
         "A third party cannot be added before the call is connected"
@@ -596,14 +591,14 @@ error_codes! {
         "请选择其他坐席、队列或流程"
         "Choose another agent, queue or flow";
 
-    // 30xxx: the carriers
+    // 30xxx: carriers
     30001 ALL_TRUNKS_DOWN "all_trunks_down" -6 503 Trunk
         "所有可用线路均已中断"
         "All eligible trunks are down"
         "稍后重试；平台运营方已收到告警"
         "Try again later. The platform operator has been alerted";
 
-    // 50xxx: ourselves
+    // 50xxx: this platform
     50001 OVERLOADED "overloaded" -5 503 Platform
         "平台繁忙"
         "The platform is overloaded"
@@ -636,7 +631,7 @@ error_codes! {
         "Try again later; the platform operator can check the provider with yunling doctor";
 }
 
-/// The table as openapi/error-codes.json holds it.
+/// Returns the table in the format of openapi/error-codes.json.
 pub fn as_json() -> serde_json::Value {
     let rows = ALL.iter().map(|code| {
         serde_json::json!({

@@ -1,232 +1,205 @@
-//! The one stream of facts of a conversation: timeline, status callbacks, server-sent events and the
-//! stored story are all views of it.
+//! Conversation events. The timeline, status callbacks, server-sent events and the stored event log
+//! are all views of this stream.
 
 use serde::{Deserialize, Serialize};
 
 use crate::call_cause::CallCause;
 use crate::centre::Name;
 use crate::centre::acd::{Decision, Exit};
-use crate::conversation::{ByeType, EndedBy, HangUpWhy, Party, Segment};
+use crate::conversation::{ByeType, EndedBy, HangUpReason, Party, Segment};
 use crate::{Fault, Micros, Number, Termination};
 
-/// One fact of a conversation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConversationEvent {
-    /// Its place in the conversation, rising by one from 0.
+    /// The position in the conversation, counting from 0.
     pub seq: u32,
-    /// When it happened.
     pub at: Micros,
-    /// Whose leg it happened to, in a conversation of several.
+    /// The party whose leg the event concerns, in a multi-leg conversation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub party: Option<Party>,
-    /// What happened.
     #[serde(flatten)]
     pub body: EventBody,
 }
 
 impl ConversationEvent {
-    /// The stable name of what happened.
+    /// Returns the event's stable name.
     pub const fn kind(&self) -> &'static str {
         self.body.kind()
     }
 }
 
-/// What happened.
+/// An event's type and details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum EventBody {
-    /// The request was taken and stored.
+    /// The request was accepted and stored.
     Accepted {
-        /// Whom to call.
+        /// The number to call.
         to: String,
     },
-    /// The gate has decided.
+    /// The gate allowed or refused the call.
     GateDecided {
         /// The deciding rule ([`crate::policy::Rule::name`]).
         rule: String,
-        /// Whether the call may go out.
         allowed: bool,
-        /// The caller ID shown, where allowed.
+        /// The caller ID, if the call is allowed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from: Option<Number>,
-        /// The trunks to try, in order, where allowed.
+        /// The trunks to try, in order, if the call is allowed.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         trunks: Vec<String>,
-        /// The prefix of the route that chose them, where one did.
+        /// The prefix of the route that chose the trunks, if any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         route: Option<String>,
     },
-    /// No line was free: it waits.
+    /// The call is waiting for a free line.
     Queued {
-        /// The limit that it waits for.
+        /// The limit that was reached.
         limit: String,
     },
-    /// An INVITE is on its way.
+    /// An INVITE is being sent.
     Dialling {
         /// 0 for the first trunk tried.
         attempt: u8,
-        /// Which of the gate's trunks, counted from 0.
+        /// An index into the gate's trunks.
         trunk: usize,
     },
-    /// The trunk has taken the call (100).
+    /// The trunk sent 100 Trying.
     Trying,
-    /// The phone rings: the first 180, 183 or other 18x.
+    /// The first 180, 183 or other 18x arrived.
     Ringing {
         /// The SIP status.
         code: u16,
-        /// It carried media.
         early_media: bool,
     },
-    /// The callee picked up.
     Answered,
-    /// The callee picked up while our CANCEL was on its way: not an answer.
+    /// The callee's answer crossed our CANCEL, so it does not count.
     AnswerCrossedCancel,
-    /// A play has begun.
+    /// Playback started.
     PlayStarted {
-        /// Its number within the call, from 1.
+        /// The play's number within the call, from 1.
         play: u32,
-        /// What is played.
         what: Segment,
-        /// The listener asked for it.
+        /// The callee requested a replay.
         replay: bool,
     },
-    /// A key counted.
+    /// A DTMF key was accepted.
     KeyPressed {
-        /// The key.
         key: char,
-        /// What it was taken for.
         meaning: KeyMeaning,
     },
-    /// A key did not count.
+    /// A DTMF key was ignored.
     KeyIgnored {
-        /// The key.
         key: char,
-        /// Why not.
         why: KeyIgnored,
     },
-    /// A play is over.
+    /// Playback ended.
     PlayFinished {
-        /// Its number.
+        /// The play's number.
         play: u32,
-        /// It was played to its end.
+        /// Playback reached the end.
         completed: bool,
     },
     /// This trunk could not place the call; the next one is tried.
     TrunkFailed {
-        /// Which of the gate's trunks, counted from 0.
+        /// An index into the gate's trunks.
         trunk: usize,
-        /// What the network said.
         termination: Termination,
     },
-    /// We asked for the leg's end.
+    /// We started to hang up the leg.
     HangingUp {
-        /// Why.
-        why: HangUpWhy,
+        why: HangUpReason,
     },
-    /// The leg is over.
+    /// The leg ended.
     Ended {
-        /// What the network said.
         termination: Termination,
     },
-    /// A third party is to be called.
+    /// A third party is about to be called.
     ThirdPartyAdded,
-    /// Something is played to the party, or over what it hears.
+    /// Audio is played to the party, alone or over the conversation.
     VoiceStarted {
-        /// What.
         what: Segment,
     },
-    /// What was to be played cannot be: the library has lost it.
+    /// The audio to play is missing from the media library.
     VoiceMissing {
-        /// What.
         what: Segment,
-        /// Why.
         why: String,
     },
-    /// Somebody hears the party before its answer: its network's ringback or announcement.
+    /// Another party hears this party's early media: the network's ringback or announcement.
     EarlyAudio {
-        /// Who.
         heard_by: Party,
     },
-    /// These hear one another from now on.
+    /// The parties now hear one another.
     Connected {
-        /// Two or three.
+        /// Two or three parties.
         parties: Vec<Party>,
     },
-    /// Nobody hears anybody any more.
+    /// The parties no longer hear one another.
     Parted,
-    /// Nothing is heard of the party: it is taken for gone.
+    /// Media from the party stopped, so it is treated as gone.
     MediaLost {
-        /// For so long, milliseconds.
         silent_ms: u64,
     },
     /// The party answered, but no media arrived from it.
     NoMedia,
-    /// The conversation is being recorded.
     RecordingStarted {
-        /// The recording.
+        /// The recording's ID.
         recording: String,
     },
-    /// It was to be recorded, and cannot be.
+    /// The requested recording could not be made.
     NotRecorded {
-        /// Why.
         why: String,
     },
-    /// The recording is complete, as far as it got.
+    /// The recording ended, possibly early.
     RecordingEnded {
-        /// The recording.
+        /// The recording's ID.
         recording: String,
-        /// What it holds, milliseconds.
         duration_ms: u64,
-        /// Why it is incomplete.
+        /// The reason that the recording is incomplete.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         failure: Option<String>,
     },
-    /// The conversation is over.
-    TalkFinished {
+    /// The conversation ended.
+    #[serde(rename = "talk_finished")]
+    ConversationFinished {
         /// The published `byeType`.
         bye_type: ByeType,
-        /// Who or what ended it.
         by: EndedBy,
     },
-    /// The call is over and judged.
+    /// The call ended with this result.
     Finished {
-        /// 0 answered, 1 not.
+        /// 0 if answered, otherwise 1.
         result: u8,
-        /// 1 not answered, 2 all else; absent when answered.
+        /// 1 if not answered, 2 for any other failure, `None` if answered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<u8>,
         /// The published cause.
         cause: CallCause,
-        /// Whose fault it was.
         fault: Fault,
-        /// The confirming key.
+        /// The DTMF key that the callee pressed to confirm.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         input_key: Option<char>,
     },
     /// An inbound call arrived.
     Received {
-        /// The number called.
+        /// The called number.
         to: String,
     },
     /// The call entered a step of a flow.
     FlowStep {
-        /// The flow.
         flow: Name,
         /// The flow's version.
         version: i64,
-        /// The step.
         step: Name,
     },
     /// The caller pressed a key in a menu. Collected digits are not logged.
     MenuKey {
-        /// The key.
         key: char,
-        /// Whether the menu has it.
+        /// The menu has an option for the key.
         is_valid: bool,
     },
     /// The back end gave no usable reply.
     AskFailed {
-        /// The cause.
         why: String,
     },
     /// A media stream was connected.
@@ -240,7 +213,7 @@ pub enum EventBody {
     StreamMessageSkipped {
         /// The stream's ID.
         stream: String,
-        /// The field and the cause.
+        /// The invalid field and the reason.
         why: String,
     },
     /// A media stream ended, or could not be connected.
@@ -253,25 +226,19 @@ pub enum EventBody {
     },
     /// The caller began to wait.
     QueueEntered {
-        /// The queue.
         queue: Name,
-        /// The caller's priority.
         priority: u32,
     },
     /// The ACD offered the call to agents.
     Routed(Box<Decision>),
     /// The wait ended.
     QueueLeft {
-        /// The queue.
         queue: Name,
-        /// How.
         exit: Exit,
-        /// How long it was.
         wait_ms: i64,
     },
     /// An agent or supervisor controlled the call.
     AgentAction {
-        /// The agent.
         agent: Name,
         /// The operation's name.
         action: String,
@@ -281,9 +248,9 @@ pub enum EventBody {
 }
 
 impl EventBody {
-    /// Whether it happened to a leg, and not to the conversation as a whole. Of a conversation with
-    /// one leg no party is noted.
-    pub const fn is_of_leg(&self) -> bool {
+    /// Whether the event concerns one leg rather than the whole conversation. In a single-leg
+    /// conversation, no party is recorded.
+    pub const fn is_leg_event(&self) -> bool {
         match self {
             Self::Dialling { .. }
             | Self::Trying
@@ -323,12 +290,12 @@ impl EventBody {
             | Self::RecordingStarted { .. }
             | Self::NotRecorded { .. }
             | Self::RecordingEnded { .. }
-            | Self::TalkFinished { .. }
+            | Self::ConversationFinished { .. }
             | Self::Finished { .. } => false,
         }
     }
 
-    /// Its stable name, as stored.
+    /// Returns the stable name, as stored.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Accepted { .. } => "accepted",
@@ -369,30 +336,30 @@ impl EventBody {
             Self::RecordingStarted { .. } => "recording_started",
             Self::NotRecorded { .. } => "not_recorded",
             Self::RecordingEnded { .. } => "recording_ended",
-            Self::TalkFinished { .. } => "talk_finished",
+            Self::ConversationFinished { .. } => "talk_finished",
             Self::Finished { .. } => "finished",
         }
     }
 }
 
-/// What a key was taken for.
+/// The meaning of an accepted DTMF key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyMeaning {
-    /// The listener confirms.
+    /// The callee confirms.
     Finish,
-    /// The listener wants to hear it again.
+    /// The callee requests a replay.
     Repeat,
 }
 
-/// Why a key did not count.
+/// The reason that a DTMF key was ignored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyIgnored {
-    /// No key is listened for just now.
+    /// Keys are not being collected at this point.
     OutsideWindow,
-    /// It is neither finishkey nor repeatkey.
+    /// The key is neither `finishkey` nor `repeatkey`.
     NoMatch,
-    /// A replay was asked for, but the call has had all the plays that it may have.
+    /// A replay was requested, but the call has reached its play limit.
     NoMorePlays,
 }

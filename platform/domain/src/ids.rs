@@ -1,4 +1,4 @@
-//! Identifiers: the form that the published interface shows, and opaque types for what comes in.
+//! Identifiers: the published format, and opaque ID types.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,30 +9,29 @@ use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 
-/// The longest identifier that is taken from outside, in characters (RESOLUTIONS, identifiers).
+/// The maximum length of an ID from a client (RESOLUTIONS, identifiers).
 pub const MAX_ID_CHARS: usize = 64;
-/// Sequence numbers wrap here: seven digits. 10 million within one microsecond cannot be minted.
+/// Sequence numbers wrap at seven digits. A node cannot generate 10 million IDs in one microsecond.
 const SEQUENCE_MODULUS: u32 = 10_000_000;
 
-/// What an identifier names; its two letters.
+/// The kind of object that an ID names, which sets its two-letter prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum IdKind {
     /// `RQ`: a request.
     Request,
     /// `CV`: a conversation.
     Conversation,
-    /// `CA`: a call, that is one leg.
+    /// `CA`: a call (one leg).
     Call,
     /// `RE`: a recording.
     Recording,
-    /// `EX`: an export of call records, or its schedule. Ours: the document has none.
+    /// `EX`: a CDR export or its schedule. Not in the published interface.
     Export,
     /// `MZ`: a media stream.
     Stream,
 }
 
 impl IdKind {
-    /// The two letters.
     pub const fn prefix(self) -> &'static str {
         match self {
             Self::Request => "RQ",
@@ -45,9 +44,9 @@ impl IdKind {
     }
 }
 
-/// Prints an identifier of 34 characters: prefix (2), node (5), `YYYYMMDDHHmmss` in the node's zone
-/// (14), microseconds (6), sequence (7, wrapping) (RESOLUTIONS, identifiers). Whoever mints sees to
-/// it that (`at`, `sequence`) never comes twice on a node.
+/// Formats a 34-character ID: prefix (2), node (5), `YYYYMMDDHHmmss` in the node's zone (14),
+/// microseconds (6), sequence (7, wrapping) (RESOLUTIONS, identifiers). The caller must ensure that
+/// (`at`, `sequence`) is unique on the node.
 pub fn format_id(kind: IdKind, node: NodeNumber, at: Micros, zone: Tz, sequence: u32) -> String {
     format!(
         "{}{}{}{:06}{:07}",
@@ -59,7 +58,7 @@ pub fn format_id(kind: IdKind, node: NodeNumber, at: Micros, zone: Tz, sequence:
     )
 }
 
-/// A node's number: exactly five digits, part of every identifier that it mints.
+/// A node's number: exactly five digits, included in every ID that the node generates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct NodeNumber(u32);
@@ -96,18 +95,16 @@ impl From<NodeNumber> for String {
     }
 }
 
-/// Not a node number: fault of the node's configuration.
+/// An invalid node number (a configuration error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a node number: expected exactly five digits, such as \"10000\"")]
 pub struct BadNodeNumber(pub String);
 
-/// An identifier from outside that cannot be one of ours: fault of the client.
+/// An invalid ID from a client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BadId {
-    /// Nothing there.
     #[error("the identifier is empty")]
     Empty,
-    /// More than [`MAX_ID_CHARS`].
     #[error("the identifier has more than {MAX_ID_CHARS} characters")]
     TooLong,
 }
@@ -122,12 +119,11 @@ macro_rules! opaque_ids {
         pub struct $name(Arc<str>);
 
         impl $name {
-            /// Takes an identifier that we minted or stored ourselves, as it is.
+            /// Wraps a trusted ID without validating it.
             pub fn new(id: impl Into<Arc<str>>) -> Self {
                 Self(id.into())
             }
 
-            /// The identifier.
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -136,7 +132,7 @@ macro_rules! opaque_ids {
         impl FromStr for $name {
             type Err = BadId;
 
-            /// Takes an identifier from outside: 1 to [`MAX_ID_CHARS`] characters.
+            /// Parses an untrusted ID of 1 to [`MAX_ID_CHARS`] characters.
             fn from_str(s: &str) -> Result<Self, Self::Err> {
                 check(s).map(Self::new)
             }
@@ -157,17 +153,17 @@ macro_rules! opaque_ids {
 }
 
 opaque_ids! {
-    /// Names one request (`RQ…`).
+    /// A request ID (`RQ…`).
     RequestId
-    /// Names one call, that is one leg (`CA…`).
+    /// The ID of a call, which is one leg (`CA…`).
     CallId
-    /// Names one conversation (`CV…`).
+    /// A conversation ID (`CV…`).
     ConversationId
-    /// Names one recording (`RE…`).
+    /// A recording ID (`RE…`).
     RecordingId
-    /// Names an account (its AccountSid): the tenant in every repository function.
+    /// An account ID (AccountSid). Identifies the tenant in every repository function.
     AccountId
-    /// Names an application (its appid).
+    /// An application ID (appid).
     ApplicationId
 }
 
@@ -180,12 +176,12 @@ fn check(id: &str) -> Result<&str, BadId> {
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_form_of_the_documents_own_cdr_sample() {
+    fn format_matches_the_published_cdr_sample() {
         // RESOLUTIONS, identifiers: 34 characters; CA 10002 20190814122702 594510 0000184
         let node = "10002".parse().unwrap();
         let at = Micros(1_565_756_822_594_510);

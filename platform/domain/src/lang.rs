@@ -1,4 +1,4 @@
-//! The languages that the platform speaks, as requests and documents name them.
+//! The supported languages and their codes in requests and documents.
 
 use std::str::FromStr;
 
@@ -19,7 +19,7 @@ impl FromStr for Lang {
     }
 }
 
-/// A language that is not spoken here: fault of the client.
+/// An unsupported language (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown language {0:?}: expected zh or en")]
 pub struct UnknownLang(pub String);

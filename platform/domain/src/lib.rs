@@ -1,7 +1,7 @@
-//! What Yunling decides, as pure code: no clock, no random number, no I/O, no runtime.
+//! Yunling's business logic as pure code: no clock, randomness, I/O or runtime.
 //!
-//! Time is an argument ([`Micros`]), machines are told what happened and answer with what is to be
-//! done, and every rule of the published interface can be tested as a table or a script.
+//! Time is an argument ([`Micros`]), and state machines take events and return effects, so every
+//! rule of the published interface can be tested with a table or a script.
 //! `docs/spec/RESOLUTIONS.md` (cited as RESOLUTIONS) settles what the interface leaves open.
 
 pub mod admission;
@@ -21,6 +21,7 @@ pub mod cron;
 pub mod csv;
 pub mod error_code;
 pub mod event;
+pub mod i18n;
 pub mod ids;
 pub mod lang;
 pub mod numbers;
@@ -34,7 +35,6 @@ pub mod stream;
 pub mod termination;
 pub mod time;
 pub mod trunk_health;
-pub mod words;
 
 pub use error_code::{ErrorCode, Fault};
 pub use ids::{

@@ -1,23 +1,22 @@
-//! Rules of single request fields of the voice surface. What comes in is the field's text (a JSON
-//! string or number as written); absent, `""` and `null` are the caller's to tell apart from it.
+//! Parses voice API request fields from their text (a JSON string or number, as written). The
+//! caller handles absent, `""` and `null` values.
 
 use crate::ErrorCode;
 use crate::error_code::BAD_PARAMETER;
 
-/// `times` where the request does not say (RESOLUTIONS, times).
+/// The default for `times` (RESOLUTIONS, times).
 pub const DEFAULT_TIMES: u8 = 2;
-/// The longest `userdata` of the voice surface, in bytes of UTF-8 (RESOLUTIONS, userData).
+/// The maximum length of the voice API's `userdata` in UTF-8 (RESOLUTIONS, userData).
 pub const MAX_USERDATA_BYTES: usize = 4 * 1_024;
 
-/// A field that is not taken: fault of the client.
+/// An invalid request field (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{field}: expected {expected}")]
 pub struct ParameterError {
-    /// The field as the interface writes it.
+    /// The field's published name.
     pub field: &'static str,
-    /// What would have been taken.
+    /// A description of the valid values.
     pub expected: &'static str,
-    /// The row of the table that it is answered with.
     pub code: ErrorCode,
 }
 
@@ -27,7 +26,7 @@ impl ParameterError {
     }
 }
 
-/// `times`: how often a notice is played, 1 to 3 (RESOLUTIONS, times).
+/// Parses `times`, the number of plays of a notice: 1 to 3 (RESOLUTIONS, times).
 ///
 /// # Errors
 /// [`ParameterError`], `-4`.
@@ -41,10 +40,10 @@ pub fn times(text: Option<&str>) -> Result<u8, ParameterError> {
     }
 }
 
-/// `userdata`: given back in the callback as it came.
+/// Validates `userdata`, which the callback echoes unchanged.
 ///
 /// # Errors
-/// [`ParameterError`], `-4`, beyond [`MAX_USERDATA_BYTES`].
+/// [`ParameterError`], `-4`, if longer than [`MAX_USERDATA_BYTES`].
 pub fn userdata(text: &str) -> Result<&str, ParameterError> {
     if text.len() > MAX_USERDATA_BYTES {
         return Err(ParameterError::bad("userdata", "at most 4096 bytes of UTF-8"));
@@ -52,13 +51,13 @@ pub fn userdata(text: &str) -> Result<&str, ParameterError> {
     Ok(text)
 }
 
-/// `code` of a captcha: 4 to 8 digits and letters (RESOLUTIONS, captcha).
+/// Validates a captcha's `code`: 4 to 8 digits and letters (RESOLUTIONS, captcha).
 ///
 /// # Errors
 /// [`ParameterError`], `-4`.
 pub fn captcha_code(text: &str) -> Result<&str, ParameterError> {
-    let fits = (4..=8).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
-    if fits { Ok(text) } else { Err(ParameterError::bad("code", "4 to 8 of 0-9, A-Z, a-z")) }
+    let is_valid = (4..=8).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
+    if is_valid { Ok(text) } else { Err(ParameterError::bad("code", "4 to 8 of 0-9, A-Z, a-z")) }
 }
 
 #[cfg(test)]

@@ -1,5 +1,4 @@
-//! The gate: whether a call may go out, under which number and over which trunks. Pure: what it has
-//! to know is in [`Facts`].
+//! The gate: decides whether an outbound call is allowed, and chooses its caller ID and trunks.
 
 use std::collections::BTreeSet;
 
@@ -17,104 +16,90 @@ mod routes;
 
 pub use routes::RouteTable;
 
-/// What the gate has to know of one call. Borrowed from the configuration's snapshot.
+/// The gate's inputs for one call, borrowed from the configuration snapshot.
 #[derive(Debug, Clone, Copy)]
-pub struct Facts<'a> {
-    /// Whom to call.
+pub struct GateInput<'a> {
     pub to: &'a Number,
-    /// The caller ID that the request asks for.
+    /// The requested caller ID.
     pub from: Option<&'a Number>,
     /// The account's caller IDs, in order.
     pub caller_ids: &'a [CallerIdFacts],
-    /// The classes of destinations that are open; [`voice_destinations`] where nothing is
-    /// configured.
-    pub open_classes: &'a BTreeSet<NumberClass>,
-    /// Which trunks carry calls to which numbers.
+    /// The allowed destination classes. Defaults to [`voice_destinations`].
+    pub allowed_classes: &'a BTreeSet<NumberClass>,
     pub routes: &'a RouteTable,
-    /// Names of the trunks that take no new call now: down, or being drained.
+    /// The names of trunks that are down or draining.
     pub trunks_down: &'a BTreeSet<String>,
-    /// What the account has noted of the callee.
     pub callee: CalleeFacts,
 }
 
-/// What the account has noted of a callee who has not asked for the call. Of a call that the callee
-/// asks for (a captcha, a click) nothing: then neither holds.
+/// A callee's do-not-call and frequency cap status. Both are false for calls that the callee
+/// requested (captchas and click-to-call).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct CalleeFacts {
-    /// The account's do-not-call list has the number.
+    /// The number is on the account's do-not-call list.
     pub is_listed: bool,
-    /// The number has had as many calls as the account allows for a day or a week.
+    /// The number has reached the account's daily or weekly call cap.
     pub is_capped: bool,
 }
 
-/// One caller ID of the account, as the application sees it.
+/// One of the account's caller IDs, as seen by an application.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallerIdFacts {
-    /// The number shown.
     pub number: Number,
-    /// The application may show it.
     pub allowed_for_application: bool,
-    /// The trunks that carry it, in order.
+    /// The trunks that carry this caller ID, in order.
     pub trunks: Vec<String>,
 }
 
 /// The gate's decision; its rule is stored with the call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
-    /// It may go out.
     Allow {
         /// The trunks to try, in order; not empty.
         trunks: Vec<String>,
-        /// Those that would have been tried too, and are down or being drained.
-        passed_over: Vec<String>,
-        /// The caller ID to show.
+        /// Eligible trunks that were skipped because they are down or draining.
+        skipped_trunks: Vec<String>,
+        /// The caller ID.
         from: Number,
-        /// The route that chose the trunks; absent where the caller ID's own order holds.
+        /// The route that chose the trunks. `None` if the caller ID's own order applies.
         route: Option<Prefix>,
-        /// Why.
         rule: Rule,
     },
-    /// It may not, now or later.
-    Refuse {
-        /// What to answer.
-        code: ErrorCode,
-        /// Why.
-        rule: Rule,
-    },
-    /// It may go out later.
+    /// The call is refused and will not be retried.
+    Refuse { code: ErrorCode, rule: Rule },
+    /// The call may be allowed later.
     Defer {
-        /// Why.
         rule: Rule,
-        /// When to ask again.
+        /// When to check again.
         until: Micros,
     },
 }
 
-/// The rules of the gate, in the order in which they are asked.
+/// The gate's rules, in evaluation order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Rule {
     /// Emergency numbers are never called.
     Emergency,
-    /// The caller ID asked for is the account's.
+    /// The requested caller ID belongs to the account.
     CallerIdOwned,
-    /// The application may show the caller ID asked for.
+    /// The application may use the requested caller ID.
     CallerIdForApplication,
-    /// There is a caller ID to show.
+    /// A default caller ID is available.
     CallerIdDefault,
-    /// The destination's class is open.
+    /// The destination's class is allowed.
     DestinationClass,
-    /// The account's do-not-call list does not have the number.
+    /// The number is not on the account's do-not-call list.
     DoNotCall,
-    /// The number has not had its calls of the day or the week.
+    /// The number is below its daily and weekly call caps.
     CalleeCap,
     /// The caller ID has a trunk.
     TrunkConfigured,
-    /// The route of the number called has a trunk that carries the caller ID.
+    /// The called number's route has a trunk that carries the caller ID.
     RouteTrunks,
-    /// One of those trunks is neither known to be down nor being drained.
+    /// At least one eligible trunk is neither known to be down nor draining.
     TrunksDown,
-    /// No rule had anything against it.
+    /// All rules passed.
     Passed,
 }
 
@@ -134,7 +119,7 @@ impl Rule {
         Self::Passed,
     ];
 
-    /// Its stable name, as stored.
+    /// Returns the stable name, as stored.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Emergency => "emergency",
@@ -151,12 +136,11 @@ impl Rule {
         }
     }
 
-    /// The rule with this name.
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|rule| rule.name() == name)
     }
 
-    /// What it did, in Chinese.
+    /// Describes the rule's decision in Chinese.
     pub const fn zh(self) -> &'static str {
         match self {
             Self::Emergency => "紧急号码一律不呼叫",
@@ -173,7 +157,7 @@ impl Rule {
         }
     }
 
-    /// What it did, in English.
+    /// Describes the rule's decision in English.
     pub const fn en(self) -> &'static str {
         match self {
             Self::Emergency => "Emergency numbers cannot be called",
@@ -191,63 +175,62 @@ impl Rule {
     }
 }
 
-/// The destinations that are open to notices and captchas unless configured otherwise:
-/// international and premium ones are closed.
+/// Returns the default destination classes for notices and captchas. International and premium
+/// numbers are excluded.
 pub fn voice_destinations() -> BTreeSet<NumberClass> {
     BTreeSet::from([NumberClass::Mobile, NumberClass::Landline])
 }
 
-/// Asks every rule in order; the first one that objects decides. `now` is for rules of time, of
-/// which there is none yet that does not only concern campaigns
-/// ([`campaign::decide`](crate::campaign::decide)).
-pub fn decide(facts: &Facts<'_>, _now: Micros) -> Decision {
-    match ask(facts) {
-        Ok(chosen) => Decision::Allow {
-            trunks: chosen.trunks,
-            passed_over: chosen.passed_over,
-            from: chosen.from,
-            route: chosen.route,
+/// Evaluates the rules in order; the first failure decides. `_now` is unused, because the only
+/// time-based rules apply to campaigns ([`campaign::decide`](crate::campaign::decide)).
+pub fn decide(facts: &GateInput<'_>, _now: Micros) -> Decision {
+    match check_rules(facts) {
+        Ok(routing) => Decision::Allow {
+            trunks: routing.trunks,
+            skipped_trunks: routing.skipped_trunks,
+            from: routing.from,
+            route: routing.route,
             rule: Rule::Passed,
         },
         Err((code, rule)) => Decision::Refuse { code, rule },
     }
 }
 
-/// How a call goes out.
-struct Chosen {
+/// The caller ID and trunks chosen for a call.
+struct Routing {
     trunks: Vec<String>,
-    passed_over: Vec<String>,
+    skipped_trunks: Vec<String>,
     from: Number,
     route: Option<Prefix>,
 }
 
-fn ask(facts: &Facts<'_>) -> Result<Chosen, (ErrorCode, Rule)> {
+fn check_rules(facts: &GateInput<'_>) -> Result<Routing, (ErrorCode, Rule)> {
     if facts.to.class() == NumberClass::Emergency {
         return Err((EMERGENCY_NUMBER, Rule::Emergency));
     }
-    let caller_id = caller_id(facts)?;
-    if !facts.open_classes.contains(&facts.to.class()) {
+    let caller_id = choose_caller_id(facts)?;
+    if !facts.allowed_classes.contains(&facts.to.class()) {
         return Err((DESTINATION_NOT_ALLOWED, Rule::DestinationClass));
     }
-    ask_of_callee(facts.callee)?;
+    check_callee(facts.callee)?;
     if caller_id.trunks.is_empty() {
         return Err((NO_TRUNK, Rule::TrunkConfigured));
     }
-    let (route, carrying) = routed(facts, caller_id)?;
-    let (passed_over, trunks): (Vec<String>, Vec<String>) =
-        carrying.into_iter().partition(|name| facts.trunks_down.contains(name));
+    let (route, eligible) = eligible_trunks(facts, caller_id)?;
+    let (skipped_trunks, trunks): (Vec<String>, Vec<String>) =
+        eligible.into_iter().partition(|name| facts.trunks_down.contains(name));
     if trunks.is_empty() {
         return Err((ALL_TRUNKS_DOWN, Rule::TrunksDown));
     }
-    Ok(Chosen { trunks, passed_over, from: caller_id.number.clone(), route })
+    Ok(Routing { trunks, skipped_trunks, from: caller_id.number.clone(), route })
 }
 
-/// The rules that go by what the account has noted of the callee, for whoever has to ask them once
-/// more right before a call is dialled: the list grows while calls wait for a line.
+/// Checks the do-not-call list and call caps. Public so that the check can be repeated just before
+/// dialling: the list may grow while a call waits for a line.
 ///
 /// # Errors
-/// The code and the rule of the first one that objects.
-pub fn ask_of_callee(callee: CalleeFacts) -> Result<(), (ErrorCode, Rule)> {
+/// The code and rule of the first failed check.
+pub fn check_callee(callee: CalleeFacts) -> Result<(), (ErrorCode, Rule)> {
     match callee {
         CalleeFacts { is_listed: true, .. } => Err((DO_NOT_CALL, Rule::DoNotCall)),
         CalleeFacts { is_capped: true, .. } => Err((CALLEE_AT_LIMIT, Rule::CalleeCap)),
@@ -255,26 +238,26 @@ pub fn ask_of_callee(callee: CalleeFacts) -> Result<(), (ErrorCode, Rule)> {
     }
 }
 
-/// The trunks that may carry the call, whether they are up or not: those of the number's route that
-/// carry the caller ID, in the route's order; without a route the caller ID's own.
-fn routed(
-    facts: &Facts<'_>,
+/// Returns the eligible trunks, whether up or down: the route's trunks that carry the caller ID, in
+/// route order, or the caller ID's own if no route matches.
+fn eligible_trunks(
+    facts: &GateInput<'_>,
     caller_id: &CallerIdFacts,
 ) -> Result<(Option<Prefix>, Vec<String>), (ErrorCode, Rule)> {
     let Some((prefix, trunks)) = facts.routes.find(facts.to) else {
         return Ok((None, caller_id.trunks.clone()));
     };
-    let carrying = trunks.iter().filter(|name| caller_id.trunks.contains(name));
-    let carrying: Vec<String> = carrying.cloned().collect();
-    if carrying.is_empty() {
+    let eligible = trunks.iter().filter(|name| caller_id.trunks.contains(name));
+    let eligible: Vec<String> = eligible.cloned().collect();
+    if eligible.is_empty() {
         return Err((ROUTE_WITHOUT_TRUNK, Rule::RouteTrunks));
     }
-    Ok((Some(prefix.clone()), carrying))
+    Ok((Some(prefix.clone()), eligible))
 }
 
-/// The caller ID asked for, or the account's first one that the application may show (RESOLUTIONS,
-/// `from` absent).
-fn caller_id<'a>(facts: &Facts<'a>) -> Result<&'a CallerIdFacts, (ErrorCode, Rule)> {
+/// Returns the requested caller ID, or else the first one that the application may use
+/// (RESOLUTIONS, `from` absent).
+fn choose_caller_id<'a>(facts: &GateInput<'a>) -> Result<&'a CallerIdFacts, (ErrorCode, Rule)> {
     let Some(from) = facts.from else {
         let first = facts.caller_ids.iter().find(|id| id.allowed_for_application);
         return first.ok_or((NO_CALLER_ID, Rule::CallerIdDefault));

@@ -1,103 +1,100 @@
-//! JSON without secrets, for logs: whole, or cut off anywhere.
+//! Redacts secrets from complete or truncated JSON, for logs.
 
 use crate::numbers::masked;
 
-/// What stands for what was removed.
+/// Replaces a removed value.
 const REMOVED: &str = "\"…\"";
-/// What stands for a rest that is no JSON.
-const CUT: &str = "…";
-/// Of a longer text only so much stays: it is a file, not something that people read.
-const LONGEST_TEXT: usize = 300;
+/// Replaces the remainder of the input once it is invalid JSON.
+const ELLIPSIS: &str = "…";
+/// Longer strings are assumed to be files and are truncated.
+const MAX_STRING_BYTES: usize = 300;
 
-/// What becomes of a field's value.
+/// The action to take on a field's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Treatment {
     Keep,
     Remove,
-    /// It is a number that may have been called masked.
+    /// Mask a phone number, because the call may have used a masked callee.
     Mask,
 }
 
-/// Whose text it is: in a request `code` is what a captcha says or a second factor, in an answer it is
-/// the failure's name.
+/// The kind of body being redacted. In a request, `code` is a captcha code or second factor; in a
+/// response, it is the error name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Said {
-    /// By the caller.
-    ByCaller,
-    /// By us.
-    ByUs,
+pub enum BodyKind {
+    Request,
+    Response,
 }
 
-/// The text without the values of fields that hold secrets, with the numbers of callees of
-/// click-to-call masked, and without files in Base64. It ends with `…` where it is no JSON any more:
-/// there nobody knows what is a field and what its value.
-pub fn redact(json: &str, said: Said) -> String {
+/// Removes secret values, masks click-to-call callee numbers and truncates Base64 files. Output
+/// ends with `…` where the input stops being valid JSON, because keys and values cannot be
+/// distinguished there.
+pub fn redact(json: &str, kind: BodyKind) -> String {
     let mut rest = json;
     let mut clean = String::with_capacity(json.len());
     while let Some(at) = rest.find('"') {
-        if !is_between_texts(&rest[..at]) {
-            return clean + CUT;
+        if !is_valid_between_strings(&rest[..at]) {
+            return clean + ELLIPSIS;
         }
         clean.push_str(&rest[..at]);
-        let (text, behind) = text(&rest[at..]);
-        let Some(value) = behind.trim_start().strip_prefix(':') else {
-            push_short(&mut clean, text);
-            rest = behind;
+        let (text, after) = split_string(&rest[at..]);
+        let Some(value) = after.trim_start().strip_prefix(':') else {
+            push_truncated(&mut clean, text);
+            rest = after;
             continue;
         };
         clean.push_str(text);
         clean.push(':');
-        let treatment = treatment(text, said);
+        let treatment = treatment(text, kind);
         rest = match treatment {
             Treatment::Keep => value,
             Treatment::Remove => {
                 clean.push_str(REMOVED);
-                behind_value(value)
+                skip_value(value)
             }
             Treatment::Mask => {
-                let behind = behind_value(value);
-                let number = value[..value.len() - behind.len()].trim().trim_matches('"');
+                let after = skip_value(value);
+                let number = value[..value.len() - after.len()].trim().trim_matches('"');
                 clean.push_str(&format!("\"{}\"", masked(number)));
-                behind
+                after
             }
         };
-        // A quote within a secret that nobody escaped ends its text too early.
-        if treatment != Treatment::Keep && !is_behind_value(rest) {
-            return clean + CUT;
+        // An unescaped quote in a secret ends its string early.
+        if treatment != Treatment::Keep && !can_follow_value(rest) {
+            return clean + ELLIPSIS;
         }
     }
-    if !is_between_texts(rest) {
-        return clean + CUT;
+    if !is_valid_between_strings(rest) {
+        return clean + ELLIPSIS;
     }
     clean.push_str(rest);
     clean
 }
 
-/// Whether JSON may have this between two texts: its signs, numbers, and its three words, which may be
-/// cut off.
-fn is_between_texts(part: &str) -> bool {
-    let is_sign = |sign: char| sign.is_ascii_whitespace() || "{}[],:+-.0123456789".contains(sign);
-    let is_word = |word: &str| {
+/// Whether `part` may appear between two JSON strings: punctuation, numbers, and `true`, `false` or
+/// `null`, possibly truncated.
+fn is_valid_between_strings(part: &str) -> bool {
+    let is_separator = |c: char| c.is_ascii_whitespace() || "{}[],:+-.0123456789".contains(c);
+    let is_literal = |word: &str| {
         ["true", "false", "null", "e", "E"].iter().any(|known| known.starts_with(word))
     };
-    part.split(is_sign).all(is_word)
+    part.split(is_separator).all(is_literal)
 }
 
-/// Whether JSON may go on so behind a value.
-fn is_behind_value(rest: &str) -> bool {
+fn can_follow_value(rest: &str) -> bool {
     let rest = rest.trim_start();
     rest.is_empty() || rest.starts_with([',', '}', ']'])
 }
 
-fn treatment(key: &str, said: Said) -> Treatment {
+fn treatment(key: &str, kind: BodyKind) -> Treatment {
     let key = key.trim_matches('"').to_ascii_lowercase();
-    // Keys that people write have no escapes; one that has may hide a name.
+    // Ordinary keys have no escapes, so an escaped key may hide a secret's name.
     let is_secret = key.contains('\\')
         || ["password", "secret", "token", "recovery", "authorization", "cookie"]
             .iter()
             .any(|word| key.contains(word))
         || matches!(key.as_str(), "key" | "uri" | "current" | "new")
-        || (key == "code" && said == Said::ByCaller);
+        || (key == "code" && kind == BodyKind::Request);
     match key.as_str() {
         _ if is_secret => Treatment::Remove,
         "callee" => Treatment::Mask,
@@ -105,8 +102,9 @@ fn treatment(key: &str, said: Said) -> Treatment {
     }
 }
 
-/// A text with its quotes, and what is behind it. One that is cut off has no end.
-fn text(from_quote: &str) -> (&str, &str) {
+/// Splits off the leading quoted string, including its quotes. An unterminated string takes all the
+/// input.
+fn split_string(from_quote: &str) -> (&str, &str) {
     let mut is_escaped = false;
     for (at, byte) in from_quote.bytes().enumerate().skip(1) {
         match byte {
@@ -119,14 +117,14 @@ fn text(from_quote: &str) -> (&str, &str) {
     (from_quote, "")
 }
 
-/// What is behind the value that a text begins with.
-fn behind_value(value: &str) -> &str {
+/// Returns the input after the leading JSON value.
+fn skip_value(value: &str) -> &str {
     let mut rest = value.trim_start();
     let mut depth = 0_u32;
     loop {
         match rest.as_bytes().first() {
             None => return rest,
-            Some(b'"') => rest = text(rest).1,
+            Some(b'"') => rest = split_string(rest).1,
             Some(b'{' | b'[') => {
                 depth += 1;
                 rest = &rest[1..];
@@ -138,7 +136,7 @@ fn behind_value(value: &str) -> &str {
             }
             Some(_) => {
                 let end = rest.find(['"', '{', '[', '}', ']', ',']).unwrap_or(rest.len());
-                // A comma between the parts of a list is passed over here.
+                // This also skips commas between list items.
                 rest = &rest[end.max(1)..];
                 continue;
             }
@@ -149,11 +147,11 @@ fn behind_value(value: &str) -> &str {
     }
 }
 
-fn push_short(clean: &mut String, text: &str) {
-    if text.len() <= LONGEST_TEXT {
+fn push_truncated(clean: &mut String, text: &str) {
+    if text.len() <= MAX_STRING_BYTES {
         return clean.push_str(text);
     }
-    let end = text.floor_char_boundary(LONGEST_TEXT / 4);
+    let end = text.floor_char_boundary(MAX_STRING_BYTES / 4);
     clean.push_str(&format!("{}… ({} bytes)\"", &text[..end], text.len()));
 }
 
@@ -162,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn secrets_go_and_the_rest_stays() {
+    fn removes_only_secrets() {
         for (json, expected) in [
             (r#"{"to":"138","finishkey":"1"}"#, r#"{"to":"138","finishkey":"1"}"#),
             (
@@ -185,7 +183,7 @@ mod tests {
                 r#"{"a":-1.5e+3,"b":[true,false,null],"c":tr"#,
             ),
             ("", ""),
-            // What is no JSON.
+            // Invalid JSON.
             ("password: hunter2", "…"),
             ("{password: hunter2}", "…"),
             ("{'password': 'hunter2', \"a\": 1}", "…"),
@@ -193,25 +191,28 @@ mod tests {
             (r#"{"password":"hunt"er2","a":1}"#, r#"{"password":"…"…"#),
             (r#"{"password":"hunt" 22, "a":1}"#, r#"{"password":"…"…"#),
         ] {
-            assert_eq!(redact(json, Said::ByCaller), expected);
+            assert_eq!(redact(json, BodyKind::Request), expected);
         }
-        assert_eq!(redact(r#"{"code":"not_found"}"#, Said::ByUs), r#"{"code":"not_found"}"#);
+        assert_eq!(
+            redact(r#"{"code":"not_found"}"#, BodyKind::Response),
+            r#"{"code":"not_found"}"#
+        );
     }
 
     #[test]
-    fn no_part_of_a_secret_stays_wherever_the_text_is_cut() {
+    fn truncated_json_leaks_no_secret() {
         let json =
             r#"{"a":"x","password":"hunter2","list":[{"token":["hunter2","hunter2"]}],"é":"é"}"#;
         for end in (0..=json.len()).filter(|end| json.is_char_boundary(*end)) {
-            let clean = redact(&json[..end], Said::ByCaller);
+            let clean = redact(&json[..end], BodyKind::Request);
             assert!(!clean.contains("hunt"), "{clean}");
         }
     }
 
     #[test]
-    fn files_are_cut_short() {
+    fn truncates_embedded_files() {
         let clean =
-            redact(&format!(r#"{{"file":"{}","b":1}}"#, "QUJD".repeat(1_000)), Said::ByCaller);
+            redact(&format!(r#"{{"file":"{}","b":1}}"#, "QUJD".repeat(1_000)), BodyKind::Request);
         assert!(clean.len() < 150 && clean.ends_with(r#"(4002 bytes)","b":1}"#), "{clean}");
     }
 }

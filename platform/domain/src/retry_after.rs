@@ -4,12 +4,12 @@ use chrono::DateTime;
 
 use crate::Micros;
 
-/// How long the receiver wants to be left alone, milliseconds from `now`. None where it says
-/// nothing that can be understood; a date that is past asks for nothing.
+/// Returns the requested delay in milliseconds from `now`: 0 for a past date, `None` for an invalid
+/// value.
 pub fn parse(value: &str, now: Micros) -> Option<i64> {
     let value = value.trim();
     if !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_digit()) {
-        // More digits than fit are still a request to wait long; the schedule has its own cap.
+        // An overflowing number still means a long wait; the retry schedule has its own cap.
         return Some(value.parse::<i64>().unwrap_or(i64::MAX).saturating_mul(1_000));
     }
     let at = DateTime::parse_from_rfc2822(value).ok()?;

@@ -1,5 +1,5 @@
-//! The network's fact about how a leg ended: the domain's own mirror of what a call engine reports.
-//! What it means (callCause, reason, failover) is decided in [`crate::call_cause`].
+//! How a leg ended, mirroring what the call engine reports. [`crate::call_cause`] derives the
+//! `callCause`, reason and failover from it.
 
 use std::fmt;
 
@@ -8,28 +8,27 @@ use serde::{Deserialize, Serialize};
 /// How and by whom a leg was ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Termination {
-    /// What ended it.
     pub kind: EndKind,
-    /// The final SIP status, where there was one.
+    /// The final SIP status, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sip_code: Option<u16>,
-    /// The Q.850 cause of a Reason header (RFC 3326), where there was one.
+    /// The Q.850 cause from a Reason header (RFC 3326), if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub q850: Option<u8>,
-    /// The peer's own words, at most 128 characters.
+    /// The peer's reason text, at most 128 characters.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub text: String,
 }
 
-/// What ended a leg.
+/// The event that ended a leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EndKind {
-    /// A final answer of 300 to 699 that we did not ask for.
+    /// A final response of 300 to 699 that was not caused by our CANCEL.
     Rejected,
-    /// Not a single reply to the INVITE.
+    /// The INVITE got no response.
     NoReply,
-    /// We cancelled it before an answer.
+    /// We cancelled the leg before it was answered.
     Cancelled,
     /// Our CANCEL crossed a 200, which was acknowledged and ended with BYE.
     CancelledAfterAnswer,
@@ -37,20 +36,21 @@ pub enum EndKind {
     LocalBye,
     /// The peer sent BYE.
     RemoteBye,
-    /// The answer's media could not be used; acknowledged and ended with BYE.
+    /// The SDP answer had no usable media, so the leg was acknowledged and ended with BYE.
     NoCommonMedia,
-    /// The trunk's address could not be resolved or its connection not made.
+    /// Resolving or connecting to the trunk failed.
     Unreachable,
-    /// The connection to the trunk broke after a reply and before an answer: whether a phone rings is
-    /// not known.
+    /// The trunk connection broke after a response but before the answer, so the phone may be
+    /// ringing.
     ConnectionLost,
-    /// The call's session timer ran out: the peer is gone.
+    /// The session timer expired, so the peer is gone.
     SessionExpired,
-    /// The gate or a limit of ours refused it: nothing was dialled.
+    /// The gate or one of our limits refused the call before dialling.
     Refused,
-    /// The platform had no room for it at that moment: no INVITE has left.
-    NoRoom,
-    /// A fault of the engine's.
+    /// The platform had no capacity, so no INVITE was sent.
+    #[serde(rename = "no_room")]
+    NoCapacity,
+    /// The call engine failed.
     EngineFault,
     /// An inbound caller gave up before the answer.
     RemoteCancel,
@@ -59,7 +59,7 @@ pub enum EndKind {
 }
 
 impl EndKind {
-    /// Its stable name in stories and records.
+    /// Returns the stable name used in event logs and records.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Rejected => "rejected",
@@ -73,7 +73,7 @@ impl EndKind {
             Self::ConnectionLost => "connection_lost",
             Self::SessionExpired => "session_expired",
             Self::Refused => "refused",
-            Self::NoRoom => "no_room",
+            Self::NoCapacity => "no_room",
             Self::RemoteCancel => "remote_cancel",
             Self::EngineFault => "engine_fault",
             Self::MediaFailed => "media_failed",
@@ -82,17 +82,16 @@ impl EndKind {
 }
 
 impl Termination {
-    /// A termination with no status of the network.
+    /// Creates a termination without a SIP status or Q.850 cause.
     pub fn new(kind: EndKind) -> Self {
         Self { kind, sip_code: None, q850: None, text: String::new() }
     }
 
-    /// A final SIP answer that we did not ask for.
+    /// Creates a termination for a SIP rejection.
     pub fn rejected(sip_code: u16) -> Self {
         Self { sip_code: Some(sip_code), ..Self::new(EndKind::Rejected) }
     }
 
-    /// The same with a Q.850 cause.
     #[must_use]
     pub fn with_q850(self, cause: u8) -> Self {
         Self { q850: Some(cause), ..self }

@@ -1,4 +1,4 @@
-//! Instants and how they are printed. The only clock is the caller's: an instant is an argument.
+//! Instants and their formats. Nothing here reads a clock.
 
 use chrono::{DateTime, Datelike, SecondsFormat, TimeZone, Timelike, Utc};
 use chrono_tz::Tz;
@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 const MICROS_PER_MS: i64 = 1_000;
 const MICROS_PER_S: i64 = 1_000_000;
-/// 0001-01-02T00:00:00Z and 9999-12-30T00:00:00Z: inside them every zone prints a year of four
-/// digits, so that a stamp has always 14.
+/// 0001-01-02T00:00:00Z to 9999-12-30T00:00:00Z. In this range the year has four digits in every
+/// zone, so a timestamp always has 14.
 const PRINTABLE_S: std::ops::RangeInclusive<i64> = -62_135_510_400..=253_402_128_000;
 
 /// An instant: microseconds since 1970-01-01T00:00:00Z, the same in memory and in both databases.
@@ -18,24 +18,24 @@ const PRINTABLE_S: std::ops::RangeInclusive<i64> = -62_135_510_400..=253_402_128
 pub struct Micros(pub i64);
 
 impl Micros {
-    /// The instant so many milliseconds later (earlier where negative); stops at the ends of time.
+    /// Adds milliseconds, which may be negative. Saturates on overflow.
     #[must_use]
     pub const fn plus_ms(self, ms: i64) -> Self {
         Self(self.0.saturating_add(ms.saturating_mul(MICROS_PER_MS)))
     }
 
-    /// The same in days of 24 hours, whatever a zone's clocks do.
+    /// Adds 24-hour days, ignoring daylight saving.
     #[must_use]
     pub const fn plus_days(self, days: i64) -> Self {
         self.plus_ms(days.saturating_mul(24 * 3_600_000))
     }
 
-    /// Whole milliseconds from `earlier` to this instant; negative where it is the later one.
+    /// Returns the whole milliseconds since `earlier`, negative if that is later.
     pub const fn ms_since(self, earlier: Self) -> i64 {
         self.0.saturating_sub(earlier.0) / MICROS_PER_MS
     }
 
-    /// The whole second in which this instant lies, as every zone's stamp shows it.
+    /// Returns the Unix time in seconds, rounded down.
     pub const fn second(self) -> i64 {
         self.0.div_euclid(MICROS_PER_S)
     }
@@ -45,8 +45,8 @@ impl Micros {
         self.0.rem_euclid(MICROS_PER_S) as u32
     }
 
-    /// `YYYYMMDDHHmmss` in a zone: the published interface's only form of time (RESOLUTIONS, time
-    /// zone: 14 digits always).
+    /// Formats as `YYYYMMDDHHmmss` in a zone, the published interface's only time format
+    /// (RESOLUTIONS, time zone: 14 digits always).
     pub fn stamp14(&self, zone: Tz) -> String {
         // An export prints millions of these, and `format` parses its pattern each time.
         let local = self.local(zone).naive_local();
@@ -55,12 +55,12 @@ impl Micros {
         format!("{:014}", u64::from(date) * 1_000_000 + u64::from(time))
     }
 
-    /// RFC 3339 with microseconds and the zone's offset: the form of our own interfaces.
+    /// Formats as RFC 3339 with microseconds and the zone's offset, as our own APIs do.
     pub fn rfc3339(&self, zone: Tz) -> String {
         self.local(zone).to_rfc3339_opts(SecondsFormat::Micros, true)
     }
 
-    /// When the hour began that clocks in the zone show.
+    /// Returns the start of the local hour.
     #[must_use]
     pub fn hour_start(self, zone: Tz) -> Self {
         let local = self.local(zone);
@@ -68,18 +68,17 @@ impl Micros {
         Self(self.0 - in_hour * MICROS_PER_S - i64::from(self.micros_of_second()))
     }
 
-    /// When the day began that calendars in the zone show.
+    /// Returns the start of the local day.
     #[must_use]
     pub fn day_start(self, zone: Tz) -> Self {
         crate::campaign::midnight(zone, self.local(zone).date_naive())
     }
 
-    /// The start of a day in the zone.
-    pub fn of_date(date: chrono::NaiveDate, zone: Tz) -> Self {
+    /// Returns the start of `date` in the zone.
+    pub fn from_date(date: chrono::NaiveDate, zone: Tz) -> Self {
         crate::campaign::midnight(zone, date)
     }
 
-    /// The date in the zone.
     pub fn date(self, zone: Tz) -> chrono::NaiveDate {
         self.local(zone).date_naive()
     }
@@ -92,15 +91,15 @@ impl Micros {
     }
 }
 
-/// Reads the name of an IANA zone (`Asia/Shanghai`).
+/// Parses an IANA zone name such as `Asia/Shanghai`.
 ///
 /// # Errors
-/// [`UnknownZone`] where the name is not in the embedded table.
+/// [`UnknownZone`] if the name is not in the embedded table.
 pub fn parse_zone(name: &str) -> Result<Tz, UnknownZone> {
     name.parse().map_err(|_| UnknownZone(name.chars().take(64).collect()))
 }
 
-/// A zone that the IANA table does not have: fault of the configuration.
+/// A zone that is not in the IANA table (a configuration error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown time zone {0:?}: expected an IANA name such as Asia/Shanghai")]
 pub struct UnknownZone(pub String);
@@ -136,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn hours_and_days_begin_by_the_zone() {
+    fn hour_and_day_start_follow_the_zone() {
         let at = |text: &str| {
             let at = DateTime::parse_from_rfc3339(text).expect("a time");
             Micros(at.timestamp_micros())
@@ -154,7 +153,7 @@ mod tests {
                 "2026-11-24T05:00:00+05:30",
                 "2026-11-24T00:00:00+05:30",
             ),
-            // The clocks went back at 2 o'clock: the day had begun in summer time.
+            // The clocks went back at 02:00, so the day started in summer time.
             (
                 Tz::America__New_York,
                 "2026-11-01T12:10:00-05:00",
@@ -168,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ends_of_time_still_print_14_digits() {
+    fn extreme_instants_still_print_14_digits() {
         for micros in [i64::MIN, i64::MAX] {
             for zone in [Tz::UTC, Tz::Asia__Shanghai, Tz::Pacific__Honolulu] {
                 assert_eq!(Micros(micros).stamp14(zone).len(), 14);

@@ -1,116 +1,104 @@
-//! Whether a trunk can take calls, by everything that is known of it: its registration, its answers
-//! to OPTIONS, and what calls over it met. Pure: facts and the time come in, a standing comes out.
+//! Trunk health, derived from registration, OPTIONS probes and call results.
 //!
-//! A trunk is *down* where one of these holds:
-//! - it must register and the registrar has refused, or the registration has run out;
-//! - two OPTIONS in a row were not answered. A trunk that has never answered one may be of the kind
-//!   that ignores them, so it is left out for a while only, and its silence counts no more once a
-//!   call was heard;
-//! - it has refused a call and said for how long it takes no other: nothing but time ends that;
-//! - five calls in a row gave no sign of life: left out for a while, then one more is risked.
+//! A trunk is *down* if any of these holds:
+//! - it must register, and the registrar refused or the registration expired;
+//! - two OPTIONS in a row got no response. A trunk that has never responded to one may simply
+//!   ignore them, so it is excluded only temporarily, and a response to a call lifts the exclusion;
+//! - it refused a call with Retry-After. Only time ends this;
+//! - five calls in a row got no response. It is excluded temporarily, then one more call is tried.
 //!
-//! It is *up* on any sign of life, and *unknown* before the first.
+//! It is *up* after any sign of life, and *unknown* before the first.
 
 use crate::{EndKind, Micros, Termination};
 
-/// So many calls in a row without a sign of life, and the trunk counts as down: fewer could be
-/// single numbers that a carrier loses.
-const SILENT_CALLS: u32 = 5;
-/// So many OPTIONS in a row without an answer: one may be lost.
-const SILENT_PROBES: u32 = 2;
-/// How long a trunk is left out for silence that may mean nothing, before one more call is risked.
-const LEFT_OUT_MS: i64 = 30_000;
-/// The longest that a trunk's wish for no calls is heeded, seconds, before one more is risked: some
-/// carriers pass on what a single callee's exchange says of itself.
-const REFUSING_MOST_S: u32 = 300;
+/// Consecutive calls without a response that mark a trunk down. Fewer could be individual numbers
+/// that the carrier fails to route.
+const SILENT_CALLS_THRESHOLD: u32 = 5;
+/// Consecutive unanswered OPTIONS that mark a trunk down. A single one may be lost.
+const SILENT_PROBES_THRESHOLD: u32 = 2;
+/// How long inconclusive silence excludes a trunk before another call is tried.
+const EXCLUSION_MS: i64 = 30_000;
+/// The cap on a trunk's Retry-After, because some carriers forward the value from a single callee's
+/// exchange.
+const MAX_RETRY_AFTER_S: u32 = 300;
 
-/// Something that was learned of a trunk.
+/// An observation that affects a trunk's health.
 #[derive(Debug, Clone, PartialEq)]
-pub enum TrunkFact {
-    /// The registrar took us, for so long.
-    Registered {
-        /// Seconds.
-        expires_s: u32,
-    },
-    /// The registration failed, or a refresh did.
+pub enum TrunkObservation {
+    /// Registration succeeded.
+    Registered { expires_s: u32 },
+    /// Registration or a refresh failed.
     NotRegistered {
-        /// The final status, where there was one.
+        /// The final status, if any.
         sip_code: Option<u16>,
-        /// The registrar's words, or what stood in the way.
+        /// The registrar's reason phrase, or the local error.
         text: String,
     },
-    /// An OPTIONS was answered.
-    ProbeAnswered {
-        /// From request to answer, milliseconds.
-        round_trip_ms: f32,
-    },
-    /// An OPTIONS was not answered, or with 408 or 503.
+    /// An OPTIONS request got a response.
+    ProbeAnswered { round_trip_ms: f32 },
+    /// An OPTIONS request got no response, or 408 or 503.
     ProbeSilent {
-        /// The status, where there was one.
+        /// The status, if any.
         sip_code: Option<u16>,
-        /// What stood in the way.
+        /// A description of the failure.
         text: String,
-        /// So many in a row, this one included.
-        times: u32,
+        /// Consecutive failures, including this one.
+        count: u32,
     },
-    /// A call over the trunk got a reply of any kind.
-    CallHeard,
-    /// A call over the trunk was refused with the time for which it takes no other: 503 with
-    /// Retry-After (RFC 3261 §21.5.4, §20.33).
+    /// A call got a response of any kind.
+    CallResponded,
+    /// A call was refused with 503 and Retry-After (RFC 3261 §21.5.4, §20.33).
     CallRefused {
-        /// Seconds.
         retry_after_s: u32,
-        /// The trunk's words.
+        /// The trunk's reason phrase.
         text: String,
     },
-    /// A call over the trunk ended without one.
+    /// A call ended without any response.
     CallSilent,
 }
 
-impl TrunkFact {
-    /// What the end of a call says of its trunk; nothing where we ended it ourselves.
-    pub fn of_call_end(termination: &Termination) -> Option<Self> {
+impl TrunkObservation {
+    /// Derives an observation from a call's termination. Returns `None` if we ended the call
+    /// ourselves.
+    pub fn from_call_end(termination: &Termination) -> Option<Self> {
         match termination.kind {
             EndKind::NoReply | EndKind::Unreachable => Some(Self::CallSilent),
-            _ if termination.sip_code.is_some() => Some(Self::CallHeard),
+            _ if termination.sip_code.is_some() => Some(Self::CallResponded),
             _ => None,
         }
     }
 }
 
-/// What a trunk's configuration lets us expect.
+/// The parts of a trunk's configuration that affect its health.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Expected {
-    /// We register with it.
+pub struct TrunkExpectations {
+    /// The trunk requires registration.
     pub registers: bool,
 }
 
-/// How a trunk stands.
+/// A trunk's current health.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Standing {
-    /// In one word.
+pub struct TrunkStatus {
     pub state: TrunkState,
-    /// Why it is down.
-    pub why: Option<DownWhy>,
-    /// Since when it stands so.
+    /// Set if the trunk is down.
+    pub reason: Option<DownReason>,
+    /// When the trunk entered this state.
     pub since: Micros,
-    /// When a call is risked again at the latest, where it is down for a time that is known.
+    /// The latest time at which a call is tried again, if the trunk is down for a known period.
     pub until: Option<Micros>,
 }
 
-/// How a trunk stands, in one word.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum TrunkState {
-    /// Nothing was heard of it yet, or not lately enough.
+    /// No recent sign of life.
     Unknown,
-    /// It lives.
     Up,
-    /// It takes no calls.
+    /// The trunk gets no calls.
     Down,
 }
 
 impl TrunkState {
-    /// Its stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Unknown => "unknown",
@@ -120,21 +108,20 @@ impl TrunkState {
     }
 }
 
-/// Why a trunk is down.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum DownWhy {
-    /// It must register, and is not registered; with the registrar's words.
+pub enum DownReason {
+    /// A required registration is missing. Holds the registrar's reason.
     NotRegistered(String),
-    /// It does not answer OPTIONS; with what stood in the way.
+    /// OPTIONS requests fail. Holds the error.
     ProbesSilent(String),
-    /// It has said for how long it takes no calls; with its words.
+    /// The trunk refused a call with Retry-After. Holds its reason phrase.
     CallsRefused(String),
-    /// Calls over it get no reply.
+    /// Calls get no response.
     CallsSilent,
 }
 
-impl DownWhy {
-    /// Its stable name.
+impl DownReason {
+    /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::NotRegistered(_) => "not_registered",
@@ -144,7 +131,7 @@ impl DownWhy {
         }
     }
 
-    /// What was said or stood in the way; empty where nothing was.
+    /// Returns the reason phrase or error, which may be empty.
     pub fn detail(&self) -> &str {
         match self {
             Self::NotRegistered(text) | Self::ProbesSilent(text) | Self::CallsRefused(text) => text,
@@ -153,30 +140,29 @@ impl DownWhy {
     }
 }
 
-/// What is known of a trunk's registration.
+/// A trunk's registration state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Registration {
-    /// Until when the last one holds, or held.
+    /// The expiry of the last registration, possibly in the past.
     pub expires_at: Option<Micros>,
-    /// The status of the last try, where there was one; 200 after a success.
+    /// The status of the last attempt, if any; 200 after a success.
     pub last_code: Option<u16>,
-    /// The registrar's words at the last failure.
+    /// The registrar's reason for the last failure.
     pub text: String,
-    /// Whether a try was made.
-    tried: bool,
+    attempted: bool,
 }
 
 impl Registration {
-    /// `registered`, `refused` or `pending`.
+    /// Returns `registered`, `schedule_retry` or `pending`.
     pub fn state(&self, now: Micros) -> &'static str {
-        match (self.holds(now), self.tried) {
+        match (self.is_valid(now), self.attempted) {
             (true, _) => "registered",
             (false, true) => "not_registered",
             (false, false) => "pending",
         }
     }
 
-    fn holds(&self, now: Micros) -> bool {
+    fn is_valid(&self, now: Micros) -> bool {
         self.expires_at.is_some_and(|at| at > now)
     }
 
@@ -185,11 +171,12 @@ impl Registration {
             expires_at: Some(now.plus_ms(i64::from(expires_s) * 1_000)),
             last_code: Some(200),
             text: String::new(),
-            tried: true,
+            attempted: true,
         };
     }
 
-    /// A refusal ends what held; silence and a registrar's troubles leave it until it runs out.
+    /// A refusal ends the current registration. After no response, 408 or 5xx, it stays valid until
+    /// it expires.
     fn fail(&mut self, sip_code: Option<u16>, text: String) {
         let refused = sip_code.is_some_and(|code| code != 408 && !(500..600).contains(&code));
         if refused {
@@ -197,239 +184,248 @@ impl Registration {
         }
         self.last_code = sip_code;
         self.text = text;
-        self.tried = true;
+        self.attempted = true;
     }
 }
 
-/// What is known of a trunk's answers to OPTIONS.
+/// The results of a trunk's OPTIONS probes.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Probing {
-    /// Of the last answer, milliseconds.
+pub struct ProbeState {
+    /// The round trip of the last response.
     pub round_trip_ms: Option<f32>,
-    /// When the last one was answered or given up.
+    /// When the last probe completed or failed.
     pub last_at: Option<Micros>,
-    /// Unanswered ones in a row.
-    pub silent_times: u32,
-    /// What stood in the way the last time.
+    /// Consecutive failed probes.
+    pub silent_count: u32,
+    /// The last failure's description.
     text: String,
-    /// One was answered at some time.
+    /// At least one probe has succeeded.
     answered: bool,
-    /// It does not ignore them: one was answered at some time, be it with 503.
-    speaks: bool,
-    left_out: LeftOut,
+    /// At least one probe got a response, even a 503.
+    supports_options: bool,
+    exclusion: Exclusion,
 }
 
-/// What calls met.
+/// Recent call results on the trunk.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-struct Calls {
+struct CallStats {
     silent: u32,
-    heard: bool,
-    left_out: LeftOut,
+    responded: bool,
+    exclusion: Exclusion,
 }
 
-/// The trunk wants no calls.
+/// A pause that the trunk requested with Retry-After.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Refusing {
+struct Backoff {
     until: Micros,
     text: String,
 }
 
-/// For how long something keeps a trunk out.
+/// How long a trunk is excluded from routing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-enum LeftOut {
+enum Exclusion {
     #[default]
     No,
     Until(Micros),
-    UntilHeard,
+    UntilResponse,
 }
 
-impl LeftOut {
-    fn holds(self, now: Micros) -> bool {
+impl Exclusion {
+    fn is_active(self, now: Micros) -> bool {
         match self {
             Self::No => false,
             Self::Until(at) => at > now,
-            Self::UntilHeard => true,
+            Self::UntilResponse => true,
         }
     }
 
-    /// When it ends by itself.
+    /// Returns the expiry, if the exclusion has one.
     fn until(self) -> Option<Micros> {
         match self {
             Self::Until(at) => Some(at),
-            Self::No | Self::UntilHeard => None,
+            Self::No | Self::UntilResponse => None,
         }
     }
 }
 
-/// The machine of one trunk.
+/// The health state machine of one trunk.
 #[derive(Debug, Clone)]
 pub struct TrunkHealth {
-    expected: Expected,
+    expected: TrunkExpectations,
     registration: Registration,
-    probing: Probing,
-    refusing: Option<Refusing>,
-    calls: Calls,
-    standing: Standing,
+    probes: ProbeState,
+    backoff: Option<Backoff>,
+    calls: CallStats,
+    status: TrunkStatus,
 }
 
 impl TrunkHealth {
-    /// A trunk that nothing is known of.
-    pub fn new(expected: Expected, now: Micros) -> Self {
+    /// Starts in the unknown state.
+    pub fn new(expected: TrunkExpectations, now: Micros) -> Self {
         Self {
             expected,
             registration: Registration::default(),
-            probing: Probing::default(),
-            refusing: None,
-            calls: Calls::default(),
-            standing: Standing { state: TrunkState::Unknown, why: None, since: now, until: None },
+            probes: ProbeState::default(),
+            backoff: None,
+            calls: CallStats::default(),
+            status: TrunkStatus {
+                state: TrunkState::Unknown,
+                reason: None,
+                since: now,
+                until: None,
+            },
         }
     }
 
-    /// Takes a fact. True where the trunk's state changed by it.
-    pub fn learn(&mut self, now: Micros, fact: TrunkFact) -> bool {
-        match fact {
-            TrunkFact::Registered { expires_s } => self.registration.succeed(now, expires_s),
-            TrunkFact::NotRegistered { sip_code, text } => self.registration.fail(sip_code, text),
-            TrunkFact::ProbeAnswered { round_trip_ms } => {
-                self.probing = Probing {
+    /// Records an observation. Returns true if the trunk's state changed.
+    pub fn observe(&mut self, now: Micros, observation: TrunkObservation) -> bool {
+        match observation {
+            TrunkObservation::Registered { expires_s } => self.registration.succeed(now, expires_s),
+            TrunkObservation::NotRegistered { sip_code, text } => {
+                self.registration.fail(sip_code, text)
+            }
+            TrunkObservation::ProbeAnswered { round_trip_ms } => {
+                self.probes = ProbeState {
                     round_trip_ms: Some(round_trip_ms),
                     last_at: Some(now),
                     answered: true,
-                    speaks: true,
-                    ..Probing::default()
+                    supports_options: true,
+                    ..ProbeState::default()
                 };
-                self.calls.left_out.end_early(&mut self.calls.silent);
+                self.calls.exclusion.end_early(&mut self.calls.silent);
             }
-            TrunkFact::ProbeSilent { sip_code, text, times } => {
-                self.probe_silent(now, sip_code, text, times);
+            TrunkObservation::ProbeSilent { sip_code, text, count } => {
+                self.probe_silent(now, sip_code, text, count);
             }
-            TrunkFact::CallHeard => self.call_heard(),
-            TrunkFact::CallRefused { retry_after_s, text } => {
-                self.call_heard();
+            TrunkObservation::CallResponded => self.call_responded(),
+            TrunkObservation::CallRefused { retry_after_s, text } => {
+                self.call_responded();
                 self.call_refused(now, retry_after_s, text);
             }
-            TrunkFact::CallSilent => self.call_silent(now),
+            TrunkObservation::CallSilent => self.call_silent(now),
         }
         self.tick(now)
     }
 
-    /// Lets time pass: what has run out counts no more. True where the trunk's state changed by it.
+    /// Re-evaluates the state, applying expiries. Returns true if it changed.
     pub fn tick(&mut self, now: Micros) -> bool {
-        let (state, why, until) = self.judge(now);
-        let news = state != self.standing.state;
-        let since = if news { now } else { self.standing.since };
-        self.standing = Standing { state, why, since, until };
-        news
+        let (state, reason, until) = self.evaluate(now);
+        let changed = state != self.status.state;
+        let since = if changed { now } else { self.status.since };
+        self.status = TrunkStatus { state, reason, since, until };
+        changed
     }
 
-    /// How it stands.
-    pub fn standing(&self) -> &Standing {
-        &self.standing
+    pub fn status(&self) -> &TrunkStatus {
+        &self.status
     }
 
-    /// Whether a call may be sent over it now. A trunk that must register takes none before it has.
-    pub fn takes_calls(&self) -> bool {
-        self.standing.state != TrunkState::Down
-            && (!self.expected.registers || self.registration.tried)
+    /// Whether a call may be sent now. A trunk that must register accepts none before it has.
+    pub fn accepts_calls(&self) -> bool {
+        self.status.state != TrunkState::Down
+            && (!self.expected.registers || self.registration.attempted)
     }
 
-    /// Its registration, where it has one.
+    /// Returns the registration state, if the trunk registers.
     pub fn registration(&self) -> Option<&Registration> {
         self.expected.registers.then_some(&self.registration)
     }
 
-    /// Its answers to OPTIONS.
-    pub fn probing(&self) -> &Probing {
-        &self.probing
+    pub fn probes(&self) -> &ProbeState {
+        &self.probes
     }
 
-    /// State, why it is down, and until when that is at the latest.
-    fn judge(&self, now: Micros) -> (TrunkState, Option<DownWhy>, Option<Micros>) {
-        let down = |why, until| (TrunkState::Down, Some(why), until);
-        let registered = self.expected.registers && self.registration.holds(now);
-        if self.expected.registers && self.registration.tried && !registered {
-            return down(DownWhy::NotRegistered(self.registration.text.clone()), None);
+    /// Returns the state and, if down, the reason and expiry.
+    fn evaluate(&self, now: Micros) -> (TrunkState, Option<DownReason>, Option<Micros>) {
+        let down = |reason, until| (TrunkState::Down, Some(reason), until);
+        let registered = self.expected.registers && self.registration.is_valid(now);
+        if self.expected.registers && self.registration.attempted && !registered {
+            return down(DownReason::NotRegistered(self.registration.text.clone()), None);
         }
-        if self.probing.left_out.holds(now) {
-            let until = self.probing.left_out.until();
-            return down(DownWhy::ProbesSilent(self.probing.text.clone()), until);
+        if self.probes.exclusion.is_active(now) {
+            let until = self.probes.exclusion.until();
+            return down(DownReason::ProbesSilent(self.probes.text.clone()), until);
         }
-        if let Some(refusing) = self.refusing.as_ref().filter(|refusing| refusing.until > now) {
-            return down(DownWhy::CallsRefused(refusing.text.clone()), Some(refusing.until));
+        if let Some(backoff) = self.backoff.as_ref().filter(|backoff| backoff.until > now) {
+            return down(DownReason::CallsRefused(backoff.text.clone()), Some(backoff.until));
         }
-        if self.calls.left_out.holds(now) {
-            return down(DownWhy::CallsSilent, self.calls.left_out.until());
+        if self.calls.exclusion.is_active(now) {
+            return down(DownReason::CallsSilent, self.calls.exclusion.until());
         }
-        let answers = self.probing.answered && self.probing.silent_times < SILENT_PROBES;
-        if registered || answers || self.calls.heard {
+        let answers_probes =
+            self.probes.answered && self.probes.silent_count < SILENT_PROBES_THRESHOLD;
+        if registered || answers_probes || self.calls.responded {
             (TrunkState::Up, None, None)
         } else {
             (TrunkState::Unknown, None, None)
         }
     }
 
-    fn probe_silent(&mut self, now: Micros, sip_code: Option<u16>, text: String, times: u32) {
-        let probing = &mut self.probing;
-        // A 503 is an answer: it says that the trunk knows OPTIONS and takes no calls.
-        probing.speaks |= sip_code.is_some();
-        probing.last_at = Some(now);
-        probing.round_trip_ms = None;
-        probing.text = text;
-        let crossed = probing.silent_times < SILENT_PROBES && times >= SILENT_PROBES;
-        probing.silent_times = times;
+    fn probe_silent(&mut self, now: Micros, sip_code: Option<u16>, text: String, count: u32) {
+        let probes = &mut self.probes;
+        // A 503 shows that the trunk supports OPTIONS but accepts no calls.
+        probes.supports_options |= sip_code.is_some();
+        probes.last_at = Some(now);
+        probes.round_trip_ms = None;
+        probes.text = text;
+        let crossed =
+            probes.silent_count < SILENT_PROBES_THRESHOLD && count >= SILENT_PROBES_THRESHOLD;
+        probes.silent_count = count;
         if crossed {
-            probing.leave_out(now);
+            probes.exclude(now);
         }
     }
 
-    fn call_heard(&mut self) {
-        self.calls = Calls { heard: true, ..Calls::default() };
-        self.probing.left_out = LeftOut::No;
+    fn call_responded(&mut self) {
+        self.calls = CallStats { responded: true, ..CallStats::default() };
+        self.probes.exclusion = Exclusion::No;
     }
 
-    /// Calls that are refused together may be told different times: the last one to end counts.
+    /// Concurrent calls may get different Retry-After values; the latest deadline wins.
     fn call_refused(&mut self, now: Micros, retry_after_s: u32, text: String) {
-        let until = now.plus_ms(i64::from(retry_after_s.min(REFUSING_MOST_S)) * 1_000);
-        if self.refusing.as_ref().is_none_or(|refusing| refusing.until < until) {
-            self.refusing = Some(Refusing { until, text });
+        let until = now.plus_ms(i64::from(retry_after_s.min(MAX_RETRY_AFTER_S)) * 1_000);
+        if self.backoff.as_ref().is_none_or(|backoff| backoff.until < until) {
+            self.backoff = Some(Backoff { until, text });
         }
     }
 
     fn call_silent(&mut self, now: Micros) {
-        if self.probing.silent_times >= SILENT_PROBES && !self.probing.left_out.holds(now) {
-            self.probing.leave_out(now);
+        if self.probes.silent_count >= SILENT_PROBES_THRESHOLD
+            && !self.probes.exclusion.is_active(now)
+        {
+            self.probes.exclude(now);
         }
         let calls = &mut self.calls;
-        if let LeftOut::Until(at) = calls.left_out {
+        if let Exclusion::Until(at) = calls.exclusion {
             if at > now {
                 return;
             }
-            calls.left_out.end_early(&mut calls.silent);
+            calls.exclusion.end_early(&mut calls.silent);
         }
         calls.silent += 1;
-        if calls.silent >= SILENT_CALLS {
-            calls.heard = false;
-            calls.left_out = LeftOut::Until(now.plus_ms(LEFT_OUT_MS));
+        if calls.silent >= SILENT_CALLS_THRESHOLD {
+            calls.responded = false;
+            calls.exclusion = Exclusion::Until(now.plus_ms(EXCLUSION_MS));
         }
     }
 }
 
-impl Probing {
-    fn leave_out(&mut self, now: Micros) {
-        self.left_out = if self.speaks {
-            LeftOut::UntilHeard
+impl ProbeState {
+    fn exclude(&mut self, now: Micros) {
+        self.exclusion = if self.supports_options {
+            Exclusion::UntilResponse
         } else {
-            LeftOut::Until(now.plus_ms(LEFT_OUT_MS))
+            Exclusion::Until(now.plus_ms(EXCLUSION_MS))
         };
     }
 }
 
-impl LeftOut {
-    /// Lets one more call be risked: one more silent one is enough then.
+impl Exclusion {
+    /// Lifts the exclusion for a trial call. One more silent call restores it.
     fn end_early(&mut self, silent: &mut u32) {
         if *self != Self::No {
             *self = Self::No;
-            *silent = SILENT_CALLS - 1;
+            *silent = SILENT_CALLS_THRESHOLD - 1;
         }
     }
 }

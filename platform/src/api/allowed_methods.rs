@@ -1,5 +1,5 @@
-//! Which methods a path takes: a 405 says so in `Allow` (RFC 9110 §15.5.6). Read from the
-//! description, which has every operation.
+//! The `Allow` header of a 405 response (RFC 9110 §15.5.6), derived from the OpenAPI document,
+//! which lists every operation.
 
 use std::sync::LazyLock;
 
@@ -8,42 +8,45 @@ use serde_json::Value;
 
 use super::spec::spec;
 
-/// A path's parts, `None` for one that is a parameter, and its methods.
-struct Place {
-    parts: Vec<Option<String>>,
+/// A path's segments (`None` for a parameter) and its methods.
+struct PathMethods {
+    segments: Vec<Option<String>>,
     allow: HeaderValue,
 }
 
 /// The value of `Allow` for a path that has operations.
-pub(super) fn allow(path: &str) -> Option<HeaderValue> {
-    static PLACES: LazyLock<Vec<Place>> = LazyLock::new(|| places(&spec()));
-    let parts: Vec<&str> = path.split('/').collect();
-    // The words that stand in a path are stronger than its parameters.
-    let found = PLACES.iter().filter(|place| place.is_at(&parts));
-    found.max_by_key(|place| place.parts.iter().flatten().count()).map(|place| place.allow.clone())
+pub(super) fn allow_header(path: &str) -> Option<HeaderValue> {
+    static PATHS: LazyLock<Vec<PathMethods>> = LazyLock::new(|| parse_paths(&spec()));
+    let segments: Vec<&str> = path.split('/').collect();
+    // Literal segments take precedence over parameters.
+    let found = PATHS.iter().filter(|entry| entry.matches(&segments));
+    found
+        .max_by_key(|entry| entry.segments.iter().flatten().count())
+        .map(|entry| entry.allow.clone())
 }
 
-impl Place {
-    fn is_at(&self, parts: &[&str]) -> bool {
-        let is_it = |(own, part): (&Option<String>, &&str)| {
-            own.as_deref().map_or(!part.is_empty(), |own| own == *part)
+impl PathMethods {
+    fn matches(&self, segments: &[&str]) -> bool {
+        let segment_matches = |(literal, segment): (&Option<String>, &&str)| {
+            literal.as_deref().map_or(!segment.is_empty(), |literal| literal == *segment)
         };
-        self.parts.len() == parts.len() && self.parts.iter().zip(parts).all(is_it)
+        self.segments.len() == segments.len()
+            && self.segments.iter().zip(segments).all(segment_matches)
     }
 }
 
-fn places(spec: &Value) -> Vec<Place> {
+fn parse_paths(spec: &Value) -> Vec<PathMethods> {
     let paths = spec["paths"].as_object().into_iter().flatten();
     paths
         .filter_map(|(path, operations)| {
             let mut methods: Vec<String> =
                 operations.as_object()?.keys().map(|method| method.to_uppercase()).collect();
             if methods.iter().any(|method| method == "GET") {
-                methods.push("HEAD".to_owned()); // as every GET is answered
+                methods.push("HEAD".to_owned()); // every GET also serves HEAD
             }
-            let part = |part: &str| (!part.starts_with('{')).then(|| part.to_owned());
-            Some(Place {
-                parts: path.split('/').map(part).collect(),
+            let segment = |segment: &str| (!segment.starts_with('{')).then(|| segment.to_owned());
+            Some(PathMethods {
+                segments: path.split('/').map(segment).collect(),
                 allow: HeaderValue::from_str(&methods.join(", ")).ok()?,
             })
         })
@@ -52,10 +55,10 @@ fn places(spec: &Value) -> Vec<Place> {
 
 #[cfg(test)]
 mod tests {
-    use super::allow;
+    use super::allow_header;
 
     #[test]
-    fn a_path_says_what_it_takes() {
+    fn allow_lists_the_methods_of_a_path() {
         for (path, methods) in [
             ("/api/v1/apply", Some("POST")),
             ("/api/v1/jobs/dead-letters", Some("GET, HEAD")),
@@ -65,7 +68,7 @@ mod tests {
             ("/api/v1/do-not-call/", None),
             ("/api/v1/nothing", None),
         ] {
-            let found = allow(path);
+            let found = allow_header(path);
             assert_eq!(
                 found.as_ref().map(|value| value.to_str().unwrap_or("?")),
                 methods,

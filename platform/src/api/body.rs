@@ -1,4 +1,4 @@
-//! Reading a request's body within a limit of bytes and of time.
+//! Reads request bodies with size and time limits.
 
 use std::time::Duration;
 
@@ -7,53 +7,52 @@ use poem::error::ReadBodyError;
 use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_PARAMETER, BODY_TOO_LARGE, MALFORMED_JSON};
 
-/// The longest request of the interfaces but `apply`: fifty contents and 4 KiB of user data fit in
-/// a fraction of it.
-pub(super) const REQUEST_BYTES: usize = 64 * 1024;
-/// How long a body may take to come.
-const COMES_WITHIN: Duration = Duration::from_secs(30);
-/// What larger limits are given more time by, bytes a second: a slow office line.
-const SLOWEST_BYTES_PER_S: usize = 256 * 1024;
+/// The default body limit, which `apply` exceeds. Fifty contents and 4 KiB of user data need a
+/// fraction of it.
+pub(super) const MAX_REQUEST_BYTES: usize = 64 * 1024;
+/// The time allowed for receiving a body.
+const BASE_TIMEOUT: Duration = Duration::from_secs(30);
+/// The upload rate of a slow office line. Larger size limits get extra time at this rate.
+const MIN_BYTES_PER_S: usize = 256 * 1024;
 
-/// The whole body.
+/// Reads the whole body.
 ///
 /// # Errors
-/// `BODY_TOO_LARGE` beyond the limit, `MALFORMED_JSON` where the connection broke off in between or
-/// the rest did not come in time.
+/// `BODY_TOO_LARGE` beyond the limit, `MALFORMED_JSON` if the connection breaks or times out.
 pub(super) async fn read(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppError> {
-    read_within(body, limit_bytes, patience(limit_bytes)).await
+    read_within(body, limit_bytes, read_timeout(limit_bytes)).await
 }
 
-/// The whole body of JSON. A NUL in a text is refused here, for every field alike: one of the
-/// databases has no place for it.
+/// Reads a JSON body. Rejects NUL in any string, because one of the databases cannot store it.
 ///
 /// # Errors
 /// Those of [`read`], and `BAD_PARAMETER` for a NUL.
 pub(super) async fn read_json(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppError> {
     let bytes = read(body, limit_bytes).await?;
-    if holds_nul(&bytes) {
+    if contains_nul(&bytes) {
         return Err(AppError::new(BAD_PARAMETER).with_detail("strings must not contain \\u0000"));
     }
     Ok(bytes)
 }
 
-/// Whether a JSON text has the escape of NUL; a backslash before it makes it plain text.
-fn holds_nul(json: &[u8]) -> bool {
+/// Whether the JSON contains a NUL escape. An escape whose backslash is itself escaped does not
+/// count.
+fn contains_nul(json: &[u8]) -> bool {
     let escape = b"\\u0000";
-    // A run of backslashes is only looked back over where an escape ends it: once.
-    json.windows(escape.len()).enumerate().any(|(at, part)| {
+    // Scans back only from a match, so each run of backslashes is scanned at most once.
+    json.windows(escape.len()).enumerate().any(|(at, window)| {
         let backslash = |byte: &&u8| **byte == b'\\';
-        part == escape && json[..at].iter().rev().take_while(backslash).count() % 2 == 0
+        window == escape && json[..at].iter().rev().take_while(backslash).count() % 2 == 0
     })
 }
 
 async fn read_within(
     body: Body,
     limit_bytes: usize,
-    patience: Duration,
+    timeout: Duration,
 ) -> Result<Vec<u8>, AppError> {
-    let Ok(read) = tokio::time::timeout(patience, body.into_bytes_limit(limit_bytes)).await else {
-        return Err(too_slow(patience));
+    let Ok(read) = tokio::time::timeout(timeout, body.into_bytes_limit(limit_bytes)).await else {
+        return Err(timed_out(timeout));
     };
     match read {
         Ok(bytes) => Ok(bytes.into()),
@@ -67,14 +66,14 @@ pub(super) fn too_large(limit_bytes: usize) -> AppError {
     AppError::new(BODY_TOO_LARGE).with_detail(format!("expected at most {limit_bytes} bytes"))
 }
 
-fn patience(limit_bytes: usize) -> Duration {
-    let more_s = limit_bytes.saturating_sub(REQUEST_BYTES) / SLOWEST_BYTES_PER_S;
-    COMES_WITHIN + Duration::from_secs(more_s as u64)
+fn read_timeout(limit_bytes: usize) -> Duration {
+    let extra_s = limit_bytes.saturating_sub(MAX_REQUEST_BYTES) / MIN_BYTES_PER_S;
+    BASE_TIMEOUT + Duration::from_secs(extra_s as u64)
 }
 
-fn too_slow(patience: Duration) -> AppError {
+fn timed_out(timeout: Duration) -> AppError {
     AppError::new(MALFORMED_JSON)
-        .with_detail(format!("the request body was not received within {} s", patience.as_secs()))
+        .with_detail(format!("the request body was not received within {} s", timeout.as_secs()))
 }
 
 #[cfg(test)]
@@ -85,28 +84,28 @@ mod tests {
     use tokio::io::{AsyncWriteExt as _, duplex};
 
     #[tokio::test]
-    async fn a_body_that_does_not_come_is_not_waited_for_without_end() {
+    async fn stalled_body_times_out() {
         let (mut sender, receiver) = duplex(64);
         sender.write_all(b"{").await.unwrap();
-        let (body, patience) = (Body::from_async_read(receiver), Duration::from_millis(20));
-        let refusal = read_within(body, REQUEST_BYTES, patience).await.unwrap_err();
-        assert_eq!(refusal.code, MALFORMED_JSON);
-        assert!(refusal.detail.contains("was not received within"), "{refusal}");
+        let (body, timeout) = (Body::from_async_read(receiver), Duration::from_millis(20));
+        let error = read_within(body, MAX_REQUEST_BYTES, timeout).await.unwrap_err();
+        assert_eq!(error.code, MALFORMED_JSON);
+        assert!(error.detail.contains("was not received within"), "{error}");
 
         let (mut sender, receiver) = duplex(64);
         sender.write_all(b"{}").await.unwrap();
         drop(sender);
-        assert_eq!(read(Body::from_async_read(receiver), REQUEST_BYTES).await.unwrap(), b"{}");
+        assert_eq!(read(Body::from_async_read(receiver), MAX_REQUEST_BYTES).await.unwrap(), b"{}");
         let broken = Body::from_bytes_stream(futures_util::stream::iter([
             Ok(b"{".to_vec()),
             Err(io::Error::from(io::ErrorKind::ConnectionReset)),
         ]));
-        let refusal = read(broken, REQUEST_BYTES).await.unwrap_err();
-        assert!(refusal.detail.contains("failed to read"), "{refusal}");
+        let error = read(broken, MAX_REQUEST_BYTES).await.unwrap_err();
+        assert!(error.detail.contains("failed to read"), "{error}");
     }
 
     #[test]
-    fn a_nul_is_found_and_its_spelling_is_not() {
+    fn detects_nul_but_not_an_escaped_backslash() {
         for (json, found) in [
             (r#"{"a":"\u0000"}"#, true),
             (r#"{"a":"\\u0000"}"#, false),
@@ -114,13 +113,13 @@ mod tests {
             (r#"{"a":"u0000 \u0001"}"#, false),
             ("", false),
         ] {
-            assert_eq!(holds_nul(json.as_bytes()), found, "{json}");
+            assert_eq!(contains_nul(json.as_bytes()), found, "{json}");
         }
     }
 
     #[test]
     fn large_limits_get_more_time() {
-        assert_eq!(patience(REQUEST_BYTES).as_secs(), 30);
-        assert_eq!(patience(REQUEST_BYTES + 128 * 1024 * 1024).as_secs(), 30 + 512);
+        assert_eq!(read_timeout(MAX_REQUEST_BYTES).as_secs(), 30);
+        assert_eq!(read_timeout(MAX_REQUEST_BYTES + 128 * 1024 * 1024).as_secs(), 30 + 512);
     }
 }

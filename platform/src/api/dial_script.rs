@@ -1,4 +1,5 @@
-//! `GET /dial.js`: makes telephone numbers of a web page dial (docs/reference/click-to-dial.md).
+//! `GET /dial.js`: adds click-to-dial to the phone numbers on a web page
+//! (docs/reference/click-to-dial.md).
 
 use std::io::Write as _;
 use std::sync::LazyLock;
@@ -11,28 +12,29 @@ use poem::http::header::{
 };
 use poem::{Endpoint, Request, Response};
 
-use crate::http::takes;
+use crate::http::accepts_encoding;
 
 const SCRIPT: &str = include_str!("dial.js");
 
-/// The script as it travels; nothing where it could not be packed.
-static PACKED: LazyLock<Option<Vec<u8>>> = LazyLock::new(|| {
-    let mut packed = GzEncoder::new(Vec::new(), Compression::best());
-    packed.write_all(SCRIPT.as_bytes()).ok()?;
-    packed.finish().ok()
+/// `None` if compression failed.
+static GZIPPED: LazyLock<Option<Vec<u8>>> = LazyLock::new(|| {
+    let mut gzipped = GzEncoder::new(Vec::new(), Compression::best());
+    gzipped.write_all(SCRIPT.as_bytes()).ok()?;
+    gzipped.finish().ok()
 });
 
 pub(super) fn script() -> impl Endpoint<Output = Response> {
     make_sync(|request: Request| {
-        let packed = PACKED.as_ref().filter(|_| takes("gzip", request.header(ACCEPT_ENCODING)));
+        let gzipped =
+            GZIPPED.as_ref().filter(|_| accepts_encoding("gzip", request.header(ACCEPT_ENCODING)));
         let response = Response::builder()
             .content_type("text/javascript; charset=utf-8")
             .header(CACHE_CONTROL, "public, max-age=3600")
             .header(VARY, ACCEPT_ENCODING)
-            // With it a page may pin the script's hash (Subresource Integrity).
+            // Lets a page pin the script's hash (Subresource Integrity).
             .header(ACCESS_CONTROL_ALLOW_ORIGIN, "*");
-        match packed {
-            Some(packed) => response.header(CONTENT_ENCODING, "gzip").body(packed.clone()),
+        match gzipped {
+            Some(gzipped) => response.header(CONTENT_ENCODING, "gzip").body(gzipped.clone()),
             None => response.body(SCRIPT),
         }
     })
@@ -47,61 +49,63 @@ mod tests {
     use poem::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, VARY};
     use poem::{Endpoint as _, Request};
 
-    use super::{PACKED, SCRIPT, script};
+    use super::{GZIPPED, SCRIPT, script};
 
     #[tokio::test]
-    async fn what_travels_packed_says_so() {
+    async fn gzipped_response_has_content_encoding() {
         for (accepted, encoding) in [("gzip", Some("gzip")), ("identity", None)] {
             let request = Request::builder().header(ACCEPT_ENCODING, accepted).finish();
-            let got = script().get_response(request).await;
-            assert_eq!(got.header(CONTENT_ENCODING), encoding, "{accepted}");
-            assert_eq!(got.header(VARY), Some("accept-encoding"), "{accepted}");
-            let body = got.into_body().into_vec().await.expect("a body");
-            let is_packed = body == *PACKED.as_ref().expect("it is packed");
-            assert_eq!(is_packed, encoding.is_some(), "{accepted}");
+            let response = script().get_response(request).await;
+            assert_eq!(response.header(CONTENT_ENCODING), encoding, "{accepted}");
+            assert_eq!(response.header(VARY), Some("accept-encoding"), "{accepted}");
+            let body = response.into_body().into_vec().await.expect("a body");
+            let is_gzipped = body == *GZIPPED.as_ref().expect("it is packed");
+            assert_eq!(is_gzipped, encoding.is_some(), "{accepted}");
         }
     }
 
-    /// What the script has between two marks.
+    /// Returns the part of the script between two markers.
     fn between(from: &str, to: &str) -> &'static str {
         let (_, rest) = SCRIPT.split_once(from).expect("the script has the mark");
         rest.split_once(to).expect("and the one behind it").0
     }
 
-    /// Each reason that the script may give has a text in both languages and is in the guide.
+    /// Each reason that the script can report has a message in both languages and is in the guide.
     #[test]
     fn every_reason_has_its_texts_and_is_documented() {
         let texts = between("texts = {\n", "},\n");
-        let mut named = BTreeSet::new();
+        let mut reasons = BTreeSet::new();
         for line in texts.lines() {
-            let (word, both) = line.trim().split_once(": ").expect("a word and its texts");
-            let both = both.trim_end_matches(',').replace('\'', "\"");
-            let [en, zh]: [String; 2] = serde_json::from_str(&both).expect("English and Chinese");
-            assert!(!en.is_empty() && en.is_ascii(), "{word}: {en}");
-            let is_chinese = |letter| ('\u{4e00}'..='\u{9fff}').contains(&letter);
-            assert!(!zh.is_empty() && zh.chars().all(is_chinese), "{word}: {zh}");
+            let (name, translations) = line.trim().split_once(": ").expect("a word and its texts");
+            let translations = translations.trim_end_matches(',').replace('\'', "\"");
+            let [en, zh]: [String; 2] =
+                serde_json::from_str(&translations).expect("English and Chinese");
+            assert!(!en.is_empty() && en.is_ascii(), "{name}: {en}");
+            let is_chinese = |character| ('\u{4e00}'..='\u{9fff}').contains(&character);
+            assert!(!zh.is_empty() && zh.chars().all(is_chinese), "{name}: {zh}");
             let guide = include_str!("../../../docs/reference/click-to-dial.md");
-            assert!(guide.contains(&format!("| `{word}` | {en} | {zh} |")), "{word} in the guide");
-            assert!(named.insert(word), "{word} twice");
+            assert!(guide.contains(&format!("| `{name}` | {en} | {zh} |")), "{name} in the guide");
+            assert!(reasons.insert(name), "{name} twice");
         }
-        let given = between("reason = ", ";\n");
-        let given = given.split(['?', ':']).filter_map(|part| {
-            let word = part.trim();
-            word.strip_prefix('\'')?.strip_suffix('\'')
+        let returned = between("reason = ", ";\n");
+        let returned = returned.split(['?', ':']).filter_map(|part| {
+            let name = part.trim();
+            name.strip_prefix('\'')?.strip_suffix('\'')
         });
-        assert_eq!(given.collect::<BTreeSet<_>>(), named, "what is given, what has texts");
+        assert_eq!(returned.collect::<BTreeSet<_>>(), reasons, "what is given, what has texts");
     }
 
     #[test]
     fn the_script_is_small_and_loads_nothing() {
-        let travels = PACKED.as_ref().expect("it is packed");
-        assert!(travels.len() <= 2_048, "{} bytes", travels.len());
-        let mut unpacked = String::new();
-        flate2::read::GzDecoder::new(&**travels).read_to_string(&mut unpacked).expect("gzip");
-        assert_eq!(unpacked, SCRIPT);
+        let gzipped = GZIPPED.as_ref().expect("it is packed");
+        assert!(gzipped.len() <= 2_048, "{} bytes", gzipped.len());
+        let mut decompressed = String::new();
+        flate2::read::GzDecoder::new(&**gzipped).read_to_string(&mut decompressed).expect("gzip");
+        assert_eq!(decompressed, SCRIPT);
         assert!(SCRIPT.is_ascii());
-        for word in ["import(", "eval(", "innerHTML", "document.write", "http://", "https://"] {
-            assert!(!SCRIPT.contains(word), "{word}");
+        for forbidden in ["import(", "eval(", "innerHTML", "document.write", "http://", "https://"]
+        {
+            assert!(!SCRIPT.contains(forbidden), "{forbidden}");
         }
     }
 }

@@ -1,39 +1,38 @@
-//! Exports as bodies: whole, or the part that is asked for.
+//! Export files as responses, whole or by byte range.
 
 use poem::{Body, IntoResponse, Response};
 use poem_openapi::ApiResponse;
 use poem_openapi::registry::{MetaResponses, Registry};
 use yunling_app::cdrs::exports::Download;
 
-use super::file_head::{self, FileHead};
+use super::file_headers::{self, FileHeaders};
 
-/// As `yunling_app` names them, without their parameters.
+/// The media types that `yunling_app` uses, without parameters.
 const MEDIA_TYPES: [&str; 3] = [
     "text/csv",
     "application/jsonl",
     "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 ];
 
-/// An export on its way out.
-pub(super) struct DownloadAnswer(pub(super) Download);
+pub(super) struct DownloadResponse(pub(super) Download);
 
-impl DownloadAnswer {
-    /// Its status and headers without a byte of it, for HEAD.
+impl DownloadResponse {
+    /// Returns the status and headers without the body, for HEAD.
     pub(super) fn head(&self) -> Response {
         let download = &self.0;
-        let head = FileHead {
+        let head = FileHeaders {
             name: &download.name,
             media_type: download.media_type,
             disposition: "attachment",
-            whole: download.whole,
-            part: download.part,
+            total_bytes: download.total_len,
+            range: download.range,
             length: download.length(),
         };
         head.response()
     }
 }
 
-impl IntoResponse for DownloadAnswer {
+impl IntoResponse for DownloadResponse {
     fn into_response(self) -> Response {
         let mut response = self.head();
         response.set_body(Body::from_async_read(self.0.bytes));
@@ -41,9 +40,12 @@ impl IntoResponse for DownloadAnswer {
     }
 }
 
-impl ApiResponse for DownloadAnswer {
+impl ApiResponse for DownloadResponse {
     fn meta() -> MetaResponses {
-        file_head::described(&MEDIA_TYPES, "The file, with the media type of its format.")
+        file_headers::openapi_responses(
+            &MEDIA_TYPES,
+            "The file, with the media type of its format.",
+        )
     }
 
     fn register(_: &mut Registry) {}

@@ -1,5 +1,5 @@
-//! Failures that no handler has answered, in the form of the surface that they belong to: unknown
-//! paths, wrong methods, parameters that poem-openapi itself refuses, and problems on their way out.
+//! Renders unhandled errors in the format of the requested API: unknown paths, wrong methods,
+//! parameters that poem-openapi rejects, and propagated problems.
 
 use poem::error::{MethodNotAllowedError, NotFoundError};
 use poem::http::{StatusCode, header};
@@ -16,63 +16,65 @@ use super::language::problem_language;
 use super::{allowed_methods, ctc, voice};
 use crate::http::RequestId;
 
-/// Answers failures.
+/// Middleware that turns errors into responses.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct AnswerFailures;
+pub(super) struct RenderErrors;
 
-impl<E: Endpoint> Middleware<E> for AnswerFailures {
-    type Output = Answering<E>;
+impl<E: Endpoint> Middleware<E> for RenderErrors {
+    type Output = RenderErrorsEndpoint<E>;
 
-    fn transform(&self, inner: E) -> Answering<E> {
-        Answering(inner)
+    fn transform(&self, inner: E) -> RenderErrorsEndpoint<E> {
+        RenderErrorsEndpoint(inner)
     }
 }
 
-pub(super) struct Answering<E>(E);
+pub(super) struct RenderErrorsEndpoint<E>(E);
 
-impl<E: Endpoint> Endpoint for Answering<E> {
+impl<E: Endpoint> Endpoint for RenderErrorsEndpoint<E> {
     type Output = Response;
 
     async fn call(&self, request: Request) -> Result<Response> {
         let path = request.uri().path().to_owned();
-        let surface = Surface::of(&path);
+        let api = ApiKind::from_path(&path);
         let app = request.data::<App>().cloned();
         let id = request.data::<RequestId>().cloned().unwrap_or_default();
         let lang = problem_language(request.headers());
-        if names_nul(&request) {
-            let refusal = AppError::new(BAD_PARAMETER).with_detail("the URL must not contain %00");
-            return Ok(surface.failure(app.as_ref(), &id, lang, refusal));
+        if url_contains_nul(&request) {
+            let app_error =
+                AppError::new(BAD_PARAMETER).with_detail("the URL must not contain %00");
+            return Ok(api.error_response(app.as_ref(), &id, lang, app_error));
         }
         match self.0.call(request).await {
-            Ok(answer) => Ok(answer.into_response()),
+            Ok(response) => Ok(response.into_response()),
             Err(error) if error.is_from_response() => Ok(error.into_response()),
             Err(error) => {
-                let mut answer = surface.failure(app.as_ref(), &id, lang, refusal(&error));
-                if answer.status() == StatusCode::METHOD_NOT_ALLOWED
-                    && let Some(methods) = allowed_methods::allow(&path)
+                let mut response =
+                    api.error_response(app.as_ref(), &id, lang, to_app_error(&error));
+                if response.status() == StatusCode::METHOD_NOT_ALLOWED
+                    && let Some(methods) = allowed_methods::allow_header(&path)
                 {
-                    answer.headers_mut().insert(header::ALLOW, methods);
+                    response.headers_mut().insert(header::ALLOW, methods);
                 }
                 if let Some(pattern) = error.data::<PathPattern>() {
-                    answer.set_data(pattern.clone());
+                    response.set_data(pattern.clone());
                 }
-                Ok(answer)
+                Ok(response)
             }
         }
     }
 }
 
-/// Whose form a failure has.
+/// The API whose error format applies.
 #[derive(Debug, Clone, Copy)]
-enum Surface {
+enum ApiKind {
     Voice,
     ClickToCall,
     Admin,
 }
 
-impl Surface {
-    fn of(path: &str) -> Self {
-        if ctc::place(path).is_some() {
+impl ApiKind {
+    fn from_path(path: &str) -> Self {
+        if ctc::parse_path(path).is_some() {
             Self::ClickToCall
         } else if path.starts_with("/Accounts/") {
             Self::Voice
@@ -81,25 +83,31 @@ impl Surface {
         }
     }
 
-    fn failure(self, app: Option<&App>, id: &RequestId, lang: Lang, refusal: AppError) -> Response {
+    fn error_response(
+        self,
+        app: Option<&App>,
+        id: &RequestId,
+        lang: Lang,
+        app_error: AppError,
+    ) -> Response {
         match (self, app) {
-            (Self::ClickToCall, _) => ctc::failure(&refusal).into_response(),
-            (Self::Voice, Some(app)) => voice::failure(app, &refusal).into_response(),
-            (Self::Voice | Self::Admin, _) => Problem(refusal).response(id, lang),
+            (Self::ClickToCall, _) => ctc::fallback_response(&app_error).into_response(),
+            (Self::Voice, Some(app)) => voice::failure(app, &app_error).into_response(),
+            (Self::Voice | Self::Admin, _) => Problem(app_error).response(id, lang),
         }
     }
 }
 
-/// Whether a path or a query names NUL, which one of the databases has no place for. No identifier
-/// and no filter of ours has it.
-fn names_nul(request: &Request) -> bool {
+/// Whether the path or query contains NUL, which one of the databases cannot store. No valid ID or
+/// filter contains it.
+fn url_contains_nul(request: &Request) -> bool {
     request.uri().path_and_query().is_some_and(|address| address.as_str().contains("%00"))
 }
 
-/// What the failure is in our table's words.
-fn refusal(error: &Error) -> AppError {
-    if let Some(Problem(refusal)) = error.downcast_ref() {
-        refusal.clone()
+/// Maps a poem error to one of our error codes.
+fn to_app_error(error: &Error) -> AppError {
+    if let Some(Problem(app_error)) = error.downcast_ref() {
+        app_error.clone()
     } else if error.is::<NotFoundError>() || error.is::<poem::error::ParsePathError>() {
         AppError::new(UNKNOWN_PATH)
     } else if error.is::<MethodNotAllowedError>() {

@@ -1,4 +1,4 @@
-//! The `Idempotency-Key` header of the operations that act.
+//! The `Idempotency-Key` header of operations with side effects.
 
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaParamIn, MetaSchema, MetaSchemaRef};
@@ -7,15 +7,15 @@ use yunling_app::AppError;
 use yunling_app::requests::idempotency::Idempotency;
 use yunling_domain::error_code::BAD_IDEMPOTENCY_KEY;
 
-/// The `Idempotency-Key` header as it came.
+/// The raw header value.
 pub(in crate::api) struct IdempotencyKey(Option<Vec<u8>>);
 
 impl IdempotencyKey {
-    /// The key together with its request.
+    /// Combines the key with the request body.
     ///
     /// # Errors
-    /// `BAD_IDEMPOTENCY_KEY`: empty, longer than 255 characters, or not UTF-8.
-    pub(in crate::api) fn of(&self, body: &[u8]) -> Result<Option<Idempotency>, AppError> {
+    /// `BAD_IDEMPOTENCY_KEY` if the key is empty, longer than 255 characters, or not UTF-8.
+    pub(in crate::api) fn for_body(&self, body: &[u8]) -> Result<Option<Idempotency>, AppError> {
         let Some(bytes) = &self.0 else {
             return Ok(None);
         };

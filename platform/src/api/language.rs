@@ -1,18 +1,18 @@
-//! The language of whoever asks, for what is written to people.
+//! Chooses the language of human-readable text from the request.
 
 use poem::http::HeaderMap;
 use poem::http::header::ACCEPT_LANGUAGE;
 use poem::{FromRequest, Request, RequestBody, Result};
 use yunling_domain::error_code::ErrorCode;
-use yunling_domain::{Lang, words};
+use yunling_domain::{Lang, i18n};
 
 tokio::task_local! {
     static REQUEST_LANGUAGE: Lang;
 }
 
-/// Runs a request's handling, in which [`localized`] translates into `lang`.
-pub(crate) fn in_language<F: Future>(lang: Lang, handling: F) -> impl Future<Output = F::Output> {
-    REQUEST_LANGUAGE.scope(lang, handling)
+/// Runs a request handler, within which [`localized`] translates into `lang`.
+pub(crate) fn with_language<F: Future>(lang: Lang, handler: F) -> impl Future<Output = F::Output> {
+    REQUEST_LANGUAGE.scope(lang, handler)
 }
 
 /// The current request's language. English outside a request, such as in a streamed body.
@@ -22,20 +22,20 @@ pub(super) fn request_language() -> Lang {
 
 /// Translates an English message into the current request's language.
 pub(super) fn localized(message: impl AsRef<str>) -> String {
-    words::translate(message.as_ref(), request_language())
+    i18n::translate(message.as_ref(), request_language())
 }
 
-/// Somebody who reads this language.
-pub(super) struct Reader(pub(super) Lang);
+/// Extracts the user's language; see [`user_language`].
+pub(super) struct UserLanguage(pub(super) Lang);
 
-impl<'a> FromRequest<'a> for Reader {
+impl<'a> FromRequest<'a> for UserLanguage {
     async fn from_request(request: &'a Request, _: &mut RequestBody) -> Result<Self> {
-        Ok(Self(language(request.headers())))
+        Ok(Self(user_language(request.headers())))
     }
 }
 
-/// Chinese, or English for who prefers any other language to it.
-pub(super) fn language(headers: &HeaderMap) -> Lang {
+/// Returns Chinese, unless `Accept-Language` lists another language first.
+pub(super) fn user_language(headers: &HeaderMap) -> Lang {
     let wanted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
     if wanted.is_none_or(|wanted| wanted.starts_with("zh")) { Lang::Zh } else { Lang::En }
 }

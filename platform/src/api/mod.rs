@@ -1,16 +1,15 @@
-//! The interfaces: the published surface under `/Accounts` and the admin API under `/api/v1`, with
-//! the description that is generated from both.
+//! The HTTP APIs: the published surface under `/Accounts`, the admin API under `/api/v1`, and the
+//! OpenAPI document generated from both.
 
 mod admin;
 mod allowed_methods;
-mod answer;
 mod body;
 mod ctc;
 mod dial_script;
 mod download;
 mod export_link;
 mod fallback;
-mod file_head;
+mod file_headers;
 mod fresh_config;
 mod guides;
 mod idempotency_key;
@@ -18,12 +17,13 @@ mod language;
 mod operator;
 mod paging;
 mod recording_link;
+mod recording_response;
 mod request_log;
+mod response;
 mod route_names;
 mod scalar;
 mod signed_file;
 mod soft_version;
-mod sound;
 mod spec;
 mod tags;
 #[cfg(test)]
@@ -40,14 +40,14 @@ use yunling_app::{App, AppError};
 use yunling_domain::Lang;
 use yunling_domain::error_code::INTERNAL;
 
-pub(crate) use self::language::{in_language, problem_language};
+pub(crate) use self::language::{problem_language, with_language};
 pub(crate) use self::operator::OperatorToken;
 pub(crate) use self::route_names::route_name;
 pub(crate) use self::spec::spec;
 use crate::http::RequestId;
 
-/// Adds the interfaces and their description to the routes, and answers in their forms whatever the
-/// routes cannot.
+/// Mounts the APIs and their documentation. Requests that no route can handle get an error in the
+/// matching API's format.
 pub(crate) fn mount(
     routes: Route,
     app: App,
@@ -68,31 +68,31 @@ pub(crate) fn mount(
         .at("/export/:file", export_link::endpoint())
         .nest_no_strip("/Accounts", Arc::clone(&operations))
         .nest_no_strip("/api/v1", operations)
-        .with(fallback::AnswerFailures)
-        .with(ctc::AllowPages)
+        .with(fallback::RenderErrors)
+        .with(ctc::AllowOrigins)
         .with(soft_version::StripSoftVersion)
         .around(crate::cluster::forward::middleware)
-        .with(request_log::NoteRequests(app.clone()))
+        .with(request_log::LogRequests(app.clone()))
         .before(fresh_config::refresh)
         .data(app)
         .data(operator)
 }
 
-/// The answer to a request whose handling panicked, in the form of the surface that it was for: which
-/// exchange it was, and nothing else.
+/// Builds the response to a request whose handler panicked, in the format of the API that it was
+/// for. It identifies the request and reveals nothing else.
 pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId, lang: Lang) -> Response {
-    let refusal = AppError::new(INTERNAL);
+    let error = AppError::new(INTERNAL);
     if soft_version::is_click_to_call(uri) {
-        ctc::failure(&refusal).into_response()
+        ctc::fallback_response(&error).into_response()
     } else if soft_version::is_published(uri) {
-        voice::failure(app, &refusal).into_response()
+        voice::failure(app, &error).into_response()
     } else {
-        admin::Problem(refusal).response(id, lang)
+        admin::Problem(error).response(id, lang)
     }
 }
 
 fn service() -> OpenApiService<impl OpenApi, ()> {
-    spec::described(OpenApiService::new(
+    spec::with_metadata(OpenApiService::new(
         (voice::operations(), ctc::CtcApi, admin::operations()),
         // ASCII, because generators derive package names from it.
         "Yunling",

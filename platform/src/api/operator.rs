@@ -1,5 +1,5 @@
-//! The operator's token: minted into the data folder at the first start, readable by its owner
-//! only. Whoever can read it runs the node anyway; it opens `POST /api/v1/apply`.
+//! The operator token, which authorises `POST /api/v1/apply`. It is generated in the data folder at
+//! the first start and is readable only by its owner, who already controls the node.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -12,32 +12,32 @@ use yunling_app::App;
 use yunling_app::ports::Random;
 
 const FILE_NAME: &str = "operator.token";
-/// What every operator's token begins with, so that people and secret scanners know one.
+/// Makes the token recognisable to people and secret scanners.
 const PREFIX: &str = "ylo_";
 const RANDOM_BYTES: usize = 32;
 
-/// The operator's token, as its digest.
+/// The digest of the operator token.
 #[derive(Clone)]
 pub(crate) struct OperatorToken(Arc<[u8]>);
 
 impl OperatorToken {
-    /// Reads the token in the data folder; mints one where there is none yet.
+    /// Reads the token from the data folder, or generates it if there is none.
     ///
     /// # Errors
-    /// The file cannot be read or written, is empty, or can be read by others: the operator's fault.
+    /// The file cannot be read or written, is empty, or is readable by other users.
     pub(crate) fn open(data_dir: &Path, random: &dyn Random) -> anyhow::Result<Self> {
         let path = data_dir.join(FILE_NAME);
-        let shown = path.display();
+        let display_path = path.display();
         match std::fs::read_to_string(&path) {
             Ok(text) => {
-                refuse_exposed(&path)?;
+                ensure_private(&path)?;
                 match text.trim() {
                     "" => {
                         bail!(
-                            "{shown} is empty: delete it, and the next start generates a new token"
+                            "{display_path} is empty: delete it, and the next start generates a new token"
                         )
                     }
-                    token => Ok(Self::of(token)),
+                    token => Ok(Self::from_token(token)),
                 }
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
@@ -45,14 +45,14 @@ impl OperatorToken {
                 random.fill(&mut bytes);
                 let token = format!("{PREFIX}{}", hex::encode(bytes));
                 write_private(&path, &token)
-                    .with_context(|| format!("{shown} cannot be written"))?;
-                Ok(Self::of(&token))
+                    .with_context(|| format!("{display_path} cannot be written"))?;
+                Ok(Self::from_token(&token))
             }
-            Err(error) => Err(error).with_context(|| format!("{shown} cannot be read")),
+            Err(error) => Err(error).with_context(|| format!("{display_path} cannot be read")),
         }
     }
 
-    fn of(token: &str) -> Self {
+    fn from_token(token: &str) -> Self {
         Self(digest(&SHA256, token.as_bytes()).as_ref().into())
     }
 
@@ -61,39 +61,41 @@ impl OperatorToken {
         Self(Arc::default())
     }
 
-    /// Its SHA-256 in hex, by which the other nodes of a cluster accept it.
+    /// Returns the SHA-256 in hex, which other cluster nodes use to accept the token.
     pub(crate) fn digest(&self) -> String {
         hex::encode(&self.0)
     }
 
     /// Whether this is the token of another node of the cluster.
-    pub(super) fn is_of_another_node(app: &App, presented: &str) -> bool {
+    pub(super) fn belongs_to_other_node(app: &App, presented: &str) -> bool {
         presented.starts_with(PREFIX)
-            && app.nodes().is_some_and(|nodes| nodes.knows_operator_token(&Self::of(presented).0))
+            && app
+                .nodes()
+                .is_some_and(|nodes| nodes.knows_operator_token(&Self::from_token(presented).0))
     }
 
-    /// Whether this is it; in constant time.
-    pub(super) fn is(&self, presented: &str) -> bool {
+    /// Compares in constant time.
+    pub(super) fn matches(&self, presented: &str) -> bool {
         let presented = digest(&SHA256, presented.as_bytes());
         verify_slices_are_equal(&self.0, presented.as_ref()).is_ok()
     }
 }
 
-/// Written whole under another name first: a crash in between leaves no half token behind.
+/// Writes a temporary file and renames it, so a crash leaves no partial token.
 fn write_private(path: &Path, token: &str) -> std::io::Result<()> {
-    let draft = path.with_extension("token.new");
+    let temp_path = path.with_extension("token.new");
     let mut options = std::fs::OpenOptions::new();
     options.write(true).create(true).truncate(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(&draft)?;
+    let mut file = options.open(&temp_path)?;
     writeln!(file, "{token}")?;
     file.sync_all()?;
-    std::fs::rename(&draft, path)
+    std::fs::rename(&temp_path, path)
 }
 
 #[cfg(unix)]
-fn refuse_exposed(path: &Path) -> anyhow::Result<()> {
+fn ensure_private(path: &Path) -> anyhow::Result<()> {
     use std::os::unix::fs::PermissionsExt as _;
     let mode = std::fs::metadata(path)?.permissions().mode() & 0o777;
     if mode & 0o077 != 0 {
@@ -103,7 +105,7 @@ fn refuse_exposed(path: &Path) -> anyhow::Result<()> {
 }
 
 #[cfg(not(unix))]
-fn refuse_exposed(_: &Path) -> anyhow::Result<()> {
+fn ensure_private(_: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
@@ -115,17 +117,17 @@ mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
     #[test]
-    fn a_token_is_minted_once_private_and_known_again() {
+    fn token_is_generated_once_and_stored_privately() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join(FILE_NAME);
         OperatorToken::open(folder.path(), &SystemRandom).unwrap();
         let token = std::fs::read_to_string(&file).unwrap();
         assert!(token.starts_with(PREFIX) && token.trim().len() == PREFIX.len() + 2 * RANDOM_BYTES);
         assert_eq!(std::fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
-        let again = OperatorToken::open(folder.path(), &SystemRandom).unwrap();
-        assert!(again.is(token.trim()));
+        let reopened = OperatorToken::open(folder.path(), &SystemRandom).unwrap();
+        assert!(reopened.matches(token.trim()));
         for other in ["", "ylo_", &token.trim()[..20], &token.to_uppercase()] {
-            assert!(!again.is(other), "{other:?}");
+            assert!(!reopened.matches(other), "{other:?}");
         }
         std::fs::set_permissions(&file, std::fs::Permissions::from_mode(0o644)).unwrap();
         let exposed = OperatorToken::open(folder.path(), &SystemRandom).err().unwrap();

@@ -1,5 +1,5 @@
-//! How the published surface's scalars are described: strings that may as well be written as
-//! numbers. They only describe; the use cases read the values. The first form is the published type,
+//! OpenAPI schemas for the published API's scalars: strings that may also be sent as numbers. The
+//! types only describe the values; the use cases parse them. The first form is the published type,
 //! and the others become `x-also-accepts` (`spec/generators.rs`).
 
 use std::borrow::Cow;
@@ -54,7 +54,7 @@ macro_rules! scalars {
 }
 
 scalars! {
-    /// A text that may be written as a number.
+    /// A string, or a number in its place.
     Text = either(MetaSchema::new("string"), MetaSchema::new("number"));
     /// 1 to 3.
     Times = MetaSchema {
@@ -64,7 +64,7 @@ scalars! {
             MetaSchema { enum_items: vec![json!("1"), json!("2"), json!("3")], ..MetaSchema::new("string") },
         )
     };
-    /// 0, 1 or 2, or a boolean, of which `true` is 2.
+    /// 0, 1 or 2, or a boolean where `true` means 2.
     Record = MetaSchema {
         default: Some(json!(0)),
         any_of: vec![
@@ -90,12 +90,12 @@ scalars! {
         MetaSchema { minimum: Some(0.0), ..MetaSchema::new("integer") },
         MetaSchema { pattern: Some("^[0-9]+$".to_owned()), ..MetaSchema::new("string") },
     );
-    /// A boolean that may be written as a text.
+    /// A boolean, or its string form.
     Flag = either(
         MetaSchema::new("boolean"),
         MetaSchema { enum_items: vec![json!("true"), json!("false")], ..MetaSchema::new("string") },
     );
-    /// A key, or any.
+    /// A DTMF key, or `any`.
     KeyRule = either(
         MetaSchema { pattern: Some("^([0-9*#]|any)$".to_owned()), ..MetaSchema::new("string") },
         MetaSchema { minimum: Some(0.0), maximum: Some(9.0), ..MetaSchema::new("integer") },

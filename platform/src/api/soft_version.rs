@@ -1,5 +1,5 @@
-//! `/{SoftVersion}` before a voice path (RESOLUTIONS, SoftVersion): taken off before the routes are
-//! looked at, so that the description lists each operation once.
+//! The `/{SoftVersion}` prefix of voice paths (RESOLUTIONS, SoftVersion). It is stripped before
+//! routing, so the OpenAPI document lists each operation once.
 
 use poem::http::Uri;
 use poem::http::uri::PathAndQuery;
@@ -7,10 +7,9 @@ use poem::{Endpoint, FromRequest, Middleware, Request, RequestBody, Result};
 
 use super::ctc;
 
-/// The longest version.
 const MAX_BYTES: usize = 16;
 
-/// The SoftVersion of a request's path; empty where there was none.
+/// The SoftVersion in the request's path, or empty if there was none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct SoftVersion(pub(super) String);
 
@@ -20,25 +19,25 @@ impl<'a> FromRequest<'a> for SoftVersion {
     }
 }
 
-/// Takes the version off the path and keeps it with the request.
+/// Middleware that moves the version from the path to the request's extensions.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct StripSoftVersion;
 
 impl<E: Endpoint> Middleware<E> for StripSoftVersion {
-    type Output = Stripping<E>;
+    type Output = StripSoftVersionEndpoint<E>;
 
-    fn transform(&self, inner: E) -> Stripping<E> {
-        Stripping(inner)
+    fn transform(&self, inner: E) -> StripSoftVersionEndpoint<E> {
+        StripSoftVersionEndpoint(inner)
     }
 }
 
-pub(super) struct Stripping<E>(E);
+pub(super) struct StripSoftVersionEndpoint<E>(E);
 
-impl<E: Endpoint> Endpoint for Stripping<E> {
+impl<E: Endpoint> Endpoint for StripSoftVersionEndpoint<E> {
     type Output = E::Output;
 
     async fn call(&self, mut request: Request) -> Result<E::Output> {
-        if let Some((version, uri)) = stripped(request.uri()) {
+        if let Some((version, uri)) = split_version(request.uri()) {
             *request.uri_mut() = uri;
             request.extensions_mut().insert(SoftVersion(version));
         }
@@ -46,23 +45,23 @@ impl<E: Endpoint> Endpoint for Stripping<E> {
     }
 }
 
-/// Whether an address is of the published surface, behind a version or not.
+/// Whether the URI belongs to the published API, with or without a version.
 pub(super) fn is_published(uri: &Uri) -> bool {
-    uri.path().starts_with("/Accounts/") || stripped(uri).is_some()
+    uri.path().starts_with("/Accounts/") || split_version(uri).is_some()
 }
 
-/// Whether an address is of click-to-call, behind a version or not.
+/// Whether the URI belongs to the click-to-call API, with or without a version.
 pub(super) fn is_click_to_call(uri: &Uri) -> bool {
-    match stripped(uri) {
-        Some((_, plain)) => ctc::place(plain.path()).is_some(),
-        None => ctc::place(uri.path()).is_some(),
+    match split_version(uri) {
+        Some((_, unversioned)) => ctc::parse_path(unversioned.path()).is_some(),
+        None => ctc::parse_path(uri.path()).is_some(),
     }
 }
 
-/// The version and the address without it.
-fn stripped(uri: &Uri) -> Option<(String, Uri)> {
+/// Returns the version and the URI without it.
+fn split_version(uri: &Uri) -> Option<(String, Uri)> {
     let (version, rest) = uri.path().strip_prefix('/')?.split_once('/')?;
-    // An account may be called `Accounts`; a version before it may not.
+    // An account may be named `Accounts`, but a version may not.
     if version == "Accounts" || !is_version(version) || !rest.starts_with("Accounts/") {
         return None;
     }
@@ -82,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_version_is_taken_off_before_an_account_only() {
+    fn version_is_stripped_only_before_accounts() {
         let cases = [
             ("/v1/Accounts/a/VoiceNotices", Some(("v1", "/Accounts/a/VoiceNotices"))),
             ("/2013-12-26/Accounts/a/Calls?to=1", Some(("2013-12-26", "/Accounts/a/Calls?to=1"))),
@@ -100,7 +99,7 @@ mod tests {
         ];
         for (from, expected) in cases {
             let uri: Uri = from.parse().expect("a sound path");
-            let found = stripped(&uri).map(|(version, uri)| (version, uri.to_string()));
+            let found = split_version(&uri).map(|(version, uri)| (version, uri.to_string()));
             let expected = expected.map(|(version, uri)| (version.to_owned(), uri.to_owned()));
             assert_eq!(found, expected, "{from}");
         }

@@ -1,4 +1,4 @@
-/// The chapters of the description.
+/// The sections of the API reference.
 #[derive(poem_openapi::Tags)]
 pub(super) enum Tags {
     /// Published API: send a voice notification to one or many numbers.

@@ -1,4 +1,5 @@
-//! Users who have signed in, on every surface: the console sends what a customer's back end would.
+//! Authenticates signed-in users on every API, because the console sends the same requests as a
+//! customer's back end.
 
 use poem::Request;
 use poem::http::header::AUTHORIZATION;
@@ -7,25 +8,25 @@ use yunling_app::accounts::sign_in;
 use yunling_app::auth::SignedIn;
 use yunling_app::{App, AppError};
 
-/// The scheme's name in the description.
+/// The security scheme's name in the OpenAPI document.
 pub(super) const SESSION: &str = "session";
 
-/// The user whose access token the `Authorization` header shows; nothing where it shows something
-/// else.
-pub(super) async fn shown(request: &Request) -> Option<Result<SignedIn, AppError>> {
+/// Checks the access token in the `Authorization` header. Returns `None` if the header has no
+/// access token.
+pub(super) async fn authenticate(request: &Request) -> Option<Result<SignedIn, AppError>> {
     let token = token(request.headers().get(AUTHORIZATION)?.to_str().ok()?)?;
-    Some(sign_in::check(request.data::<App>()?, token).await)
+    Some(sign_in::authenticate(request.data::<App>()?, token).await)
 }
 
-/// A JWT has two dots; no other bearer of ours has.
+/// Extracts a JWT. It has two dots, unlike our other bearer tokens.
 fn token(header: &str) -> Option<&str> {
     let (scheme, token) = header.trim().split_once(char::is_whitespace)?;
     let token = token.trim();
-    let is_one = scheme.eq_ignore_ascii_case("bearer") && token.matches('.').count() == 2;
-    is_one.then_some(token)
+    let is_jwt = scheme.eq_ignore_ascii_case("bearer") && token.matches('.').count() == 2;
+    is_jwt.then_some(token)
 }
 
-/// Describes the scheme.
+/// Registers the security scheme.
 pub(super) fn register_session(registry: &mut Registry) {
     let scheme = MetaSecurityScheme {
         ty: "http",
@@ -47,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_access_token_is_told_from_other_bearers() {
+    fn distinguishes_access_tokens_from_other_bearer_tokens() {
         let cases = [
             ("Bearer a.b.c", Some("a.b.c")),
             (" bearer  a.b.c ", Some("a.b.c")),

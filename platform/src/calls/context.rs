@@ -1,4 +1,4 @@
-//! What every conversation of this node shares.
+//! State shared by the dispatcher and all conversations on this node.
 
 use std::sync::Arc;
 
@@ -8,40 +8,38 @@ use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
-use super::sip_trace::Keeper;
+use super::sip_trace::TraceWriter;
 use super::trunks::TrunkMonitor;
 use crate::calls::Hub;
 use crate::calls::dispatch::admission::Admission;
 use crate::calls::dispatch::gate::Gate;
-use crate::calls::dispatch::halted::Halted;
+use crate::calls::dispatch::halted::HaltedBatches;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::EventRouter;
 use crate::calls::runtime::ConversationRegistry;
 
-/// Shared by the dispatcher and its conversations.
 pub(crate) struct CallContext {
     pub(crate) app: App,
     pub(crate) engine: Arc<dyn Engine>,
     pub(crate) routes: Arc<EventRouter>,
     pub(crate) admission: Arc<Admission>,
     pub(crate) monitor: TrunkMonitor,
-    /// Batches that were paused or cancelled.
-    pub(crate) halted: Arc<Halted>,
+    /// Batches and campaigns that must not be dialled.
+    pub(crate) halted: Arc<HaltedBatches>,
     pub(crate) gate: Gate,
-    /// The conversations that run here.
+    /// The conversations running on this node.
     pub(crate) conversations: Arc<ConversationRegistry>,
-    /// Stores the SIP messages of conversations that are over.
-    pub(super) traces: Keeper,
+    /// Stores the SIP traces of ended conversations.
+    pub(super) traces: TraceWriter,
     pub(crate) node: NodeNumber,
-    /// Cancelled when the node has drained for long enough: what still runs ends now.
+    /// Cancelled when the drain timeout expires, which ends all remaining conversations.
     pub(crate) closing: CancellationToken,
     pub(crate) hub: Arc<Hub>,
-    /// The conversations that a stop waits for.
+    /// The conversation tasks that shutdown waits for.
     pub(crate) running: TaskTracker,
 }
 
 impl CallContext {
-    /// A conversation's way to the engine.
     pub(crate) fn engine_client(&self) -> EngineClient {
         EngineClient::new(Arc::clone(&self.engine), self.closing.clone())
     }

@@ -1,4 +1,4 @@
-//! The `calls` role: rows become calls, and calls become records.
+//! The `calls` role, which dials queued attempts and records their results.
 
 pub(crate) mod centre;
 mod cluster;
@@ -30,14 +30,14 @@ pub(crate) use engine::event_router::EventRouter;
 pub(crate) use trunks::TrunkMonitor;
 pub(crate) use trunks::trunk::plan as trunk_plan;
 
-/// How long a claim holds without being renewed: a node that is silent for so long is dead.
+/// How long a claim lasts without renewal. A node that is silent for this long is dead.
 const LEASE_MS: i64 = 60_000;
-/// How long to wait before looking again for interrupted calls.
-const STOCK_RETRY: Duration = Duration::from_secs(1);
-/// How long the traces of calls that have just ended may take to be stored.
-const LAST_TRACES: Duration = Duration::from_secs(5);
-/// How long calls may take to end once they have been told to.
-const LAST_WORDS: Duration = Duration::from_secs(10);
+/// The delay before retrying a failed recovery step.
+const RECOVERY_RETRY_INTERVAL: Duration = Duration::from_secs(1);
+/// How long shutdown waits for the journal, and for the last SIP traces, to be stored.
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long calls may take to end once shutdown hangs them up. Also limits a hand-over.
+const HANGUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The running `calls` role of a node.
 pub(crate) struct Calls {
@@ -46,37 +46,37 @@ pub(crate) struct Calls {
     running: TaskTracker,
     dispatcher: tokio::task::JoinHandle<()>,
     recovery: tokio::task::JoinHandle<()>,
-    keeper: tokio::task::JoinHandle<()>,
+    trunk_supervisor: tokio::task::JoinHandle<()>,
     commands: tokio::task::JoinHandle<()>,
-    feeding: tokio::task::JoinHandle<()>,
-    halting: tokio::task::JoinHandle<()>,
+    feeds: tokio::task::JoinHandle<()>,
+    halted_watcher: tokio::task::JoinHandle<()>,
     takeover: tokio::task::JoinHandle<()>,
-    sharing: tokio::task::JoinHandle<()>,
-    keeping: sip_trace::Keeping,
+    limit_sharing: tokio::task::JoinHandle<()>,
+    trace_writer: sip_trace::TraceWriterTask,
     hub: Arc<Hub>,
     centre: tokio::task::JoinHandle<()>,
     context: Arc<CallContext>,
 }
 
 impl Calls {
-    /// Starts the recovery of what was left behind, and the dispatcher.
+    /// Starts crash recovery and the dispatcher.
     pub(crate) fn start(
         app: App,
         engine: Arc<dyn Engine>,
         routes: Arc<EventRouter>,
         node: NodeNumber,
-        poked: Arc<Notify>,
+        wake: Arc<Notify>,
     ) -> Self {
         let draining = CancellationToken::new();
         let closing = CancellationToken::new();
         let running = TaskTracker::new();
         let admission = Arc::<admission::Admission>::default();
-        app.trunks().ask_for_loads(Arc::clone(&admission) as _);
+        app.trunks().set_load_source(Arc::clone(&admission) as _);
         let monitor = TrunkMonitor::new(app.clone());
-        routes.tell_of_trunks(monitor.clone());
-        let keeper = tokio::spawn(trunks::keep(app.clone(), Arc::clone(&engine)));
-        let halted = Arc::<halted::Halted>::default();
-        let (traces, keeping) = sip_trace::Keeper::start(app.clone());
+        routes.set_trunk_monitor(monitor.clone());
+        let trunk_supervisor = tokio::spawn(trunks::sync_trunks(app.clone(), Arc::clone(&engine)));
+        let halted = Arc::<halted::HaltedBatches>::default();
+        let (traces, trace_writer) = sip_trace::TraceWriter::start(app.clone());
         let gate = gate::Gate {
             app: app.clone(),
             admission: Arc::clone(&admission),
@@ -103,105 +103,105 @@ impl Calls {
         });
         let dispatcher = dispatcher::Dispatcher::new(
             Arc::clone(&context),
-            poked,
+            wake,
             draining.clone(),
             running.clone(),
         );
-        let (stock_taken, ready) = tokio::sync::oneshot::channel();
-        let commanded = Arc::clone(&context);
-        let commands = tokio::spawn(async move { commands::watch(&commanded).await });
+        let (scan_done, ready) = tokio::sync::oneshot::channel();
+        let commands_context = Arc::clone(&context);
+        let commands = tokio::spawn(async move { commands::watch(&commands_context).await });
         let shared = Arc::clone(&context);
         let centre = tokio::spawn(Hub::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
-        let sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
-        let recovery = tokio::spawn(recover(context, stock_taken));
+        let limit_sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
+        let recovery = tokio::spawn(recover(context, scan_done));
         let drained = draining.clone();
         let dispatcher = tokio::spawn(async move {
-            // Rows left behind are told apart from rows claimed anew only before the first claim.
+            // Interrupted rows can be distinguished from new claims only before the first claim.
             let ready = drained.run_until_cancelled(ready).await;
             if matches!(ready, Some(Ok(()))) {
                 dispatcher.run().await;
             }
         });
-        let feeding = tokio::spawn(yunling_workers::run_feeds(app.clone(), draining.clone()));
-        let halting = tokio::spawn(halted.watch(app));
+        let feeds = tokio::spawn(yunling_workers::run_feeds(app.clone(), draining.clone()));
+        let halted_watcher = tokio::spawn(halted.watch(app));
         Self {
             draining,
             closing,
             running,
             dispatcher,
             recovery,
-            keeper,
+            trunk_supervisor,
             commands,
-            feeding,
-            halting,
+            feeds,
+            halted_watcher,
             takeover,
-            sharing,
-            keeping,
+            limit_sharing,
+            trace_writer,
             hub,
             centre,
             context: shared,
         }
     }
 
-    /// How many calls are under way.
-    pub(crate) fn live(&self) -> usize {
+    /// Returns the number of calls in progress.
+    pub(crate) fn live_count(&self) -> usize {
         self.running.len()
     }
 
     /// Moves the contact centres of a draining node, and their idle agents, to other nodes.
     pub(crate) async fn hand_over(&self) {
         if self.context.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
-            let _ = tokio::time::timeout(LAST_WORDS, self.hub.follow_homes(&self.context)).await;
+            let _ = tokio::time::timeout(HANGUP_TIMEOUT, self.hub.sync_homes(&self.context)).await;
         }
     }
 
-    /// Claims nothing more, lets calls end by themselves for so long, then ends them.
-    pub(crate) async fn drain(mut self, patience: Duration) {
+    /// Stops claiming, waits up to `timeout` for calls to end, then hangs up the rest.
+    pub(crate) async fn drain(mut self, timeout: Duration) {
         self.draining.cancel();
         let _ = (&mut self.dispatcher).await;
-        let _ = (&mut self.feeding).await;
+        let _ = (&mut self.feeds).await;
         self.running.close();
-        if tokio::time::timeout(patience, self.running.wait()).await.is_err() {
+        if tokio::time::timeout(timeout, self.running.wait()).await.is_err() {
             tracing::warn!(calls = self.running.len(), "ending the remaining calls");
             self.closing.cancel();
-            if tokio::time::timeout(LAST_WORDS, self.running.wait()).await.is_err() {
+            if tokio::time::timeout(HANGUP_TIMEOUT, self.running.wait()).await.is_err() {
                 tracing::error!(calls = self.running.len(), "stopping with calls that did not end");
             }
         }
         self.centre.abort();
         self.hand_over().await;
-        self.hub.journal.flush(LAST_TRACES).await;
+        self.hub.journal.flush(FLUSH_TIMEOUT).await;
         self.recovery.abort();
         self.takeover.abort();
-        self.sharing.abort();
-        self.keeper.abort();
-        self.halting.abort();
+        self.limit_sharing.abort();
+        self.trunk_supervisor.abort();
+        self.halted_watcher.abort();
         self.commands.abort();
-        self.keeping.stop(LAST_TRACES).await;
+        self.trace_writer.stop(FLUSH_TIMEOUT).await;
     }
 }
 
-async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::Sender<()>) {
+async fn recover(context: Arc<CallContext>, scan_done: tokio::sync::oneshot::Sender<()>) {
     let interrupted = loop {
-        let stock = async {
-            limits::look(&context);
+        let scan = async {
+            limits::refresh_peers(&context);
             context.halted.refresh(&context.app).await?;
-            recovery::take_stock(&context).await
+            recovery::scan_orphans(&context).await
         };
-        match stock.await {
+        match scan.await {
             Ok(interrupted) => break interrupted,
             Err(error) => {
                 tracing::error!(%error, "failed to scan for interrupted calls; dialling is paused until the scan succeeds");
-                tokio::time::sleep(STOCK_RETRY).await;
+                tokio::time::sleep(RECOVERY_RETRY_INTERVAL).await;
             }
         }
     };
-    let _ = stock_taken.send(());
-    // Only now, or its new calls would be taken for interrupted ones.
+    let _ = scan_done.send(());
+    // Restore the hub after the scan, or its new calls would be mistaken for interrupted ones.
     while let Err(error) = context.hub.restore(&context).await {
         tracing::error!(%error, "failed to load the contact centre's state; retrying");
-        tokio::time::sleep(STOCK_RETRY).await;
+        tokio::time::sleep(RECOVERY_RETRY_INTERVAL).await;
     }
     recovery::end_all(&context, interrupted).await;
 }

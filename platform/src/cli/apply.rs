@@ -1,4 +1,4 @@
-//! `yunling apply`: resource documents against a running server, by its admin API.
+//! `yunling apply`: applies resource documents through a running server's admin API.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 
-/// The token that a node mints for its operator, in its data folder.
+/// The file in the data directory that holds the node's generated operator token.
 const OPERATOR_TOKEN: &str = "operator.token";
 const DEFAULT_SERVER: &str = "http://127.0.0.1:8080";
 
@@ -58,23 +58,23 @@ impl Apply {
             "options": { "force": self.force, "prune": self.prune },
         });
         let url = format!("{}/api/v1/apply", server.trim_end_matches('/'));
-        let answer = super::runtime()?.block_on(send(&url, &token, self.plan, &request))?;
-        print!("{}", answer["text"].as_str().unwrap_or_default());
-        // The only time that anybody sees them, so before anything that may fail.
-        for minted in answer["minted"].as_array().into_iter().flatten() {
-            let word = |name: &str| minted[name].as_str().unwrap_or_default();
+        let response = super::runtime()?.block_on(send(&url, &token, self.plan, &request))?;
+        print!("{}", response["text"].as_str().unwrap_or_default());
+        // Generated secrets are shown only once, so print them before anything that may fail.
+        for generated in response["minted"].as_array().into_iter().flatten() {
+            let field = |name: &str| generated[name].as_str().unwrap_or_default();
             println!(
                 "{} {}: {} {} (generated, shown once)",
-                word("kind"),
-                word("key"),
-                word("name"),
-                word("secret")
+                field("kind"),
+                field("key"),
+                field("name"),
+                field("secret")
             );
         }
-        if answer["plan"]["problems"].as_array().is_some_and(|problems| !problems.is_empty()) {
+        if response["plan"]["problems"].as_array().is_some_and(|problems| !problems.is_empty()) {
             bail!("nothing was applied: fix the problems marked ✗");
         }
-        if answer["conflicts"].as_bool() == Some(true) {
+        if response["conflicts"].as_bool() == Some(true) {
             bail!(
                 "some fields were changed on both sides and keep their stored values; --force uses the files' values"
             );
@@ -96,14 +96,14 @@ impl Apply {
         Ok(settings.filter(|found| data.is_none() || data == found.data_dir.canonicalize().ok()))
     }
 
-    /// `shared` is `YUNLING_TOKEN`, where the SDKs expect a tenant's token. Unless it has the form of
-    /// an operator token, a local server's token file takes precedence over it.
-    fn operator_token(&self, data: &Path, shared: Option<String>) -> anyhow::Result<String> {
+    /// `env_token` is `YUNLING_TOKEN`, where the SDKs expect a tenant's token. Unless it has the
+    /// form of an operator token, a local server's token file takes precedence over it.
+    fn operator_token(&self, data: &Path, env_token: Option<String>) -> anyhow::Result<String> {
         if let Some(token) = self.token.as_ref().filter(|token| !token.is_empty()) {
             return Ok(token.clone());
         }
         let is_local = self.server.is_none() || self.data.is_some();
-        match shared {
+        match env_token {
             Some(token) if token.starts_with("ylo_") || !is_local => Ok(token),
             Some(token) => Ok(read_token(data).unwrap_or(token)),
             None => read_token(data),
@@ -123,22 +123,22 @@ fn server_url(settings: &Settings) -> String {
 
 async fn send(url: &str, token: &str, plan: bool, request: &Value) -> anyhow::Result<Value> {
     check_server(url)?;
-    // The request carries secrets: it goes where it was sent, and nowhere else.
+    // The request carries secrets, so use no proxy and follow no redirect.
     let client = reqwest::Client::builder()
         .no_proxy()
         .redirect(reqwest::redirect::Policy::none())
         .build()
         .context("cannot start an HTTP client")?;
-    let answer = client
+    let response = client
         .post(format!("{url}?plan={plan}"))
         .bearer_auth(token)
         .json(request)
         .send()
         .await
         .with_context(|| format!("{url} cannot be reached: is the server running? (--server)"))?;
-    let status = answer.status();
+    let status = response.status();
     let body: Value =
-        answer.json().await.with_context(|| format!("{url} returned {status} without JSON"))?;
+        response.json().await.with_context(|| format!("{url} returned {status} without JSON"))?;
     if status.is_success() {
         return Ok(body);
     }
@@ -146,10 +146,10 @@ async fn send(url: &str, token: &str, plan: bool, request: &Value) -> anyhow::Re
     bail!("{url} returned {status}: {detail}")
 }
 
-/// Secrets travel in the clear inside the request: over TLS, or on this machine.
+/// Requires HTTPS or loopback, because the request contains plaintext secrets.
 fn check_server(url: &str) -> anyhow::Result<()> {
     let parsed = url::Url::parse(url).with_context(|| format!("--server: {url:?} is not a URL"))?;
-    let on_this_machine = match parsed.host() {
+    let is_loopback = match parsed.host() {
         Some(url::Host::Domain(name)) => name == "localhost",
         Some(url::Host::Ipv4(ip)) => ip.is_loopback(),
         Some(url::Host::Ipv6(ip)) => ip.is_loopback(),
@@ -157,7 +157,7 @@ fn check_server(url: &str) -> anyhow::Result<()> {
     };
     match parsed.scheme() {
         "https" => Ok(()),
-        "http" if on_this_machine => Ok(()),
+        "http" if is_loopback => Ok(()),
         "http" => bail!("--server: {url} would send secrets unencrypted: expected https://"),
         _ => bail!("--server: expected an http or https URL, found {url}"),
     }
@@ -184,7 +184,7 @@ mod tests {
         let data = tempfile::tempdir().unwrap();
         std::fs::write(data.path().join(OPERATOR_TOKEN), "ylo_file\n").unwrap();
         let remote = Some("https://voice.example.com");
-        for (own, server, shared, expected) in [
+        for (flag_token, server, env_token, expected) in [
             (None, None, None, "ylo_file"),
             (None, None, Some("tenant"), "ylo_file"),
             (None, None, Some("ylo_shared"), "ylo_shared"),
@@ -198,10 +198,10 @@ mod tests {
                 force: false,
                 config: None,
                 server: server.map(str::to_owned),
-                token: own.map(str::to_owned),
+                token: flag_token.map(str::to_owned),
                 data: None,
             };
-            let token = apply.operator_token(data.path(), shared.map(str::to_owned));
+            let token = apply.operator_token(data.path(), env_token.map(str::to_owned));
             assert_eq!(token.unwrap(), expected);
         }
     }
@@ -218,8 +218,8 @@ mod tests {
             ("ftp://127.0.0.1/", false),
             ("voice.example.com", false),
         ];
-        for (url, may) in cases {
-            assert_eq!(check_server(url).is_ok(), may, "{url}");
+        for (url, is_allowed) in cases {
+            assert_eq!(check_server(url).is_ok(), is_allowed, "{url}");
         }
     }
 }

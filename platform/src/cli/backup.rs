@@ -1,4 +1,4 @@
-//! `yunling backup`: a node, which may be running, in one file.
+//! `yunling backup`: writes a node's data to one archive. The node may be running.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use yunling_app::ports::Clock as _;
 use yunling_app::system::backup;
-use yunling_app::system::backup::{Progress, Secrets, Target};
+use yunling_app::system::backup::{BackupSecrets, BackupTarget, Progress};
 
 use crate::clock::SystemClock;
 
@@ -27,13 +27,14 @@ impl Backup {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let settings = self.config.load()?;
         let to = match &self.to {
-            dash if dash == Path::new("-") => Target::Output,
-            file => Target::File(file.clone()),
+            dash if dash == Path::new("-") => BackupTarget::Stdout,
+            file => BackupTarget::File(file.clone()),
         };
-        let secrets = if self.with_secrets { Secrets::Included } else { Secrets::LeftOut };
-        let wanted = backup::Backup { to, secrets, now: SystemClock.now() };
-        let taken = backup::take(&settings, wanted, progress());
-        let manifest = super::runtime()?.block_on(taken)?;
+        let secrets =
+            if self.with_secrets { BackupSecrets::Included } else { BackupSecrets::LeftOut };
+        let options = backup::BackupOptions { to, secrets, now: SystemClock.now() };
+        let running = backup::create_backup(&settings, options, progress());
+        let manifest = super::runtime()?.block_on(running)?;
         if !manifest.left_out.is_empty() {
             eprintln!(
                 "not included: {}. Store them separately from this archive, and copy them into data_dir when you restore: without secret.key, no token or secret works",
@@ -44,7 +45,7 @@ impl Backup {
     }
 }
 
-/// To standard error: standard output may be the archive.
+/// Prints progress to standard error, because standard output may carry the archive.
 pub(super) fn progress() -> Progress {
     Arc::new(|line| eprintln!("{line}"))
 }

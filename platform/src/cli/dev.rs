@@ -1,4 +1,4 @@
-//! `yunling dev`: everything on this machine, offline, with something to call.
+//! `yunling dev`: an offline demo with a simulated carrier.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use yunling_assets::Packs;
 use super::serve::stop_signal;
 use crate::dev::inbox::Inbox;
 use crate::dev::network::{self, FakeNetwork};
-use crate::dev::{banner, demo, story};
+use crate::dev::{banner, demo, event_log};
 use crate::node::Node;
 use crate::roles::Roles;
 use crate::{http, logging};
@@ -38,10 +38,10 @@ impl Dev {
     }
 
     async fn serve(self) -> anyhow::Result<()> {
-        // Taken first: a port that is in use is the likeliest trouble, and nothing has started yet.
+        // Bind first: a port in use is the likeliest failure, and nothing has started yet.
         let listener = http::bind(self.http).await?;
         let address = listener.address();
-        // A wildcard is an address to listen on, not one to call.
+        // A wildcard address cannot be used in a URL.
         let url = match address.ip() {
             ip if ip.is_unspecified() => format!("http://127.0.0.1:{}", address.port()),
             _ => format!("http://{address}"),
@@ -51,17 +51,17 @@ impl Dev {
         let inbox_url = format!("{url}/dev/inbox");
         let resources = demo::write(&self.data.join("demo"), &packs, network.address, &inbox_url)?;
         let settings = settings(&self.data, address, &resources, &self.speech)?;
-        logging::start(&settings.log)?;
+        logging::init(&settings.log)?;
         let stop = stop_signal()?;
         let mut node = Box::pin(Node::start(settings, Roles::ALL)).await?;
-        let lang = story::language();
+        let lang = event_log::language();
         let zone = node.app.settings().zone.0;
         let inbox = Inbox::new(node.app.clone(), demo::WEBHOOK_SECRET.parse()?);
         let pages = crate::dev::hotline::routes(network.address).nest("/inbox", inbox.routes());
         let server = listener.serve(&node, Some(pages)).await?;
-        node.begin().await;
-        println!("{}", banner::text(&url, lang));
-        tokio::spawn(story::tell(node.watchers.clone(), lang, zone));
+        node.start_dialling().await;
+        println!("{}", banner::render(&url, lang));
+        tokio::spawn(event_log::print_events(node.watchers.clone(), lang, zone));
         stop.cancelled().await;
         println!();
         node.stop(Some(server)).await;
@@ -69,7 +69,7 @@ impl Dev {
     }
 }
 
-/// The settings that a developer does not have to write, as the file that they would be.
+/// Writes the demo's configuration file and loads it.
 fn settings(
     data: &Path,
     http: SocketAddr,
@@ -89,9 +89,9 @@ fn settings(
         "rtp": { "address": "127.0.0.1", "ports": "20000-29999" },
         "callbacks": { "allow": ["127.0.0.0/8", "::1/128"] },
         "resources": resources.iter().map(std::path::absolute).collect::<Result<Vec<_>, _>>()?,
-        // Nobody is woken by the fake network.
+        // The simulated network disturbs no real callee, so campaigns may run at any hour.
         "calls": { "drain_s": 3, "campaign_hours": { "from": "00:00", "to": "24:00" } },
-        // Whoever tries a call wants to see what was said to the network, above all when it went well.
+        // Developers want the SIP trace of successful calls too.
         "sip_trace": { "keep": "all" },
         "speech": speech,
         "log": { "filter": "warn" },

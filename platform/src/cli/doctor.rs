@@ -1,4 +1,4 @@
-//! `yunling doctor`: what is wrong with this node, and what to do.
+//! `yunling doctor`: diagnoses this node and suggests fixes.
 
 use clap::Args;
 
@@ -19,20 +19,20 @@ pub(super) struct Doctor {
 
 impl Doctor {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let report = super::runtime()?.block_on(doctor::examine(&self.config.path));
+        let report = super::runtime()?.block_on(doctor::run_checks(&self.config.path));
         if self.json {
-            println!("{:#}", report.json());
+            println!("{:#}", report.to_json());
         } else {
-            print!("{}", report.text(self.lang.unwrap_or_else(of_locale)));
+            print!("{}", report.to_text(self.lang.unwrap_or_else(locale_language)));
         }
-        anyhow::ensure!(report.is_well(), "some checks failed: see FAIL above");
+        anyhow::ensure!(report.is_healthy(), "some checks failed: see FAIL above");
         Ok(())
     }
 }
 
-/// In the order of POSIX: the first that is set and not empty counts.
-fn of_locale() -> Language {
-    let set = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
-    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(set);
-    Language::of_locale(&locale.unwrap_or_default())
+/// Uses the first non-empty locale variable, in POSIX order.
+fn locale_language() -> Language {
+    let non_empty_var = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(non_empty_var);
+    Language::from_locale(&locale.unwrap_or_default())
 }

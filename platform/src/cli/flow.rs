@@ -1,4 +1,4 @@
-//! `yunling flow test`
+//! `yunling flow test`: runs scenarios against IVR flows.
 
 use std::path::PathBuf;
 
@@ -25,7 +25,7 @@ impl Flow {
         let tenants = documents::load_without_secrets(&file)?;
         let name = path.display().to_string();
         let text = std::fs::read_to_string(&path).with_context(|| format!("cannot read {name}"))?;
-        let outcomes = scenarios::run(&name, &text, &tenants)?;
+        let outcomes = scenarios::run_scenarios(&name, &text, &tenants)?;
         for outcome in &outcomes {
             println!(
                 "{} {}",
@@ -78,8 +78,9 @@ mod tests {
             let text = format!(
                 "scenarios:\n- {{ name: n, flow: main, at: '2027-01-04T02:00:00Z', {rest} }}"
             );
-            let failure =
-                scenarios::run("s.yaml", &text, &tenants).unwrap()[0].failures[0].to_string();
+            let failure = scenarios::run_scenarios("s.yaml", &text, &tenants).unwrap()[0].failures
+                [0]
+            .to_string();
             assert!(failure.starts_with("s.yaml:2:") && failure.contains(expected), "{failure}");
         }
     }

@@ -77,7 +77,7 @@ impl Init {
             );
             return runtime.block_on(self.create_operator());
         }
-        write_new(path, &self.values.yaml()?)
+        write_new(path, &self.values.to_yaml()?)
             .with_context(|| format!("cannot write {}", path.display()))?;
         let outcome = runtime.block_on(self.create_operator());
         if outcome.is_err() {
@@ -98,14 +98,14 @@ impl Init {
             "the database already has an operator: use `yunling reset-password` to regain access, \
              or --data for a separate installation"
         );
-        let (password, shown) = operator::new_password();
-        let caller = Operator::proven(operator::ACTOR);
+        let (password, password_text) = operator::new_password();
+        let caller = Operator::authenticated(operator::ACTOR);
         users::create_operator(&app, &caller, &self.email, password).await?;
         operator::close(app).await;
 
         let file = self.config.path.display();
         println!("Config:   {file}\nConsole:  {}", settings.public_url());
-        println!("Operator: {}\nPassword: {shown}\n", self.email);
+        println!("Operator: {}\nPassword: {password_text}\n", self.email);
         if settings.rtp.address.is_loopback() {
             println!(
                 "To reach a carrier, set sip.listen and rtp.address in {file} to this machine's IP address."
@@ -117,8 +117,8 @@ impl Init {
 }
 
 impl Values {
-    /// The text of the configuration file. Values are written as JSON, which is valid YAML.
-    fn yaml(&self) -> anyhow::Result<String> {
+    /// Renders the configuration file. Values are written as JSON, which is valid YAML.
+    fn to_yaml(&self) -> anyhow::Result<String> {
         let address = self.address.unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST));
         let listen = self.http.unwrap_or(SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8080));
         ensure!(
@@ -169,15 +169,16 @@ impl Values {
 
 /// Options are relative to the working directory, but paths in the file are relative to the file.
 fn absolute(path: &Path) -> anyhow::Result<String> {
-    let whole = std::path::absolute(path)?;
-    let text = whole.to_str().with_context(|| format!("{} is not valid UTF-8", path.display()))?;
+    let resolved = std::path::absolute(path)?;
+    let text =
+        resolved.to_str().with_context(|| format!("{} is not valid UTF-8", path.display()))?;
     Ok(text.to_owned())
 }
 
 /// Only the owner can read the file: a database URL may contain a password.
 fn write_new(path: &Path, text: &str) -> std::io::Result<()> {
-    if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder)?;
+    if let Some(dir) = path.parent() {
+        std::fs::create_dir_all(dir)?;
     }
     let mut file = std::fs::File::options().write(true).create_new(true).mode(0o600).open(path)?;
     file.write_all(text.as_bytes())
@@ -191,7 +192,7 @@ mod tests {
     use super::*;
 
     fn read(values: &Values) -> Settings {
-        Settings::from_text("yunling.yaml", &values.yaml().unwrap(), Path::new("/srv")).unwrap()
+        Settings::from_text("yunling.yaml", &values.to_yaml().unwrap(), Path::new("/srv")).unwrap()
     }
 
     #[test]
@@ -226,7 +227,7 @@ mod tests {
             (Values { address: "0.0.0.0".parse().ok(), ..Values::default() }, "--public-address"),
             (Values { http: "0.0.0.0:80".parse().ok(), ..Values::default() }, "--public-url"),
         ] {
-            assert!(values.yaml().unwrap_err().to_string().contains(option));
+            assert!(values.to_yaml().unwrap_err().to_string().contains(option));
         }
     }
 }

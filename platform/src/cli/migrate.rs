@@ -1,10 +1,10 @@
-//! `yunling migrate`: the schema brought up to date by the operator's word.
+//! `yunling migrate`: applies pending migrations on demand.
 
 use anyhow::Context as _;
 use clap::Args;
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
-use yunling_store::{Migrate as WhoMigrates, OpenOptions, Store};
+use yunling_store::{Migrate as MigrationMode, OpenOptions, Store};
 use yunling_workers::tables;
 
 use crate::clock::SystemClock;
@@ -35,7 +35,7 @@ async fn plan(settings: &Settings) -> anyhow::Result<()> {
     for name in &state.pending {
         println!("  {name}");
     }
-    // The job library's tables can be looked at only where ours are as they should be.
+    // The job library's tables can be inspected only once our schema is up to date.
     if state.pending.is_empty() {
         let store = open(settings).await?;
         let pending = tables::pending(&store).await;
@@ -48,7 +48,7 @@ async fn plan(settings: &Settings) -> anyhow::Result<()> {
 }
 
 async fn apply(settings: &Settings) -> anyhow::Result<()> {
-    let copies = settings.copies(SystemClock.now());
+    let copies = settings.migration_backups(SystemClock.now());
     let before = Store::migrate(&settings.database.url, copies).await?;
     for name in &before.pending {
         println!("applied {name}");
@@ -61,8 +61,8 @@ async fn apply(settings: &Settings) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Opens what is up to date already.
+/// Opens the store without migrating it.
 async fn open(settings: &Settings) -> anyhow::Result<Store> {
-    let options = OpenOptions { migrate: WhoMigrates::Manual, ..OpenOptions::default() };
+    let options = OpenOptions { migrate: MigrationMode::Manual, ..OpenOptions::default() };
     Ok(Store::open(&settings.database.url, options).await?)
 }

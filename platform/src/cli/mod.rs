@@ -63,10 +63,10 @@ enum Command {
 }
 
 impl Cli {
-    /// Carries out the command.
+    /// Runs the command.
     ///
     /// # Errors
-    /// Whatever stopped it, with what was being done; `main` prints it.
+    /// Returns the failure with its context, which `main` prints.
     pub fn run(self) -> anyhow::Result<()> {
         match self.command {
             Command::Dev(command) => command.run(),
@@ -88,7 +88,7 @@ impl Cli {
     }
 }
 
-/// One runtime per process; made here, because some commands need none.
+/// Builds the Tokio runtime. Commands call this themselves, because some need none.
 fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
     Ok(tokio::runtime::Builder::new_multi_thread().enable_all().build()?)
 }

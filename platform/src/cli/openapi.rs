@@ -1,4 +1,5 @@
-//! `yunling openapi`: the committed documents are made with it, and drift is found with it.
+//! `yunling openapi`: prints the API documents. Used to generate the committed copies and to detect
+//! drift.
 
 use clap::Args;
 

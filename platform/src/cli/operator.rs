@@ -1,10 +1,10 @@
-//! What `init` and `reset-password` share: the password and direct access to the database.
+//! Password and database helpers shared by `init` and `reset-password`.
 
 use anyhow::Context as _;
 use yunling_app::App;
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::Random as _;
-use yunling_app::secrets::{Keyring, Plain};
+use yunling_app::secrets::{Keyring, PlainSecret};
 use yunling_store::{OpenOptions, Store};
 
 use crate::clock::SystemRandom;
@@ -15,16 +15,16 @@ const PASSWORD_VARIABLE: &str = "YUNLING_OPERATOR_PASSWORD";
 /// The actor in the audit log.
 pub(super) const ACTOR: &str = "command line";
 
-/// The password to set, and the text that tells the user about it.
-pub(super) fn new_password() -> (Plain, String) {
+/// Returns the password to set and the text to print for it.
+pub(super) fn new_password() -> (PlainSecret, String) {
     if let Some(given) = std::env::var(PASSWORD_VARIABLE).ok().filter(|given| !given.is_empty()) {
-        return (Plain::new(given), format!("the value of {PASSWORD_VARIABLE}"));
+        return (PlainSecret::new(given), format!("the value of {PASSWORD_VARIABLE}"));
     }
     let mut bytes = [0; 12];
     SystemRandom.fill(&mut bytes);
     let password = hex::encode(bytes);
-    let shown = format!("{password} (shown only once)");
-    (Plain::new(password), shown)
+    let password_text = format!("{password} (shown only once)");
+    (PlainSecret::new(password), password_text)
 }
 
 /// Opens the database. Creates `secret.key` if it is missing.
@@ -33,10 +33,11 @@ pub(super) async fn open(settings: &Settings, options: OpenOptions) -> anyhow::R
     let store = Box::pin(Store::open(&settings.database.url, options))
         .await
         .context("database.url: cannot open the database")?;
-    Box::pin(offline::assemble(settings, keyring, store)).await
+    Box::pin(offline::build_app(settings, keyring, store)).await
 }
 
-/// A failure here must not hide a password that is already committed.
+/// Closes the database. A failure is only a warning, so that it cannot hide a password that is
+/// already committed.
 pub(super) async fn close(app: App) {
     if let Err(error) = app.store().clone().close().await {
         eprintln!("warning: failed to close the database: {error}");

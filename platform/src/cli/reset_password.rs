@@ -40,10 +40,10 @@ impl ResetPassword {
         // A server of an older release may be running on this database.
         let options = OpenOptions { migrate: Migrate::Manual, ..OpenOptions::default() };
         let app = operator::open(settings, options).await?;
-        let (caller, email) = (Operator::proven(operator::ACTOR), &self.email);
-        let (password, shown) = operator::new_password();
+        let (caller, email) = (Operator::authenticated(operator::ACTOR), &self.email);
+        let (password, password_text) = operator::new_password();
         users::set_operator_password(&app, &caller, email, password).await?;
-        println!("Operator: {email}\nPassword: {shown}");
+        println!("Operator: {email}\nPassword: {password_text}");
         if self.disable_2fa {
             users::remove_operators_second_factor(&app, &caller, email.as_str()).await?;
             println!("Two-factor authentication is off.");

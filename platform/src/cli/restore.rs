@@ -1,11 +1,11 @@
-//! `yunling restore`: a node put back from the file that `yunling backup` wrote.
+//! `yunling restore`: restores a node from a `yunling backup` archive.
 
 use std::path::PathBuf;
 
 use clap::Args;
 use yunling_app::ports::Clock as _;
 use yunling_app::system::backup;
-use yunling_app::system::backup::Queued;
+use yunling_app::system::backup::QueuedCalls;
 
 use super::backup::progress;
 use crate::clock::SystemClock;
@@ -30,14 +30,14 @@ pub(super) struct Restore {
 impl Restore {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let settings = self.config.load()?;
-        let queued = if self.dial_queued { Queued::Dial } else { Queued::Hold };
-        let wanted = backup::Restore {
+        let queued = if self.dial_queued { QueuedCalls::Dial } else { QueuedCalls::Hold };
+        let options = backup::RestoreOptions {
             from: self.from,
-            over_existing: self.force,
+            overwrite: self.force,
             queued,
             now: SystemClock.now(),
         };
-        let restoring = backup::restore(&settings, wanted, progress());
+        let restoring = backup::restore(&settings, options, progress());
         let restored = super::runtime()?.block_on(restoring)?;
         let manifest = &restored.manifest;
         println!(
@@ -52,8 +52,8 @@ impl Restore {
                 restored.held
             );
         }
-        for folder in &restored.aside {
-            println!("previous data: {}", folder.display());
+        for dir in &restored.aside {
+            println!("previous data: {}", dir.display());
         }
         if restored.key_is_missing {
             println!(

@@ -1,4 +1,4 @@
-//! `yunling serve`: a node as its configuration says.
+//! `yunling serve`: runs a node.
 
 use std::net::SocketAddr;
 
@@ -11,10 +11,10 @@ use yunling_app::config::settings::Settings;
 use yunling_app::config::yaml::Parsed;
 use yunling_domain::NodeNumber;
 
-use crate::certificates::Certificates;
+use crate::certificates::CertificateWatcher;
 use crate::node::Node;
 use crate::roles::Roles;
-use crate::telemetry::{Export, Traces};
+use crate::telemetry::{TraceExporter, Traces};
 use crate::{http, logging, placeholders, systemd};
 
 /// Start the server.
@@ -37,11 +37,11 @@ impl Serve {
             settings.node = Parsed(node);
         }
         let traces = Traces::prepare(&settings.telemetry, settings.node.0)?;
-        let export = logging::start_with(&settings.log, traces)?;
+        let export = logging::init_with_traces(&settings.log, traces)?;
         super::runtime()?.block_on(async {
-            let exporting = export.map(Export::run);
+            let exporting = export.map(TraceExporter::start);
             let served = Box::pin(serve(settings, self.roles)).await;
-            // Behind everything that ends spans.
+            // Stopped last, after everything that ends spans.
             if let Some(exporting) = exporting {
                 exporting.stop().await;
             }
@@ -52,9 +52,9 @@ impl Serve {
 
 async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let stop = stop_signal()?;
-    let certificates = Certificates::new(&settings)?;
+    let certificates = CertificateWatcher::new(&settings)?;
     let tls = settings.http.tls.as_ref().map(http::load_tls).transpose()?;
-    // Bound before anything is dialled: a port that is in use is the likeliest trouble.
+    // Bind before dialling anything: a port in use is the likeliest failure.
     let listener = bind("http.listen", settings.http.listen, roles).await?;
     let listener = listener.map(|listener| listener.with_tls(tls.clone()));
     let metrics_listener = match settings.http.metrics_listen.as_deref() {
@@ -62,7 +62,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
         None => None,
     };
     let mut node = Box::pin(Node::start(settings, roles)).await?;
-    node.start_chore(certificates.watch(node.app.settings().clone(), tls, node.switch.clone()));
+    node.spawn_task(certificates.watch(node.app.settings().clone(), tls, node.switch.clone()));
     let server = match listener {
         Some(listener) if roles.api => Some(listener.serve(&node, None).await?),
         Some(listener) => Some(listener.serve_health(&node).await),
@@ -75,12 +75,12 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     for placeholder in placeholders::find(&node.app) {
         tracing::warn!("sample value in use, replace it: {placeholder}");
     }
-    node.begin().await;
+    node.start_dialling().await;
     tracing::info!(node = %node.app.settings().node.0, version = env!("CARGO_PKG_VERSION"), "ready");
     systemd::notify("READY=1");
     tokio::select! {
         () = stop.cancelled() => {}
-        () = node.lost.cancelled() => {}
+        () = node.lease_lost.cancelled() => {}
     }
     systemd::notify("STOPPING=1");
     tracing::info!(calls = node.live_calls(), "shutting down: waiting for active calls to end");
@@ -98,7 +98,8 @@ async fn bind(
 ) -> anyhow::Result<Option<http::Listener>> {
     match http::bind_for(key, address).await {
         Ok(listener) => Ok(Some(listener)),
-        // Nobody sends such a node requests: beside another on one machine it does without.
+        // A node without the `api` role can run without a listener, such as beside another node on
+        // the same machine.
         Err(error) if !roles.api => {
             tracing::warn!(error = format!("{error:#}"), "failed to serve health and metrics");
             Ok(None)
@@ -107,7 +108,7 @@ async fn bind(
     }
 }
 
-/// Cancelled by SIGTERM or SIGINT; a second one ends the process at once.
+/// Returns a token that SIGTERM or SIGINT cancels. A second signal exits the process at once.
 pub(super) fn stop_signal() -> anyhow::Result<CancellationToken> {
     let mut terminate = signal(SignalKind::terminate()).context("cannot listen for SIGTERM")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("cannot listen for SIGINT")?;

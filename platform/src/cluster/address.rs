@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use tokio::net::UdpSocket;
 use yunling_app::config::settings::Settings;
 
-/// `bound` is the address of `http.listen`, with its real port.
+/// Returns this node's URL. `bound` is the address of `http.listen`, with its real port.
 pub(crate) async fn node_url(settings: &Settings, bound: SocketAddr) -> String {
     if let Some(url) = &settings.http.node_url {
         return url.origin().ascii_serialization();

@@ -1,4 +1,4 @@
-//! Which node runs each account's contact centre: its *home*. One node has the whole ACD, so
+//! Assigns each account's contact centre to a node, its *home*. One node runs the whole ACD, so
 //! there is one queue order and no agent is offered two calls.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,7 +7,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use serde::{Deserialize, Serialize};
 use yunling_domain::AccountId;
 use yunling_store::StoreError;
-use yunling_store::cluster_state::Shared;
+use yunling_store::cluster_state::SharedDocument;
 
 use super::Cluster;
 
@@ -15,29 +15,37 @@ use super::Cluster;
 pub(crate) struct Home {
     pub(crate) node: String,
     /// The agents that a former home still serves while its calls end, by process.
-    pub(crate) kept: BTreeMap<String, BTreeSet<String>>,
+    #[serde(rename = "kept")]
+    pub(crate) retained_agents: BTreeMap<String, BTreeSet<String>>,
 }
 
-impl Shared for Home {
+impl SharedDocument for Home {
     const KIND: &'static str = "centre";
 }
 
 impl Cluster {
-    /// An account's home at the last refresh, unless that node is dead.
+    /// Returns an account's home as of the last refresh, unless that node is dead.
     pub(crate) fn home(&self, account: &AccountId) -> Option<Home> {
         let mut home = self.homes.read().get(account.as_str()).cloned()?;
-        home.kept.retain(|process, _| self.may_be_running(process));
-        self.can_hold(&home.node).then_some(home)
+        home.retained_agents.retain(|process, _| self.may_be_running(process));
+        self.can_be_home(&home.node).then_some(home)
     }
 
-    /// The node that serves an agent, or else the account.
-    pub(crate) fn holder(&self, account: &AccountId, agent: Option<&str>) -> Option<String> {
-        let Home { node, kept } = self.home(account)?;
-        let keeper = kept.iter().find(|(_, kept)| agent.is_some_and(|agent| kept.contains(agent)));
-        Some(keeper.and_then(|(process, _)| process.split(':').next()).unwrap_or(&node).to_owned())
+    /// Returns the node that serves `agent`, or else the account's home.
+    pub(crate) fn serving_node(&self, account: &AccountId, agent: Option<&str>) -> Option<String> {
+        let Home { node, retained_agents: retained } = self.home(account)?;
+        let former_home = retained
+            .iter()
+            .find(|(_, retained)| agent.is_some_and(|agent| retained.contains(agent)));
+        Some(
+            former_home
+                .and_then(|(process, _)| process.split(':').next())
+                .unwrap_or(&node)
+                .to_owned(),
+        )
     }
 
-    fn can_hold(&self, node: &str) -> bool {
+    fn can_be_home(&self, node: &str) -> bool {
         if self.is_own(node) {
             return self.profile.lock().has_centre;
         }
@@ -51,7 +59,9 @@ impl Cluster {
         let own = self.profile.lock().clone();
         let own = (own.has_centre && !own.is_draining).then_some(&self.node);
         let peers = self.peers.read();
-        let others = peers.iter().filter(|peer| peer.open().is_some_and(|open| open.has_centre));
+        let others = peers
+            .iter()
+            .filter(|peer| peer.available_profile().is_some_and(|available| available.has_centre));
         let rank = |node: &&String| {
             let mut hasher = DefaultHasher::new();
             (account.as_str(), node).hash(&mut hasher);
@@ -64,7 +74,7 @@ impl Cluster {
     pub(crate) async fn assign(&self, account: &AccountId) -> Result<(), StoreError> {
         self.refresh().await?;
         let seen = self.homes.read().get(account.as_str()).cloned().unwrap_or_default().node;
-        let Some(node) = self.candidate(account).filter(|_| !self.can_hold(&seen)) else {
+        let Some(node) = self.candidate(account).filter(|_| !self.can_be_home(&seen)) else {
             return Ok(());
         };
         self.change_home(account, |home| {
@@ -75,7 +85,7 @@ impl Cluster {
         .await
     }
 
-    /// Moves a home from this node to another. This process goes on serving `agents`.
+    /// Moves a home from this node to another. This process continues to serve `agents`.
     pub(crate) async fn hand_over(
         &self,
         account: &AccountId,
@@ -85,24 +95,24 @@ impl Cluster {
         self.change_home(account, |home| {
             if self.is_own(&home.node) {
                 to.clone_into(&mut home.node);
-                home.kept.retain(|process, _| self.may_be_running(process));
-                home.kept.insert(self.process.clone(), agents.clone());
+                home.retained_agents.retain(|process, _| self.may_be_running(process));
+                home.retained_agents.insert(self.process.clone(), agents.clone());
             }
         })
         .await
     }
 
-    /// Leaves all agents to the home, except for these.
-    pub(crate) async fn keep_only(
+    /// Releases this process's agents to the home, except for `agents`.
+    pub(crate) async fn retain_agents(
         &self,
         account: &AccountId,
         agents: &BTreeSet<String>,
     ) -> Result<(), StoreError> {
         self.change_home(account, |home| {
-            if let Some(kept) = home.kept.get_mut(&self.process) {
-                kept.retain(|agent| agents.contains(agent));
+            if let Some(retained) = home.retained_agents.get_mut(&self.process) {
+                retained.retain(|agent| agents.contains(agent));
             }
-            home.kept.retain(|_, kept| !kept.is_empty());
+            home.retained_agents.retain(|_, retained| !retained.is_empty());
         })
         .await
     }
@@ -112,7 +122,7 @@ impl Cluster {
         account: &AccountId,
         change: impl FnMut(&mut Home),
     ) -> Result<(), StoreError> {
-        let _no_refresh_meanwhile = self.refreshing.lock().await;
+        let _guard = self.refreshing.lock().await;
         let home = self.state.update(account.as_str(), change).await?;
         self.homes.write().insert(account.to_string(), home);
         Ok(())

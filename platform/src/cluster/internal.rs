@@ -22,10 +22,10 @@ use crate::calls::Hub;
 
 /// The largest datagram, in base64.
 const MAX_BODY_BYTES: usize = 96 * 1024;
-/// A list is returned without a node's phases rather than wait longer.
+/// After this long, a list is returned without that node's phases.
 const PHASES_TIMEOUT: Duration = Duration::from_secs(2);
 
-type StoryRequest = (AccountId, ConversationId);
+type EventLogRequest = (AccountId, ConversationId);
 type PhasesRequest = (AccountId, Vec<ConversationId>);
 type Phases = Vec<(ConversationId, ConversationPhase)>;
 
@@ -35,7 +35,7 @@ pub(crate) struct Datagram {
     pub(crate) account: AccountId,
     pub(crate) agent: Option<String>,
     pub(crate) call_id: String,
-    /// Whether it starts a call or registration, rather than following one.
+    /// Whether it starts a call or registration, rather than continuing one.
     pub(crate) is_initial: bool,
     pub(crate) source: SocketAddr,
     base64: String,
@@ -65,7 +65,7 @@ impl Datagram {
 pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
     let Some(hub) = hub else { return routes };
     routes
-        .at("/internal/story", post(story))
+        .at("/internal/story", post(event_log))
         .at("/internal/phases", post(phases))
         .at("/internal/sip", post(sip).data(Arc::clone(hub)))
 }
@@ -81,13 +81,13 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, StatusCode> {
 }
 
 #[handler]
-async fn story(
+async fn event_log(
     request: &Request,
     body: Body,
     app: Data<&App>,
 ) -> poem::Result<Json<Option<Vec<ConversationEvent>>>> {
-    let (account, conversation): StoryRequest = read(request, body).await?;
-    Ok(Json(app.live_stories().events(&account, &conversation)))
+    let (account, conversation): EventLogRequest = read(request, body).await?;
+    Ok(Json(app.live_event_logs().events(&account, &conversation)))
 }
 
 #[handler]
@@ -119,7 +119,7 @@ impl Cluster {
     }
 }
 
-pub(super) async fn story_of(
+pub(super) async fn fetch_event_log(
     cluster: &Cluster,
     node: &str,
     account: &AccountId,
@@ -129,15 +129,15 @@ pub(super) async fn story_of(
     cluster.post(node, "/internal/story", body).await?.json().await.ok()?
 }
 
-pub(super) async fn phases_of(
+pub(super) async fn fetch_phases(
     cluster: &Cluster,
     node: &str,
     account: &AccountId,
     conversations: &[&ConversationId],
 ) -> Option<Phases> {
     let body = serde_json::to_vec(&(account, conversations)).ok()?;
-    let asked = async { cluster.post(node, "/internal/phases", body).await?.json().await.ok() };
-    tokio::time::timeout(PHASES_TIMEOUT, asked).await.ok()?
+    let request = async { cluster.post(node, "/internal/phases", body).await?.json().await.ok() };
+    tokio::time::timeout(PHASES_TIMEOUT, request).await.ok()?
 }
 
 #[cfg(test)]
@@ -147,8 +147,8 @@ mod tests {
 
     use super::*;
 
-    /// Whether the body is accepted. If so, passing it on to another node must not change it.
-    fn is_read<T: DeserializeOwned + Serialize>(body: &[u8]) -> bool {
+    /// Returns whether the body parses. If so, asserts that it survives a round trip.
+    fn round_trips<T: DeserializeOwned + Serialize>(body: &[u8]) -> bool {
         let write = |value: &T| serde_json::to_vec(value).expect("a request is JSON");
         let Ok(written) = parse::<T>(body).map(|value| write(&value)) else { return false };
         assert_eq!(parse::<T>(&written).map(|value| write(&value)), Ok(written));
@@ -156,27 +156,33 @@ mod tests {
     }
 
     #[test]
-    fn any_body_is_read_or_refused() {
+    fn any_body_is_parsed_or_refused() {
         let datagram = json!({
             "account": "AC1", "agent": "1001", "call_id": "a@b", "is_initial": true,
             "source": "192.0.2.1:5060", "base64": STANDARD.encode("INVITE sip:1@a SIP/2.0\r\n\r\n"),
         });
         let seeds = [datagram, json!(["AC1", "CV1"]), json!(["AC1", ["CV1", "CV2"]])];
         let seeds = seeds.map(|seed| seed.to_string().into_bytes());
-        assert!(is_read::<Datagram>(&seeds[0]));
-        assert!(is_read::<StoryRequest>(&seeds[1]) && is_read::<PhasesRequest>(&seeds[2]));
+        assert!(round_trips::<Datagram>(&seeds[0]));
+        assert!(
+            round_trips::<EventLogRequest>(&seeds[1]) && round_trips::<PhasesRequest>(&seeds[2])
+        );
         let target = Target {
             name: "internal_bodies",
-            run_by: "test -p yunling --lib cluster::internal",
+            cargo_args: "test -p yunling --lib cluster::internal",
             seeds: seeds.to_vec(),
-            words: &["null", "[[", "\"\",", "==", "[::1]:0", ":65536", "\\ud800"],
-            longest: MAX_BODY_BYTES,
+            dictionary: &["null", "[[", "\"\",", "==", "[::1]:0", ":65536", "\\ud800"],
+            max_len: MAX_BODY_BYTES,
             limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 128 },
         };
         target.run(|body| {
             let is_empty = parse::<Datagram>(body).map(|datagram| datagram.bytes().is_empty());
-            let kinds = [is_read::<Datagram>, is_read::<StoryRequest>, is_read::<PhasesRequest>];
-            (is_empty.ok(), kinds.map(|is_read| is_read(body)))
+            let kinds = [
+                round_trips::<Datagram>,
+                round_trips::<EventLogRequest>,
+                round_trips::<PhasesRequest>,
+            ];
+            (is_empty.ok(), kinds.map(|check| check(body)))
         });
     }
 }

@@ -1,7 +1,8 @@
-//! This node among the others on one PostgreSQL database: who is running, and how to reach them.
+//! Tracks the other nodes that share the PostgreSQL database: which are running, and how to reach
+//! them.
 //!
-//! There is no membership protocol. Each node renews its lease and publishes a profile, and reads
-//! the others' twice a second.
+//! There is no membership protocol. Each node renews its lease, publishes a profile, and reads
+//! those of the other nodes twice a second.
 
 mod address;
 pub(crate) mod forward;
@@ -16,7 +17,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, RwLock};
 use yunling_app::App;
-use yunling_app::ports::{Clock as _, ConversationPhase, Nodes, Pending};
+use yunling_app::ports::{Clock as _, ConversationPhase, Nodes, PortFuture};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::cluster_state::ClusterState;
@@ -28,14 +29,14 @@ use self::peers::Peers;
 pub(crate) use self::peers::Profile;
 use crate::clock::SystemClock;
 
-const POLL: Duration = Duration::from_millis(500);
-/// By then every running node has read a change of this one's profile.
-pub(crate) const NOTICE: Duration = Duration::from_millis(1_200);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The time within which every running node reads a change to this node's profile.
+pub(crate) const PROPAGATION_DELAY: Duration = Duration::from_millis(1_200);
 
 pub(crate) struct Cluster {
     pub(crate) state: ClusterState,
     node: String,
-    /// This run of the node. What an earlier run held is void.
+    /// Identifies this run of the node. Anything held by an earlier run is void.
     pub(crate) process: String,
     profile: Mutex<Profile>,
     peers: RwLock<Peers>,
@@ -47,13 +48,13 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// `None` on SQLite.
+    /// Joins the cluster. Returns `None` on SQLite.
     pub(crate) async fn join(
         app: &App,
         started_at: Micros,
         has_calls: bool,
     ) -> anyhow::Result<Option<Arc<Self>>> {
-        let Some(state) = ClusterState::of(app.store()) else { return Ok(None) };
+        let Some(state) = ClusterState::from_store(app.store()) else { return Ok(None) };
         let node = app.settings().node.0.to_string();
         let process = peers::process_name(&node, started_at);
         let has_centre = has_calls && app.settings().calls.contact_centre;
@@ -75,10 +76,10 @@ impl Cluster {
         Ok(Some(cluster))
     }
 
-    /// Refreshes until it is dropped.
+    /// Refreshes periodically until the future is dropped.
     pub(crate) async fn watch(self: Arc<Self>) {
         loop {
-            tokio::time::sleep(POLL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             if let Err(error) = self.refresh().await {
                 tracing::debug!(%error, "failed to read the cluster's state");
             } else if self.peers.read().iter().any(peers::Peer::may_hold_locks) {
@@ -87,8 +88,9 @@ impl Cluster {
         }
     }
 
-    /// A node that is cut off in a transaction keeps its locks. Every writer that needs one stops,
-    /// and its heartbeat with it, so the healthy nodes would declare each other dead.
+    /// Ends stalled transactions. A node that is cut off in mid-transaction holds its locks, which
+    /// blocks the other nodes' writers and heartbeats, so healthy nodes would declare each other
+    /// dead.
     async fn release_locks(&self) {
         match self.state.end_stalled_sessions().await {
             Ok(0) => {}
@@ -98,21 +100,23 @@ impl Cluster {
     }
 
     /// Changes what the next refresh publishes about this node.
-    pub(crate) fn describe(&self, change: impl FnOnce(&mut Profile)) {
+    pub(crate) fn update_profile(&self, change: impl FnOnce(&mut Profile)) {
         change(&mut self.profile.lock());
     }
 
-    /// Publishes this node's profile if it has changed, and reads the others' and the homes.
+    /// Publishes this node's profile if it has changed, and reads the other nodes' profiles and the
+    /// homes.
     pub(crate) async fn refresh(&self) -> Result<(), StoreError> {
-        let _one_at_a_time = self.refreshing.lock().await;
-        // Homes first: a node that they name has had its lease since before.
+        let _guard = self.refreshing.lock().await;
+        // Read homes first, so that every node they name is in the leases read below.
         let homes = self.state.all::<Home>().await?;
         let profiles: HashMap<String, Profile> = self.state.all().await?.into_iter().collect();
         let own = self.profile.lock().clone();
         if profiles.get(&self.node) != Some(&own) {
             self.state.update(&self.node, |stored: &mut Profile| stored.clone_from(&own)).await?;
         }
-        let rows = tokio::time::timeout(peers::SILENT, lease::list(self.state.connection())).await;
+        let rows =
+            tokio::time::timeout(peers::DEAD_AFTER, lease::list(self.state.connection())).await;
         let rows = rows.map_err(|_| StoreError::Statement("timed out".to_owned()))??;
         self.peers.write().observe(rows, profiles, SystemClock.now(), Instant::now());
         *self.homes.write() = homes.into_iter().collect();
@@ -142,10 +146,11 @@ impl Cluster {
         self.peers.read().is_cut_off(Instant::now())
     }
 
-    /// The other nodes that have the `calls` role, dead ones included until their takeover.
+    /// Returns the other nodes with the `calls` role, including dead ones until they are taken
+    /// over.
     pub(crate) fn diallers(&self) -> Vec<Dialler> {
         let peers = self.peers.read();
-        let diallers = peers.iter().filter(|peer| peer.dials()).map(|peer| Dialler {
+        let diallers = peers.iter().filter(|peer| peer.has_calls_role()).map(|peer| Dialler {
             node: peer.node.clone(),
             process: peer.process.clone(),
             is_live: peer.is_live(),
@@ -154,7 +159,7 @@ impl Cluster {
         diallers.collect()
     }
 
-    /// Whether a process had a lease at the last refresh, and was not dead.
+    /// Whether a process had a lease and was not dead at the last refresh.
     pub(crate) fn may_be_running(&self, process: &str) -> bool {
         process == self.process || self.peers.read().may_be_running(process)
     }
@@ -179,13 +184,15 @@ impl Nodes for Cluster {
     }
 
     fn forward(&self, node: &str) -> bool {
-        self.url(node).is_some() && forward::request_for(node)
+        self.url(node).is_some() && forward::request_forward(node)
     }
 
     fn dialler(&self) -> Option<String> {
         let peers = self.peers.read();
-        let open = peers.iter().filter(|peer| peer.open().is_some_and(|open| open.has_calls));
-        open.min_by_key(|peer| peer.silent_for).map(|peer| peer.node.clone())
+        let available = peers
+            .iter()
+            .filter(|peer| peer.available_profile().is_some_and(|available| available.has_calls));
+        available.min_by_key(|peer| peer.silent_for).map(|peer| peer.node.clone())
     }
 
     fn knows_operator_token(&self, digest: &[u8]) -> bool {
@@ -198,35 +205,35 @@ impl Nodes for Cluster {
         &'a self,
         account: &'a AccountId,
         agent: Option<&'a str>,
-    ) -> Pending<'a, Result<Option<String>, StoreError>> {
+    ) -> PortFuture<'a, Result<Option<String>, StoreError>> {
         Box::pin(async move {
-            // A node that forwards to us knows something that we may not have read yet.
+            // A node that forwards to us may have seen a newer home than we have.
             let is_current = |node: &String| self.is_own(node) || forward::hops() == 0;
-            match self.holder(account, agent).filter(is_current) {
+            match self.serving_node(account, agent).filter(is_current) {
                 Some(node) if !self.is_cut_off() => Ok(Some(node)),
-                _ => self.assign(account).await.map(|()| self.holder(account, agent)),
+                _ => self.assign(account).await.map(|()| self.serving_node(account, agent)),
             }
         })
     }
 
-    fn story<'a>(
+    fn event_log<'a>(
         &'a self,
         node: &'a str,
         account: &'a AccountId,
         conversation: &'a ConversationId,
-    ) -> Pending<'a, Option<Vec<ConversationEvent>>> {
-        Box::pin(internal::story_of(self, node, account, conversation))
+    ) -> PortFuture<'a, Option<Vec<ConversationEvent>>> {
+        Box::pin(internal::fetch_event_log(self, node, account, conversation))
     }
 
     fn phases<'a>(
         &'a self,
         account: &'a AccountId,
         by_node: HashMap<&'a str, Vec<&'a ConversationId>>,
-    ) -> Pending<'a, Vec<(ConversationId, ConversationPhase)>> {
-        let asked = by_node.into_iter().map(move |(node, conversations)| async move {
-            internal::phases_of(self, node, account, &conversations).await
+    ) -> PortFuture<'a, Vec<(ConversationId, ConversationPhase)>> {
+        let requests = by_node.into_iter().map(move |(node, conversations)| async move {
+            internal::fetch_phases(self, node, account, &conversations).await
         });
-        let answers = futures_util::future::join_all(asked);
-        Box::pin(async move { answers.await.into_iter().flatten().flatten().collect() })
+        let responses = futures_util::future::join_all(requests);
+        Box::pin(async move { responses.await.into_iter().flatten().flatten().collect() })
     }
 }

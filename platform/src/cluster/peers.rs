@@ -1,7 +1,7 @@
-//! The other nodes, as their leases and profiles show them.
+//! The state of the other nodes, derived from their leases and profiles.
 //!
-//! A node is judged by how long this one has watched its lease stand still. That needs no common
-//! clock, and time without a database is not counted.
+//! A node's liveness depends on how long this node has seen its lease unchanged. That needs no
+//! common clock, and time without a database is not counted.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
@@ -9,20 +9,20 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use yunling_domain::Micros;
-use yunling_store::cluster_state::Shared;
+use yunling_store::cluster_state::SharedDocument;
 use yunling_store::lease::NodeRow;
 
-/// A node renews its lease every second. After this long without, it is treated as dead.
-pub(super) const SILENT: Duration = Duration::from_secs(6);
-/// A node notices that it is cut off before the others do.
-const CUT_OFF: Duration = Duration::from_secs(5);
+/// A node renews its lease every second, and is treated as dead after this long without a renewal.
+pub(super) const DEAD_AFTER: Duration = Duration::from_secs(6);
+/// Shorter than [`DEAD_AFTER`], so that a node notices that it is cut off before its peers do.
+const CUT_OFF_AFTER: Duration = Duration::from_secs(5);
 /// While a node's silence is in this range, it may hold locks in an open transaction. PostgreSQL
 /// ends that transaction itself after 20 s.
 const MAY_HOLD_LOCKS: Range<Duration> = Duration::from_millis(1_500)..Duration::from_secs(25);
-/// The most silence that one look adds.
-const LONGEST_STEP: Duration = Duration::from_secs(1);
+/// The most that one poll adds to a peer's silence.
+const MAX_STEP: Duration = Duration::from_secs(1);
 
-/// What a node publishes about itself.
+/// The state that a node publishes about itself.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Profile {
@@ -37,7 +37,7 @@ pub(crate) struct Profile {
     pub(crate) is_draining: bool,
 }
 
-impl Shared for Profile {
+impl SharedDocument for Profile {
     const KIND: &'static str = "node";
 }
 
@@ -48,12 +48,12 @@ pub(super) fn process_name(node: &str, started_at: Micros) -> String {
 pub(super) struct Peer {
     pub(super) node: String,
     pub(super) process: String,
-    /// Absent while it starts, and for a release that publishes none.
+    /// `None` while the node starts, and for a release that publishes no profile.
     pub(super) profile: Option<Profile>,
     pub(super) silent_for: Duration,
     roles: Option<String>,
-    until: Micros,
-    /// Whether its lease held at the first look, or has been renewed since.
+    lease_until: Micros,
+    /// Whether its lease was valid at the first poll, or has been renewed since.
     was_alive: bool,
 }
 
@@ -63,34 +63,36 @@ impl Peer {
     }
 
     pub(super) fn is_dead(&self) -> bool {
-        self.silent_for >= SILENT
+        self.silent_for >= DEAD_AFTER
     }
 
     pub(super) fn may_hold_locks(&self) -> bool {
         MAY_HOLD_LOCKS.contains(&self.silent_for)
     }
 
-    pub(super) fn dials(&self) -> bool {
+    pub(super) fn has_calls_role(&self) -> bool {
         self.roles.as_deref().is_none_or(|roles| roles.split(',').any(|role| role == "calls"))
     }
 
-    /// Its profile, if it takes new work.
-    pub(super) fn open(&self) -> Option<&Profile> {
-        self.profile.as_ref().filter(|it| self.is_live() && it.is_ready && !it.is_draining)
+    /// Returns the profile if the node accepts new work.
+    pub(super) fn available_profile(&self) -> Option<&Profile> {
+        self.profile
+            .as_ref()
+            .filter(|profile| self.is_live() && profile.is_ready && !profile.is_draining)
     }
 }
 
 pub(super) struct Peers {
-    own: String,
+    own_node: String,
     peers: BTreeMap<String, Peer>,
-    looked_at: Instant,
-    /// This node's lease, and when it was last seen to move.
+    polled_at: Instant,
+    /// This node's lease, and when it was last seen to change.
     heartbeat: (Micros, Instant),
 }
 
 impl Peers {
     pub(super) fn new(own: String, at: Instant) -> Self {
-        Self { own, peers: BTreeMap::new(), looked_at: at, heartbeat: (Micros(0), at) }
+        Self { own_node: own, peers: BTreeMap::new(), polled_at: at, heartbeat: (Micros(0), at) }
     }
 
     pub(super) fn observe(
@@ -100,23 +102,25 @@ impl Peers {
         now: Micros,
         at: Instant,
     ) {
-        let step = (at - std::mem::replace(&mut self.looked_at, at)).min(LONGEST_STEP);
+        let step = (at - std::mem::replace(&mut self.polled_at, at)).min(MAX_STEP);
         let before = std::mem::take(&mut self.peers);
-        for NodeRow { node, until, roles, started_at, .. } in rows {
-            if node == self.own {
-                if until != self.heartbeat.0 {
-                    self.heartbeat = (until, at);
+        for NodeRow { node, until: lease_until, roles, started_at, .. } in rows {
+            if node == self.own_node {
+                if lease_until != self.heartbeat.0 {
+                    self.heartbeat = (lease_until, at);
                 }
                 continue;
             }
             let (silent_for, was_alive) = match before.get(&node) {
-                Some(known) if known.until == until => (known.silent_for + step, known.was_alive),
+                Some(known) if known.lease_until == lease_until => {
+                    (known.silent_for + step, known.was_alive)
+                }
                 Some(_) => (Duration::ZERO, true),
-                None => (Duration::ZERO, until > now),
+                None => (Duration::ZERO, lease_until > now),
             };
             let process = process_name(&node, started_at.unwrap_or_default());
             let profile = profiles.remove(&node).filter(|profile| profile.process == process);
-            let peer = Peer { node, process, profile, silent_for, roles, until, was_alive };
+            let peer = Peer { node, process, profile, silent_for, roles, lease_until, was_alive };
             self.peers.insert(peer.node.clone(), peer);
         }
     }
@@ -130,7 +134,7 @@ impl Peers {
     }
 
     pub(super) fn is_cut_off(&self, at: Instant) -> bool {
-        at - self.heartbeat.1 >= CUT_OFF && self.iter().any(Peer::is_live)
+        at - self.heartbeat.1 >= CUT_OFF_AFTER && self.iter().any(Peer::is_live)
     }
 
     pub(super) fn may_be_running(&self, process: &str) -> bool {
@@ -142,9 +146,9 @@ impl Peers {
 mod tests {
     use super::*;
 
-    fn row(node: &str, until: i64) -> NodeRow {
+    fn row(node: &str, lease_until: i64) -> NodeRow {
         let node = node.to_owned();
-        NodeRow { node, until: Micros(until), roles: None, version: None, started_at: None }
+        NodeRow { node, until: Micros(lease_until), roles: None, version: None, started_at: None }
     }
 
     fn live(peers: &Peers) -> Vec<&str> {
@@ -152,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_live_while_its_lease_moves_whatever_its_clock_says() {
+    fn node_is_live_while_it_renews_its_lease_despite_clock_skew() {
         let start = Instant::now();
         let mut peers = Peers::new("1".to_owned(), start);
         for second in 0..=6 {
@@ -171,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_cuts_this_node_off_and_kills_no_other() {
+    fn outage_cuts_this_node_off_and_marks_no_peer_dead() {
         let start = Instant::now();
         let mut peers = Peers::new("1".to_owned(), start);
         let rows = || vec![row("1", 900), row("2", 900)];
@@ -185,9 +189,10 @@ mod tests {
     #[test]
     fn only_nodes_with_the_calls_role_dial() {
         let mut peers = Peers::new("0".to_owned(), Instant::now());
-        let with = |node, roles: &str| NodeRow { roles: Some(roles.to_owned()), ..row(node, 9) };
-        let rows = vec![with("1", "api,calls"), with("2", "workers"), row("3", 9)];
+        let with_roles =
+            |node, roles: &str| NodeRow { roles: Some(roles.to_owned()), ..row(node, 9) };
+        let rows = vec![with_roles("1", "api,calls"), with_roles("2", "workers"), row("3", 9)];
         peers.observe(rows, HashMap::new(), Micros(0), Instant::now());
-        assert_eq!(peers.iter().map(Peer::dials).collect::<Vec<_>>(), [true, false, true]);
+        assert_eq!(peers.iter().map(Peer::has_calls_role).collect::<Vec<_>>(), [true, false, true]);
     }
 }

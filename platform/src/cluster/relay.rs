@@ -1,4 +1,4 @@
-//! Joins a client's WebSocket to the same endpoint on another node.
+//! Relays a client's WebSocket to the same endpoint on another node.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::forward::Outgoing;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often the other node's heartbeat is checked. A host that dies closes no connection.
-const CHECK: Duration = Duration::from_millis(500);
+const LIVENESS_INTERVAL: Duration = Duration::from_millis(500);
 
 /// An open WebSocket to another node.
 pub(crate) struct Relay {
@@ -39,7 +39,7 @@ impl Relay {
         Some(Self { node, socket: socket.await })
     }
 
-    /// Sends a message of the client's to the node.
+    /// Sends a client message to the node.
     pub(crate) async fn send(&mut self, message: Message) -> Option<()> {
         let frame = match message {
             Message::Text(text) => Frame::text(text),
@@ -56,7 +56,7 @@ impl Relay {
         cluster: &Cluster,
         client: &mut WebSocketStream,
     ) -> Option<()> {
-        let mut check = tokio::time::interval(CHECK);
+        let mut check = tokio::time::interval(LIVENESS_INTERVAL);
         loop {
             tokio::select! {
                 message = client.next() => self.send(message?.ok()?).await?,

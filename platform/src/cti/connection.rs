@@ -10,9 +10,9 @@ use poem::web::Data;
 use poem::web::websocket::{Message, WebSocket, WebSocketStream};
 use poem::{IntoResponse, Request, Response, handler};
 use serde_json::{Map, Value, json};
-use yunling_app::accounts::sign_in::Client;
+use yunling_app::accounts::sign_in::ClientInfo;
 use yunling_app::agents::session;
-use yunling_app::agents::session::Session;
+use yunling_app::agents::session::AgentSession;
 use yunling_app::ports::AgentRef;
 use yunling_app::requests::json_body;
 use yunling_app::{AppError, agents};
@@ -20,7 +20,7 @@ use yunling_domain::centre::acd::{Activity, AgentView};
 use yunling_domain::centre::operation::{Action, Params};
 use yunling_domain::{Lang, error_code};
 
-use super::{Endpoint, Handshake, Server, limits, send};
+use super::{Endpoint, Handshake, Server, send, socket_config};
 use crate::calls::Hub;
 use crate::calls::centre::stream::{Subscription, flag};
 use crate::cluster::Cluster;
@@ -29,9 +29,9 @@ use crate::cluster::relay::Relay;
 use crate::http::Slot;
 
 const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
-const HEARTBEAT: Duration = Duration::from_secs(5);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 const REVOCATION_TIMEOUT: Duration = Duration::from_secs(1);
-const SILENCE: Duration = Duration::from_secs(18);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 const MAX_REQUEST_BYTES: usize = 8 * 1024;
 const MAX_REQUESTS_PER_S: u32 = 20;
 const MAX_ID_BYTES: usize = 64;
@@ -43,17 +43,17 @@ pub(super) fn open(
     endpoint: Data<&Endpoint>,
 ) -> poem::Result<Response> {
     endpoint.check_available()?;
-    let (endpoint, handshake) = (endpoint.clone(), Handshake::of(&endpoint.app, request));
-    let outgoing = Outgoing::like(request);
+    let (endpoint, handshake) = (endpoint.clone(), Handshake::from_request(&endpoint.app, request));
+    let outgoing = Outgoing::from_request(request);
     let address = outgoing.from.client.unwrap_or(Ipv4Addr::UNSPECIFIED.into());
-    let slot = endpoint.silent.take(address).ok_or_else(|| {
+    let slot = endpoint.unauthenticated.try_acquire(address).ok_or_else(|| {
         metrics::counter!("yunling_cti_connections_refused_total").increment(1);
         poem::Error::from_response(StatusCode::TOO_MANY_REQUESTS.into())
     })?;
-    let upgraded = socket.config(limits()).on_upgrade(async move |mut socket| {
+    let upgraded = socket.config(socket_config()).on_upgrade(async move |mut socket| {
         match Box::pin(authenticate(&mut socket, endpoint, handshake, outgoing, slot)).await {
-            Some(Opened::Here(mut connection)) => connection.run(&mut socket).await,
-            Some(Opened::Elsewhere(cluster, relay)) => {
+            Some(Opened::Local(mut connection)) => connection.run(&mut socket).await,
+            Some(Opened::Remote(cluster, relay)) => {
                 Box::pin(relay.run(&cluster, &mut socket)).await
             }
             None => None,
@@ -64,14 +64,14 @@ pub(super) fn open(
 }
 
 enum Opened {
-    Here(Box<Connection>),
-    Elsewhere(Arc<Cluster>, Box<Relay>),
+    Local(Box<Connection>),
+    Remote(Arc<Cluster>, Box<Relay>),
 }
 
 /// A request's `id`, and its operation and parameters if it is well-formed.
-type Received = (Value, Result<(String, Map<String, Value>), AppError>);
+type ParsedRequest = (Value, Result<(String, Map<String, Value>), AppError>);
 
-async fn receive(socket: &mut WebSocketStream) -> Option<Received> {
+async fn receive(socket: &mut WebSocketStream) -> Option<ParsedRequest> {
     loop {
         match socket.next().await?.ok()? {
             Message::Text(text) => return Some(parse(text.as_bytes())),
@@ -82,7 +82,7 @@ async fn receive(socket: &mut WebSocketStream) -> Option<Received> {
     }
 }
 
-fn parse(bytes: &[u8]) -> Received {
+fn parse(bytes: &[u8]) -> ParsedRequest {
     if bytes.len() > MAX_REQUEST_BYTES {
         return (
             Value::Null,
@@ -123,7 +123,7 @@ fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
                 (false, Lang::Zh) => error.code.zh,
                 (false, Lang::En) => error.code.en,
             };
-            let detail = yunling_domain::words::translate(&error.detail, lang);
+            let detail = yunling_domain::i18n::translate(&error.detail, lang);
             let message = error
                 .field
                 .as_ref()
@@ -142,9 +142,9 @@ async fn authenticate(
     slot: Slot,
 ) -> Option<Opened> {
     let address = outgoing.from.client.map(|address| address.to_string()).unwrap_or_default();
-    let client = Client { address, user_agent: String::new() };
+    let client = ClientInfo { address, user_agent: String::new() };
     let (id, request) = tokio::time::timeout(AUTH_TIMEOUT, receive(socket)).await.ok()??;
-    // From here on, the limits of sign-ins apply.
+    // From here on, the sign-in rate limits apply.
     drop(slot);
     let lang = request
         .as_ref()
@@ -154,15 +154,16 @@ async fn authenticate(
     let opened = match request {
         Ok((op, params)) if op == "auth" => {
             let text = |field| Params(&params).text(field, MAX_ID_BYTES).ok().flatten();
-            let [application, agent] = ["appSid", "agentNo"].map(|it| text(it).unwrap_or_default());
+            let [application, agent] =
+                ["appSid", "agentNo"].map(|name| text(name).unwrap_or_default());
             match endpoint.server(application.trim(), agent.trim(), outgoing).await {
-                Ok(Server::Here(hub)) => {
+                Ok(Server::Local(hub)) => {
                     Connection::open(hub, Params(&params), &handshake, &client, lang).await
                 }
-                Ok(Server::Elsewhere(cluster, mut relay)) => {
+                Ok(Server::Remote(cluster, mut relay)) => {
                     let auth = json!({ "id": id, "op": op, "params": params });
                     relay.send(Message::Text(auth.to_string())).await?;
-                    return Some(Opened::Elsewhere(cluster, relay));
+                    return Some(Opened::Remote(cluster, relay));
                 }
                 Err(error) if error.code == error_code::SIGN_IN_REFUSED => Err(error),
                 // Without a reply, the page reconnects.
@@ -173,7 +174,7 @@ async fn authenticate(
         Err(error) => Err(error),
     };
     let (connection, result) = match opened {
-        Ok((connection, data)) => (Some(Opened::Here(Box::new(connection))), Ok(data)),
+        Ok((connection, data)) => (Some(Opened::Local(Box::new(connection))), Ok(data)),
         Err(error) => (None, Err(error)),
     };
     send(socket, reply(&id, result, lang)).await.and(connection)
@@ -181,7 +182,7 @@ async fn authenticate(
 
 struct Connection {
     hub: Arc<Hub>,
-    session: Session,
+    session: AgentSession,
     subscription: Subscription,
     page: String,
     encrypts: bool,
@@ -199,7 +200,7 @@ impl Connection {
         hub: Arc<Hub>,
         params: Params<'_>,
         handshake: &Handshake,
-        client: &Client,
+        client: &ClientInfo,
         lang: Lang,
     ) -> Result<(Self, Value), AppError> {
         hub.ready().await?;
@@ -224,11 +225,11 @@ impl Connection {
         let session = session::authenticate(&hub.app, params, client).await?;
         let (subscription, view) = hub.connect(&session.agent, &page, resume)?;
         let connection = Self { hub, session, subscription, page, encrypts, lang };
-        let data = connection.describe(&view, &handshake.base_url);
+        let data = connection.auth_reply_data(&view, &handshake.base_url);
         Ok((connection, data))
     }
 
-    fn describe(&self, view: &AgentView, base_url: &str) -> Value {
+    fn auth_reply_data(&self, view: &AgentView, base_url: &str) -> Value {
         let (app, agent @ AgentRef { account, application, number }) =
             (&self.hub.app, &self.session.agent);
         let (snapshot, now) = (&self.subscription.snapshot, app.clock().now());
@@ -280,11 +281,14 @@ impl Connection {
         data
     }
 
-    /// Events wait while a request runs, so that its reply goes first.
+    /// Serves the connection. Events wait while a request runs, so that its reply is sent first.
     async fn run(&mut self, socket: &mut WebSocketStream) -> Option<()> {
-        let mut heartbeat =
-            tokio::time::interval_at(tokio::time::Instant::now() + HEARTBEAT, HEARTBEAT);
-        let (mut heard_at, mut second, mut requests) = (Instant::now(), Instant::now(), 0);
+        let mut heartbeat = tokio::time::interval_at(
+            tokio::time::Instant::now() + HEARTBEAT_INTERVAL,
+            HEARTBEAT_INTERVAL,
+        );
+        let (mut last_received_at, mut window_start, mut requests) =
+            (Instant::now(), Instant::now(), 0);
         loop {
             let message = tokio::select! {
                 biased;
@@ -297,9 +301,9 @@ impl Connection {
                 _ = heartbeat.tick() => Box::pin(self.heartbeat()).await?,
                 received = receive(socket) => {
                     let (id, request) = received?;
-                    heard_at = Instant::now();
-                    if second.elapsed().as_secs() > 0 {
-                        (second, requests) = (heard_at, 0);
+                    last_received_at = Instant::now();
+                    if window_start.elapsed().as_secs() > 0 {
+                        (window_start, requests) = (last_received_at, 0);
                     }
                     requests += 1;
                     if Box::pin(self.is_revoked()).await {
@@ -307,7 +311,7 @@ impl Connection {
                     }
                     reply(&id, Box::pin(self.perform(request, requests)).await, self.lang)
                 }
-                () = tokio::time::sleep_until((heard_at + SILENCE).into()) => return None,
+                () = tokio::time::sleep_until((last_received_at + IDLE_TIMEOUT).into()) => return None,
             };
             send(socket, message).await?;
         }
@@ -320,7 +324,8 @@ impl Connection {
         (!self.is_revoked().await).then(|| Message::text(r#"{"type":"ping"}"#))
     }
 
-    /// An agent in a call must be able to control it while the database hangs.
+    /// Treats a timeout as not revoked, so that an agent can control a call while the database
+    /// hangs.
     async fn is_revoked(&self) -> bool {
         let checking = self.session.is_revoked(&self.hub.app);
         tokio::time::timeout(REVOCATION_TIMEOUT, checking).await.unwrap_or(false)
@@ -329,9 +334,9 @@ impl Connection {
     async fn perform(
         &self,
         request: Result<(String, Map<String, Value>), AppError>,
-        this_second: u32,
+        requests_this_second: u32,
     ) -> Result<Value, AppError> {
-        if this_second > MAX_REQUESTS_PER_S {
+        if requests_this_second > MAX_REQUESTS_PER_S {
             return Err(AppError::field(
                 error_code::OVERLOADED,
                 "op",
@@ -356,10 +361,10 @@ impl Connection {
                 Ok(json!({}))
             }
             _ => {
-                let (action, who) =
+                let (action, actor) =
                     (Action::parse(&op, Params(&params))?, format!("agent {}", agent.number));
                 let conversation =
-                    agents::operate(&self.hub.app, agent, &who, Some(&self.page), action).await?;
+                    agents::operate(&self.hub.app, agent, &actor, Some(&self.page), action).await?;
                 Ok(conversation.map_or(json!({}), |id| json!({ "conversationSid": id })))
             }
         }
@@ -373,13 +378,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_frame_is_read_or_refused() {
+    fn any_frame_is_parsed_or_refused() {
         let target = Target {
             name: "cti_frames",
-            run_by: "test -p yunling --lib cti",
+            cargo_args: "test -p yunling --lib cti",
             seeds: vec![br#"{"id":1,"op":"login","params":{"phoneType":3}}"#.to_vec()],
-            words: &["null", "[[", "{}", "1e400", "\\ud800"],
-            longest: 2 * MAX_REQUEST_BYTES,
+            dictionary: &["null", "[[", "{}", "1e400", "\\ud800"],
+            max_len: 2 * MAX_REQUEST_BYTES,
             limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 512 },
         };
         target.run(|input| {

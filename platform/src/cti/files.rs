@@ -8,9 +8,9 @@ use poem::web::Data;
 use poem::{Request, Response, handler};
 use yunling_app::App;
 
-/// A file of PhoneKit's build, by its path under `phonekit/dist`.
+/// Returns a file of PhoneKit's build, by its path under `phonekit/dist`.
 pub(crate) fn file(path: &str) -> Option<Cow<'static, [u8]>> {
-    crate::console::embedded(&format!("phonekit{path}"))
+    crate::console::embedded_file(&format!("phonekit{path}"))
 }
 
 #[handler]
@@ -27,7 +27,7 @@ pub(super) fn serve(request: &Request, app: Data<&App>) -> Response {
     let response = match path.rsplit('.').next() {
         Some("html") => response.content_type("text/html; charset=utf-8").header(
             header::CONTENT_SECURITY_POLICY,
-            format!("frame-ancestors 'self' {}", ancestors(&app, request)),
+            format!("frame-ancestors 'self' {}", frame_ancestors(&app, request)),
         ),
         Some("js") => response.content_type("text/javascript; charset=utf-8"),
         Some("css") => response.content_type("text/css; charset=utf-8"),
@@ -41,8 +41,9 @@ pub(super) fn serve(request: &Request, app: Data<&App>) -> Response {
     response.body(body.into_owned())
 }
 
-/// The origins of an application that lists the framing page. Naming every tenant's would reveal them.
-fn ancestors(app: &App, request: &Request) -> String {
+/// Returns the origins of an application that lists the framing page. Listing every tenant's
+/// origins would disclose them.
+fn frame_ancestors(app: &App, request: &Request) -> String {
     let parent = request
         .header(header::REFERER)
         .and_then(|url| url::Url::parse(url).ok())

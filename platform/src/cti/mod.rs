@@ -27,8 +27,8 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 const READ_BUFFER_BYTES: usize = 4_096;
 const MAX_FRAME_BYTES: usize = 64 * 1024;
 /// CTI sockets that have not sent `auth` yet. An office behind one address reconnects all at once.
-const MAX_SILENT_PER_ADDRESS: usize = 128;
-const MAX_SILENT: usize = 2_048;
+const MAX_UNAUTHENTICATED_PER_ADDRESS: usize = 128;
+const MAX_UNAUTHENTICATED: usize = 2_048;
 
 pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     let routes =
@@ -37,31 +37,32 @@ pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     if hub.is_none() && node.cluster.is_none() {
         return routes;
     }
-    let silent = AddressLimit::new(MAX_SILENT_PER_ADDRESS, MAX_SILENT);
-    let endpoint = Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone(), silent };
+    let unauthenticated = AddressLimit::new(MAX_UNAUTHENTICATED_PER_ADDRESS, MAX_UNAUTHENTICATED);
+    let endpoint =
+        Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone(), unauthenticated };
     routes
         .at("/cti", get(connection::open).data(endpoint.clone()))
         .at("/sip/:application/:agent/:page", get(sip_socket::open).data(endpoint))
 }
 
-/// What the sockets work with. A node without a contact centre only relays them.
+/// The state shared by the sockets. A node without a contact centre only relays them.
 #[derive(Clone)]
 struct Endpoint {
     app: App,
     hub: Option<Arc<Hub>>,
     cluster: Option<Arc<Cluster>>,
     /// Counts the sockets that have not sent `auth` yet.
-    silent: AddressLimit,
+    unauthenticated: AddressLimit,
 }
 
 /// Where an agent's socket is served.
 enum Server {
-    Here(Arc<Hub>),
-    Elsewhere(Arc<Cluster>, Box<Relay>),
+    Local(Arc<Hub>),
+    Remote(Arc<Cluster>, Box<Relay>),
 }
 
 impl Endpoint {
-    /// A node that has lost the database turns pages away at once, so that they try another.
+    /// Refuses pages at once if this node has lost the database, so that they try another.
     fn check_available(&self) -> poem::Result<()> {
         let is_cut_off = self.cluster.as_ref().is_some_and(|cluster| cluster.is_cut_off());
         if is_cut_off { Err(unavailable()) } else { Ok(()) }
@@ -78,24 +79,25 @@ impl Endpoint {
         let account = self.app.directory().owner_of(application).map(|account| account.id.clone());
         let (Some(cluster), Some(account)) = (&self.cluster, account) else {
             let refused = || AppError::new(error_code::SIGN_IN_REFUSED);
-            return self.hub.clone().map(Server::Here).ok_or_else(refused);
+            return self.hub.clone().map(Server::Local).ok_or_else(refused);
         };
-        let found = handshake.from.scope(self.app.centre_elsewhere(&account, Some(agent)));
+        let found = handshake.from.scope(self.app.remote_centre_node(&account, Some(agent)));
         let Some(node) = found.await.0? else {
-            return self.hub.clone().map(Server::Here).ok_or_else(unreachable);
+            return self.hub.clone().map(Server::Local).ok_or_else(unreachable);
         };
         let relay =
-            Relay::open(cluster, node, handshake, limits()).await.ok_or_else(unreachable)?;
-        Ok(Server::Elsewhere(Arc::clone(cluster), Box::new(relay)))
+            Relay::open(cluster, node, handshake, socket_config()).await.ok_or_else(unreachable)?;
+        Ok(Server::Remote(Arc::clone(cluster), Box::new(relay)))
     }
 }
 
-/// Refuses a handshake. As a response, it is not logged as an internal error.
+/// Builds the 503 for a refused handshake from a response, so that it is not logged as an internal
+/// error.
 fn unavailable() -> poem::Error {
     poem::Error::from_response(StatusCode::SERVICE_UNAVAILABLE.into())
 }
 
-fn limits() -> WebSocketConfig {
+fn socket_config() -> WebSocketConfig {
     WebSocketConfig::default()
         .read_buffer_size(READ_BUFFER_BYTES)
         .write_buffer_size(0)
@@ -108,7 +110,7 @@ async fn send(socket: &mut WebSocketStream, message: Message) -> Option<()> {
     tokio::time::timeout(SEND_TIMEOUT, socket.send(message)).await.ok()?.ok()
 }
 
-/// Where a WebSocket handshake came from, and how it addressed us.
+/// A WebSocket handshake's origin, and the base URL that it used.
 struct Handshake {
     origin: String,
     is_own_origin: bool,
@@ -116,7 +118,7 @@ struct Handshake {
 }
 
 impl Handshake {
-    fn of(app: &App, request: &Request) -> Self {
+    fn from_request(app: &App, request: &Request) -> Self {
         let (origin, host) = (
             request.header(header::ORIGIN).unwrap_or_default(),
             request.header(header::HOST).unwrap_or_default(),
@@ -137,7 +139,8 @@ impl Handshake {
         Self { origin: origin.to_owned(), is_own_origin, base_url }
     }
 
-    /// An unknown application passes here, and fails authentication.
+    /// Checks the origin against the application's list. An unknown application passes here and
+    /// fails authentication.
     fn check_origin(&self, app: &App, application: &str) -> Result<(), AppError> {
         let directory = app.directory();
         let application = directory

@@ -14,15 +14,15 @@ use yunling_app::ports::AgentRef;
 use yunling_domain::ApplicationId;
 use yunling_switch_contract as engine;
 
-use super::{Endpoint, Handshake, Server, limits, send};
+use super::{Endpoint, Handshake, Server, send, socket_config};
 use crate::cluster::forward::Outgoing;
 
 const MAX_QUEUED: usize = 64;
-/// Keeps proxies from closing an idle socket.
-const PING: Duration = Duration::from_secs(20);
+/// Stops proxies from closing an idle socket.
+const PING_INTERVAL: Duration = Duration::from_secs(20);
 
-/// The socket is open only to a page with a CTI connection, and SIP authenticates it again. It
-/// replaces the page's earlier one.
+/// Opens a page's SIP socket, replacing its earlier one. The page needs a CTI connection, and SIP
+/// authenticates it again.
 #[handler]
 pub(super) async fn open(
     socket: WebSocket,
@@ -32,17 +32,19 @@ pub(super) async fn open(
 ) -> poem::Result<Response> {
     endpoint.check_available()?;
     let (app, directory) = (&endpoint.app, endpoint.app.directory());
-    Handshake::of(app, request).check_origin(app, &application).or(Err(StatusCode::FORBIDDEN))?;
+    Handshake::from_request(app, request)
+        .check_origin(app, &application)
+        .or(Err(StatusCode::FORBIDDEN))?;
     let account = directory
         .owner_of(&application)
         .filter(|account| account.routing.agents.contains_key(number.as_str()))
         .ok_or(StatusCode::FORBIDDEN)?;
-    let socket = socket.protocols(["sip"]).config(limits());
-    let server = endpoint.server(&application, &number, Outgoing::like(request)).await;
+    let socket = socket.protocols(["sip"]).config(socket_config());
+    let server = endpoint.server(&application, &number, Outgoing::from_request(request)).await;
     let hub = match server.map_err(|_| super::unavailable())? {
-        Server::Here(hub) => hub,
-        Server::Elsewhere(cluster, relay) => {
-            // poem wants a callback that is `Sync`.
+        Server::Local(hub) => hub,
+        Server::Remote(cluster, relay) => {
+            // poem requires a `Sync` callback.
             let relay = parking_lot::Mutex::new(relay);
             let relayed = socket.on_upgrade(async move |mut socket| {
                 relay.into_inner().run(&cluster, &mut socket).await
@@ -77,7 +79,7 @@ pub(super) async fn open(
     };
     let input = context.engine.open_websocket(opened).ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
     let upgraded = socket.on_upgrade(async move |mut socket| {
-        let (mut ping, mut was_connected) = (tokio::time::interval(PING), true);
+        let (mut ping, mut was_connected) = (tokio::time::interval(PING_INTERVAL), true);
         loop {
             let is_open = tokio::select! {
                 received = socket.next() => match received? {
@@ -90,7 +92,7 @@ pub(super) async fn open(
                 () = closed.cancelled() => false,
                 _ = ping.tick() => {
                     send(&mut socket, Message::Ping(Vec::new())).await?;
-                    // One check may fall into a reconnection.
+                    // Tolerate one failed check, because the page may be reconnecting.
                     std::mem::replace(&mut was_connected, is_connected()) || was_connected
                 }
             };

@@ -1,4 +1,4 @@
-//! What `yunling dev` prints when it is ready: where it is, who to be, what to paste.
+//! The banner that `yunling dev` prints when it is ready: URLs, credentials and sample commands.
 
 use yunling_domain::Lang;
 
@@ -6,11 +6,10 @@ use super::demo::{
     ACCOUNT_SID, ACCOUNT_TOKEN, APPLICATION_SID, CALLER_ID, OPERATOR, OWNER, PASSWORD,
 };
 
-/// How wide the column of labels is.
-const COLUMN: usize = 16;
+const LABEL_WIDTH: usize = 16;
 
-/// The text, for a server at `url`.
-pub(crate) fn text(url: &str, lang: Lang) -> String {
+/// Renders the banner for a server at `url`.
+pub(crate) fn render(url: &str, lang: Lang) -> String {
     let inbox = format!("{url}/dev/inbox/");
     let credentials = format!("{ACCOUNT_SID}:{ACCOUNT_TOKEN}");
     let notice = |to: &str, rest: &str| {
@@ -32,15 +31,15 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
     let (
         ready,
         sign_in,
-        run_it,
+        operator_label,
         account,
         application,
         callbacks,
         paste,
-        first,
-        second,
-        talk,
-        third,
+        notice_hint,
+        busy_hint,
+        click_hint,
+        calls_hint,
         numbers,
         stop,
     ) = match lang {
@@ -83,10 +82,10 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
         ),
     };
     let call_in = format!("curl -s {url}/dev/call-in -d '{{\"keys\":\"2\",\"seconds\":15}}'");
-    let facts = [
+    let details = [
         ("console", console.as_str()),
         (sign_in, &owner),
-        (run_it, &operator),
+        (operator_label, &operator),
         ("API", format!("{url}/docs").as_str()),
         (account, ACCOUNT_SID),
         ("token", ACCOUNT_TOKEN),
@@ -97,12 +96,12 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
     .map(|(name, value)| format!("  {}{value}", padded(name)))
     .join("\n");
     format!(
-        "\n{ready}: {url}   ({stop})\n{facts}\n\n{paste}\n\n{first}\n{confirmed}\n\n{second}\n{busy}\n\n{talk}\n{click}\n\n{hotline}\n{call_in}\n\n{third}\n{calls}\n\n{numbers}\n"
+        "\n{ready}: {url}   ({stop})\n{details}\n\n{paste}\n\n{notice_hint}\n{confirmed}\n\n{busy_hint}\n{busy}\n\n{click_hint}\n{click}\n\n{hotline}\n{call_in}\n\n{calls_hint}\n{calls}\n\n{numbers}\n"
     )
 }
 
-/// A label as wide as its column. A Chinese character takes two places on a terminal.
+/// Pads a label to the column width. A Chinese character takes two terminal cells.
 fn padded(name: &str) -> String {
     let width: usize = name.chars().map(|char| if char.is_ascii() { 1 } else { 2 }).sum();
-    format!("{name}{}", " ".repeat(COLUMN.saturating_sub(width)))
+    format!("{name}{}", " ".repeat(LABEL_WIDTH.saturating_sub(width)))
 }

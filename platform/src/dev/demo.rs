@@ -1,38 +1,37 @@
-//! The demo tenant: the published document's own sample account, application and numbers, written
-//! as ordinary configuration files, so that what a developer edits first is the real thing.
+//! The demo tenant: the sample account, application and numbers of the published API document. They
+//! are written as ordinary configuration files that a developer can edit.
 
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use yunling_assets::{Encoded, Packs, phrase};
+use yunling_assets::{EncodedAudio, Packs, phrase};
 use yunling_domain::Lang;
 
 /// The sample account of the published document.
 pub(crate) const ACCOUNT_SID: &str = "abcdefghijklmnopqrstuvwxyz012345";
-/// Its token; the document names none.
+/// The sample account's token. The document specifies none.
 pub(crate) const ACCOUNT_TOKEN: &str = "0123456789abcdef0123456789abcdef";
 /// The sample application of the published document.
 pub(crate) const APPLICATION_SID: &str = "11111111111111111111111111111111";
 /// The sample line number of the published document.
 pub(crate) const CALLER_ID: &str = "01080001001";
-/// What the demo application's callbacks are signed with.
+/// The signing secret of the demo application's callbacks.
 pub(crate) const WEBHOOK_SECRET: &str = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3";
 
-/// Who signs in to the console as the demo account's owner, and as the platform's operator; both with
-/// [`PASSWORD`].
+/// The console logins of the demo account's owner and the platform operator. Both use [`PASSWORD`].
 pub(crate) const OWNER: &str = "admin@example.com";
 pub(crate) const OPERATOR: &str = "operator@example.com";
-/// Their first password.
+/// The initial password of both users.
 pub(crate) const PASSWORD: &str = "change-me";
 
-/// As whom the demo trunk registers with the fake network.
+/// The user with which the demo trunk registers at the simulated carrier.
 pub(crate) const TRUNK_USER: &str = "demo";
-/// And the password that the fake network asks for.
+/// The password of [`TRUNK_USER`].
 pub(crate) const TRUNK_PASSWORD: &str = "demo-password";
 
-/// The document's sample prompts, said by phrases of the Chinese pack.
+/// The document's sample prompts, each mapped to a phrase of the Chinese pack.
 const PROMPTS: [(&str, &str); 6] = [
     ("prompt1.wav", phrase::CODE_IS),
     ("prompt2.wav", phrase::CONFIRM),
@@ -42,16 +41,17 @@ const PROMPTS: [(&str, &str); 6] = [
     ("message.wav", phrase::LEAVE_MESSAGE),
 ];
 
-/// Writes the demo files below `folder` where they are missing; the trunk's address always (the
-/// fake network may have had to take another port), and the inbox's where the server listens
-/// elsewhere than the last time. Returns the documents in order.
+/// Writes any missing demo files under `dir`, and returns the resource documents in order.
+///
+/// Always rewrites the trunk's address, because the simulated carrier's port may change, and
+/// updates the inbox URL if the server's address has changed.
 pub(crate) fn write(
-    folder: &Path,
+    dir: &Path,
     packs: &Packs,
     network: SocketAddr,
     inbox_url: &str,
 ) -> anyhow::Result<Vec<PathBuf>> {
-    let media = folder.join("media");
+    let media = dir.join("media");
     fs::create_dir_all(&media).with_context(|| format!("cannot create {}", media.display()))?;
     for (name, phrase) in PROMPTS {
         let path = media.join(name);
@@ -63,9 +63,9 @@ pub(crate) fn write(
             fs::write(&path, wav(encoded)).with_context(|| format!("cannot write {name}"))?;
         }
     }
-    let trunks = folder.join("trunks.yaml");
+    let trunks = dir.join("trunks.yaml");
     fs::write(&trunks, trunks_yaml(network)).context("cannot write the demo trunk")?;
-    let tenant = folder.join("tenant.yaml");
+    let tenant = dir.join("tenant.yaml");
     let mut text = match fs::read_to_string(&tenant) {
         Ok(text) => with_inbox(&text, inbox_url),
         Err(_) => tenant_yaml(inbox_url),
@@ -114,8 +114,7 @@ accounts:
     )
 }
 
-/// The tenant's file with its inbox at `inbox_url`, and whatever else a developer has written into
-/// it as it is.
+/// Replaces the inbox URL in the tenant file, preserving all other edits.
 fn with_inbox(text: &str, inbox_url: &str) -> String {
     let lines = text.lines().map(|line| match line.split_once("\"http://") {
         Some((before, rest)) => match rest.split_once("/dev/inbox") {
@@ -127,8 +126,8 @@ fn with_inbox(text: &str, inbox_url: &str) -> String {
     lines.map(|line| line + "\n").collect()
 }
 
-/// A WAV file of A-law samples (format 6 of RFC 2361), which any player opens.
-fn wav(encoded: &Encoded) -> Vec<u8> {
+/// Builds an A-law WAV file (format 6 of RFC 2361), which any player can open.
+fn wav(encoded: &EncodedAudio) -> Vec<u8> {
     let data = &encoded.alaw;
     let length = u32::try_from(data.len()).expect("a phrase is seconds long");
     let mut file = Vec::with_capacity(data.len() + 58);
@@ -162,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_inbox_follows_the_server_and_edits_stay() {
+    fn updates_the_inbox_url_and_preserves_edits() {
         let before = tenant_yaml("http://127.0.0.1:8080/dev/inbox")
             .replace("name: demo", "name: my own")
             + "# http://elsewhere/x\n";

@@ -15,9 +15,9 @@ use yunling_domain::event::EventBody;
 use super::demo::{APPLICATION_SID, CALLER_ID, PASSWORD};
 
 const CUSTOMERS: [&str; 3] = ["13800100051", "13918000050", "13602500010"];
-const LONGEST_CALL_MS: u64 = 90_000;
-const POLL: Duration = Duration::from_millis(200);
-const POLLS: usize = 50;
+const DEFAULT_CALL_MS: u64 = 90_000;
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const MAX_POLLS: usize = 50;
 
 pub(crate) fn routes(carrier: SocketAddr) -> Route {
     Route::new()
@@ -68,9 +68,9 @@ async fn call_in(
         serde_json::from_slice(&body.into_bytes_limit(1_024).await?)
             .map_err(|error| bad(error.to_string()))?;
     let (from, to) = (from.as_deref().unwrap_or(CUSTOMERS[0]), to.as_deref().unwrap_or(CALLER_ID));
-    let mut events = app.events().watch().ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
+    let mut events = app.events().subscribe().ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
     let hang_up_after_ms =
-        Some(seconds.map_or(LONGEST_CALL_MS, |seconds| u64::from(seconds) * 1_000));
+        Some(seconds.map_or(DEFAULT_CALL_MS, |seconds| u64::from(seconds) * 1_000));
     let dial = Dial {
         keys: format!(",{keys}"),
         hang_up_after_ms,
@@ -79,8 +79,10 @@ async fn call_in(
         ..Dial::new(app.settings().sip.listen[0].0.address, to)
     };
     carrier.dial(from, dial).await.map_err(|error| bad(error.to_string()))?;
-    for _ in 0..POLLS {
-        while let Ok(Ok((conversation, event))) = tokio::time::timeout(POLL, events.recv()).await {
+    for _ in 0..MAX_POLLS {
+        while let Ok(Ok((conversation, event))) =
+            tokio::time::timeout(POLL_INTERVAL, events.recv()).await
+        {
             if matches!(event.body, EventBody::Received { .. }) {
                 return Ok(Json(json!({ "conversationSid": conversation })));
             }

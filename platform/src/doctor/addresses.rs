@@ -1,4 +1,4 @@
-//! What peers are told in Via, Contact and SDP, against where they are.
+//! Checks the addresses advertised in Via, Contact and SDP against the trunks' networks.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -6,22 +6,19 @@ use std::sync::Arc;
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::settings::Settings;
 
-use super::callbacks::resolved;
+use super::callbacks::resolve;
 use super::report::{Report, both};
 
-/// How far away an address can be reached from.
+/// The scope from which an address is reachable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Reach {
-    /// This machine.
     Loopback,
-    /// A network of one's own.
     Private,
-    /// From anywhere.
     Public,
 }
 
 impl Reach {
-    fn of(ip: IpAddr) -> Self {
+    fn from_ip(ip: IpAddr) -> Self {
         let private = match ip.to_canonical() {
             IpAddr::V4(v4) => {
                 let shared = v4.octets()[0] == 100 && v4.octets()[1] & 0xC0 == 64;
@@ -39,18 +36,18 @@ impl Reach {
     }
 }
 
-pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
-    let farthest = farthest(trunks).await;
-    let mut told = Vec::new();
+pub(super) async fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
+    let farthest = farthest_trunk(trunks).await;
+    let mut advertised = Vec::new();
     for listen in &settings.sip.listen {
         let ip = settings.sip.public_address.unwrap_or(listen.0.address.ip());
-        told.push(("sip", "sip.public_address", ip));
+        advertised.push(("sip", "sip.public_address", ip));
     }
     let ip = settings.rtp.public_address.unwrap_or(settings.rtp.address);
-    told.push(("rtp", "rtp.public_address", ip));
-    told.dedup();
-    for &(what, key, ip) in &told {
-        let name = format!("address {what}");
+    advertised.push(("rtp", "rtp.public_address", ip));
+    advertised.dedup();
+    for &(protocol, key, ip) in &advertised {
+        let name = format!("address {protocol}");
         if ip.is_unspecified() {
             report.fail(
                 name,
@@ -65,9 +62,9 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
             );
             continue;
         }
-        let reach = Reach::of(ip);
+        let reach = Reach::from_ip(ip);
         match &farthest {
-            Some((trunk, far)) if reach < *far => {
+            Some((trunk, trunk_reach)) if reach < *trunk_reach => {
                 let found = both!(
                     "通告地址为 {ip}，但线路 {trunk} 在其网络之外",
                     "the advertised address is {ip}, but the trunk {trunk} is outside its network"
@@ -85,12 +82,12 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
             _ => report.ok(name, both!("通告地址为 {ip}", "the advertised address is {ip}")),
         }
     }
-    let sip = told.first().map(|(_, _, ip)| *ip);
-    let rtp = told.last().map(|(_, _, ip)| *ip);
+    let sip = advertised.first().map(|(_, _, ip)| *ip);
+    let rtp = advertised.last().map(|(_, _, ip)| *ip);
     if let (Some(sip), Some(rtp)) = (sip, rtp)
         && !sip.is_unspecified()
         && !rtp.is_unspecified()
-        && Reach::of(sip) != Reach::of(rtp)
+        && Reach::from_ip(sip) != Reach::from_ip(rtp)
     {
         report.warn(
             "address match",
@@ -106,17 +103,17 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
     }
 }
 
-/// The trunk that lies farthest away, as far as its name can be resolved.
-async fn farthest(trunks: &[Arc<Trunk>]) -> Option<(Arc<str>, Reach)> {
+/// Returns the trunk with the widest address scope, among those whose host resolves.
+async fn farthest_trunk(trunks: &[Arc<Trunk>]) -> Option<(Arc<str>, Reach)> {
     let mut farthest: Option<(Arc<str>, Reach)> = None;
     for trunk in trunks {
         let port = trunk.port.unwrap_or(5060);
-        let Ok(mut found) = resolved(&trunk.host, port).await else {
+        let Ok(mut found) = resolve(&trunk.host, port).await else {
             continue;
         };
-        let reach = found.next().map(|address| Reach::of(address.ip()));
-        if let Some(reach) =
-            reach.filter(|reach| farthest.as_ref().is_none_or(|(_, far)| far < reach))
+        let reach = found.next().map(|address| Reach::from_ip(address.ip()));
+        if let Some(reach) = reach
+            .filter(|reach| farthest.as_ref().is_none_or(|(_, trunk_reach)| trunk_reach < reach))
         {
             farthest = Some((Arc::clone(&trunk.name), reach));
         }
@@ -130,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_known_by_their_reach() {
+    fn classifies_addresses_by_reach() {
         for (ip, reach) in [
             ("127.0.0.1", Reach::Loopback),
             ("::1", Reach::Loopback),
@@ -143,7 +140,7 @@ mod tests {
             ("203.0.113.7", Reach::Public),
             ("2400:3200::1", Reach::Public),
         ] {
-            assert_eq!(Reach::of(ip.parse().unwrap()), reach, "{ip}");
+            assert_eq!(Reach::from_ip(ip.parse().unwrap()), reach, "{ip}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Whether the customers' addresses can be found, may be called, and answer.
+//! Checks that callback URLs resolve, are allowed and respond.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -11,28 +11,28 @@ use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_workers::callback_refusal;
 
-use super::certificates::{self, Whose};
-use super::clock::Reading;
+use super::certificates::{self, CertificateOwner};
+use super::clock::ClockReading;
 use super::report::{Report, both};
 use crate::clock::SystemClock;
 
-const PATIENCE: Duration = Duration::from_secs(4);
-/// Addresses that are looked at: a thousand tenants would take an hour.
-const MOST: usize = 20;
+const TIMEOUT: Duration = Duration::from_secs(4);
+/// Checking a thousand tenants would take an hour.
+const MAX_ORIGINS: usize = 20;
 
-/// Looks at the addresses, and gives what their answers say of the time.
-pub(super) async fn look(
+/// Checks the URLs' origins. Returns clock readings from their `Date` headers.
+pub(super) async fn check(
     settings: &Settings,
     urls: &[Arc<str>],
     report: &mut Report,
-) -> Vec<Reading> {
+) -> Vec<ClockReading> {
     let mut readings = Vec::new();
     let origins = origins(urls);
-    for origin in origins.iter().take(MOST) {
-        readings.extend(look_at(settings, origin, report).await);
+    for origin in origins.iter().take(MAX_ORIGINS) {
+        readings.extend(check_origin(settings, origin, report).await);
     }
-    if origins.len() > MOST {
-        let left = origins.len() - MOST;
+    if origins.len() > MAX_ORIGINS {
+        let left = origins.len() - MAX_ORIGINS;
         report.skip(
             "callbacks",
             both!("另有 {left} 个回调地址未检查", "{left} more callback URLs were not checked"),
@@ -41,7 +41,7 @@ pub(super) async fn look(
     readings
 }
 
-/// Scheme, host and port, each once; what a path does is the customer's affair.
+/// Returns the distinct origins. Paths are the customer's concern and are not requested.
 fn origins(urls: &[Arc<str>]) -> Vec<Url> {
     let roots = urls.iter().filter_map(|url| Url::parse(url).ok()?.join("/").ok());
     let mut roots: Vec<Url> = roots.collect();
@@ -50,11 +50,15 @@ fn origins(urls: &[Arc<str>]) -> Vec<Url> {
     roots
 }
 
-async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Option<Reading> {
+async fn check_origin(
+    settings: &Settings,
+    origin: &Url,
+    report: &mut Report,
+) -> Option<ClockReading> {
     let name = format!("callback {}", origin.host_str().unwrap_or_default());
     let (host, port) =
         (origin.host_str()?.trim_matches(['[', ']']), origin.port_or_known_default()?);
-    let addresses: Vec<IpAddr> = match resolved(host, port).await {
+    let addresses: Vec<IpAddr> = match resolve(host, port).await {
         Ok(found) => found.map(|address| address.ip()).collect(),
         Err(error) => {
             report.fail(
@@ -83,32 +87,32 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
     }
     let client = reqwest::Client::builder()
         .no_proxy()
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .redirect(reqwest::redirect::Policy::none())
         .tls_info(true)
         .build()
         .ok()?;
-    let began = Instant::now();
+    let started = Instant::now();
     match client.head(origin.clone()).send().await {
-        Ok(answer) => {
-            let took = began.elapsed();
+        Ok(response) => {
+            let took = started.elapsed();
             report
                 .ok(name, both!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"));
-            let tls = answer.extensions().get::<TlsInfo>();
+            let tls = response.extensions().get::<TlsInfo>();
             if let Some(certificate) = tls.and_then(TlsInfo::peer_certificate) {
                 let name = format!("certificate {host}");
-                certificates::look_at(name, certificate, Whose::Theirs, report);
+                certificates::check_der(name, certificate, CertificateOwner::Theirs, report);
             }
-            let date = answer.headers().get("date")?.to_str().ok()?;
+            let date = response.headers().get("date")?.to_str().ok()?;
             let theirs = chrono::DateTime::parse_from_rfc2822(date).ok()?;
-            let here_s = SystemClock.now().0 / 1_000_000;
-            Some(Reading { whose: host.to_owned(), ahead_s: theirs.timestamp() - here_s })
+            let now_s = SystemClock.now().0 / 1_000_000;
+            Some(ClockReading { source: host.to_owned(), ahead_s: theirs.timestamp() - now_s })
         }
         Err(error) => {
-            let why = if error.is_timeout() { "timeout".to_owned() } else { root(&error) };
+            let reason = if error.is_timeout() { "timeout".to_owned() } else { root_cause(&error) };
             report.warn(
                 name,
-                both!("{origin} 连接不上：{why}", "cannot connect to {origin}: {why}"),
+                both!("{origin} 连接不上：{reason}", "cannot connect to {origin}: {reason}"),
                 both!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; ask the customer to check the receiver, its certificate and its firewall"),
             );
             None
@@ -116,19 +120,16 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
     }
 }
 
-/// The system's resolver may try for half a minute.
-pub(super) async fn resolved(
-    host: &str,
-    port: u16,
-) -> io::Result<impl Iterator<Item = SocketAddr>> {
-    match tokio::time::timeout(PATIENCE, tokio::net::lookup_host((host, port))).await {
+/// Resolves a host with a timeout, because the system resolver may retry for half a minute.
+pub(super) async fn resolve(host: &str, port: u16) -> io::Result<impl Iterator<Item = SocketAddr>> {
+    match tokio::time::timeout(TIMEOUT, tokio::net::lookup_host((host, port))).await {
         Ok(found) => found,
         Err(_) => Err(io::Error::from(io::ErrorKind::TimedOut)),
     }
 }
 
-/// The innermost cause: what the outer ones say is only that a request failed.
-fn root(error: &reqwest::Error) -> String {
+/// Returns the innermost error. The outer ones only report that the request failed.
+fn root_cause(error: &reqwest::Error) -> String {
     let mut innermost: &dyn std::error::Error = error;
     while let Some(source) = innermost.source() {
         innermost = source;
@@ -141,7 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_place_is_looked_at_once_and_no_path_is_called() {
+    fn origins_are_deduplicated_and_have_no_path() {
         let urls = [
             "https://a.example/cdr?x=1",
             "https://a.example:443/status",

@@ -1,4 +1,4 @@
-//! The machine's clock, against others: stamps of callbacks and their signatures are only as good.
+//! Compares this machine's clock with others. Callback timestamps and signatures depend on it.
 
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
@@ -8,50 +8,55 @@ use super::database;
 use super::report::{Report, both};
 use crate::clock::SystemClock;
 
-/// Somebody else's clock.
+/// A reading of another machine's clock.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Reading {
-    pub(super) whose: String,
-    /// How far it is before ours, seconds.
+pub(super) struct ClockReading {
+    pub(super) source: String,
+    /// Seconds by which it is ahead of ours.
     pub(super) ahead_s: i64,
 }
 
-/// An HTTP date has whole seconds, and its way here takes time.
+/// An HTTP date has a resolution of one second and takes time to arrive.
 const TOLERANCE_S: i64 = 3;
-/// Receivers of Standard Webhooks refuse a stamp that is further off.
-const TOO_FAR_S: i64 = 300;
+/// Standard Webhooks receivers reject a timestamp with more skew than this.
+const MAX_SKEW_S: i64 = 300;
 
-pub(super) async fn look(settings: &Settings, dates: &[Reading], report: &mut Report) {
-    let mut readings = dates.to_vec();
-    readings.extend(of_database(settings).await);
-    judge(&readings, report);
+pub(super) async fn check(
+    settings: &Settings,
+    peer_readings: &[ClockReading],
+    report: &mut Report,
+) {
+    let mut readings = peer_readings.to_vec();
+    readings.extend(read_database_clock(settings).await);
+    evaluate(&readings, report);
 }
 
-/// Several against us are right; one alone may be wrong itself.
-fn judge(readings: &[Reading], report: &mut Report) {
+/// Reports each reading. If several disagree with us, our clock is wrong; a single one may be wrong
+/// itself.
+fn evaluate(readings: &[ClockReading], report: &mut Report) {
     if readings.is_empty() {
         report.skip("clock", both!("没有可比对的时钟", "no other clock to compare with"));
         return;
     }
-    for Reading { whose, ahead_s } in readings {
+    for ClockReading { source, ahead_s } in readings {
         let found = both!(
-            "{whose} 的时钟比本机快 {ahead_s} 秒",
-            "{whose} is {ahead_s} s ahead of this machine"
+            "{source} 的时钟比本机快 {ahead_s} 秒",
+            "{source} is {ahead_s} s ahead of this machine"
         );
         let advice = both!(
             "启用 NTP（chrony 或 systemd-timesyncd）；若其他对象都一致，则是对方时钟有误",
             "run an NTP client (chrony or systemd-timesyncd); if only one peer differs, its clock is wrong"
         );
         match ahead_s.abs() {
-            off if off <= TOLERANCE_S => report.ok("clock", found),
-            off if off <= TOO_FAR_S => report.warn("clock", found, advice),
+            skew_s if skew_s <= TOLERANCE_S => report.ok("clock", found),
+            skew_s if skew_s <= MAX_SKEW_S => report.warn("clock", found, advice),
             _ => report.fail("clock", found, advice),
         }
     }
 }
 
-/// SQLite has our own clock.
-async fn of_database(settings: &Settings) -> Option<Reading> {
+/// Returns `None` on SQLite, which uses our own clock.
+async fn read_database_clock(settings: &Settings) -> Option<ClockReading> {
     if settings.database.url.starts_with("sqlite:") {
         return None;
     }
@@ -59,7 +64,10 @@ async fn of_database(settings: &Settings) -> Option<Reading> {
     let theirs = store.clock().await.ok().flatten();
     let ours = SystemClock.now();
     store.close().await.ok()?;
-    Some(Reading { whose: "PostgreSQL".to_owned(), ahead_s: (theirs?.0 - ours.0) / 1_000_000 })
+    Some(ClockReading {
+        source: "PostgreSQL".to_owned(),
+        ahead_s: (theirs?.0 - ours.0) / 1_000_000,
+    })
 }
 
 #[cfg(test)]
@@ -68,7 +76,7 @@ mod tests {
     use crate::doctor::report::Verdict;
 
     #[test]
-    fn a_clock_is_judged_by_how_far_it_is_off() {
+    fn verdict_depends_on_skew() {
         for (ahead_s, verdict) in [
             (0, Verdict::Ok),
             (-3, Verdict::Ok),
@@ -77,11 +85,11 @@ mod tests {
             (301, Verdict::Fail),
         ] {
             let mut report = Report::default();
-            judge(&[Reading { whose: "x".to_owned(), ahead_s }], &mut report);
+            evaluate(&[ClockReading { source: "x".to_owned(), ahead_s }], &mut report);
             assert_eq!(report.checks[0].verdict, verdict, "{ahead_s}");
         }
         let mut report = Report::default();
-        judge(&[], &mut report);
+        evaluate(&[], &mut report);
         assert_eq!(report.checks[0].verdict, Verdict::Skip);
     }
 }

@@ -1,5 +1,5 @@
-//! Whether something keeps the machine's clock right. The kernel knows it, and whoever asks it
-//! (`adjtimex`) needs unsafe code: so programs are asked that ask it.
+//! Checks whether the clock is synchronised. Asking the kernel (`adjtimex`) needs unsafe code, so
+//! this runs programs that report it.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -10,76 +10,79 @@ use tokio::time::timeout;
 
 use super::report::{Report, both};
 
-/// Longer than a program takes that asks only this machine.
-const PATIENCE: Duration = Duration::from_secs(3);
-/// What systemd's time service leaves once it has set the clock.
-const SET_BY_SYSTEMD: &str = "/run/systemd/timesync/synchronized";
+/// Ample for a program that only queries this machine.
+const TIMEOUT: Duration = Duration::from_secs(3);
+/// The file that systemd-timesyncd creates once it has set the clock.
+const SYSTEMD_SYNC_FILE: &str = "/run/systemd/timesync/synchronized";
 
-/// A program that may know.
-struct Witness {
+/// A program that can report the synchronisation status.
+struct SyncTool {
     program: &'static str,
     arguments: &'static [&'static str],
-    /// Whether the clock is kept right, by what the program prints; nothing where it cannot tell.
-    read: fn(&str) -> Option<bool>,
+    /// Parses the output into whether the clock is synchronised, or `None` if unknown.
+    parse: fn(&str) -> Option<bool>,
 }
 
-const WITNESSES: [Witness; 2] = [
-    Witness {
+const TOOLS: [SyncTool; 2] = [
+    SyncTool {
         program: "timedatectl",
         arguments: &["show", "--property=NTPSynchronized", "--value"],
-        read: of_timedatectl,
+        parse: parse_timedatectl,
     },
-    Witness { program: "chronyc", arguments: &["-n", "tracking"], read: of_chronyc },
+    SyncTool { program: "chronyc", arguments: &["-n", "tracking"], parse: parse_chronyc },
 ];
 
-/// Who was asked, and what came of it.
-type Answer = (&'static str, Option<bool>);
+/// A source's name and its result.
+type SyncStatus = (&'static str, Option<bool>);
 
-pub(super) async fn look(report: &mut Report) {
-    let mut answers: Vec<Answer> = Vec::new();
-    for witness in &WITNESSES {
-        answers.push((witness.program, ask(witness).await));
+pub(super) async fn check(report: &mut Report) {
+    let mut statuses: Vec<SyncStatus> = Vec::new();
+    for tool in &TOOLS {
+        statuses.push((tool.program, query(tool).await));
     }
-    // The file tells of the past, so it counts only where nobody knows better.
-    if answers.iter().all(|(_, said)| said.is_none()) && Path::new(SET_BY_SYSTEMD).exists() {
-        answers.push(("systemd-timesyncd", Some(true)));
+    // The file only shows a past synchronisation, so it is a last resort.
+    if statuses.iter().all(|(_, is_synced)| is_synced.is_none())
+        && Path::new(SYSTEMD_SYNC_FILE).exists()
+    {
+        statuses.push(("systemd-timesyncd", Some(true)));
     }
-    judge(&answers, report);
+    evaluate(&statuses, report);
 }
 
-async fn ask(witness: &Witness) -> Option<bool> {
-    let mut command = Command::new(witness.program);
-    command.args(witness.arguments).env("LC_ALL", "C").stdin(Stdio::null()).kill_on_drop(true);
-    let output = timeout(PATIENCE, command.output()).await.ok()?.ok()?;
-    (witness.read)(&String::from_utf8_lossy(&output.stdout))
+async fn query(tool: &SyncTool) -> Option<bool> {
+    let mut command = Command::new(tool.program);
+    command.args(tool.arguments).env("LC_ALL", "C").stdin(Stdio::null()).kill_on_drop(true);
+    let output = timeout(TIMEOUT, command.output()).await.ok()?.ok()?;
+    (tool.parse)(&String::from_utf8_lossy(&output.stdout))
 }
 
-fn of_timedatectl(said: &str) -> Option<bool> {
-    match said.trim() {
+fn parse_timedatectl(output: &str) -> Option<bool> {
+    match output.trim() {
         "yes" => Some(true),
         "no" => Some(false),
         _ => None,
     }
 }
 
-fn of_chronyc(said: &str) -> Option<bool> {
-    let status = said.lines().find(|line| line.starts_with("Leap status"))?;
+fn parse_chronyc(output: &str) -> Option<bool> {
+    let status = output.lines().find(|line| line.starts_with("Leap status"))?;
     Some(!status.contains("Not synchronised"))
 }
 
-/// One that says yes is right: chrony may keep the clock without telling the kernel, whose word is
-/// all that timedatectl has.
-fn judge(answers: &[Answer], report: &mut Report) {
-    let who =
-        |wanted: bool| answers.iter().find(|(_, said)| *said == Some(wanted)).map(|(who, _)| who);
-    match (who(true), who(false)) {
-        (Some(who), _) => report.ok(
+/// Any positive result wins: chrony may synchronise the clock without informing the kernel, which
+/// is timedatectl's only source.
+fn evaluate(statuses: &[SyncStatus], report: &mut Report) {
+    let source = |wanted: bool| {
+        statuses.iter().find(|(_, is_synced)| *is_synced == Some(wanted)).map(|(source, _)| source)
+    };
+    match (source(true), source(false)) {
+        (Some(source), _) => report.ok(
             "clock_sync",
-            both!("{who}：系统时间已与时间服务器同步", "synchronised with a time server ({who})"),
+            both!("{source}：系统时间已与时间服务器同步", "synchronised with a time server ({source})"),
         ),
-        (None, Some(who)) => report.warn(
+        (None, Some(source)) => report.warn(
             "clock_sync",
-            both!("{who}：系统时间未与时间服务器同步", "not synchronised with a time server ({who})"),
+            both!("{source}：系统时间未与时间服务器同步", "not synchronised with a time server ({source})"),
             both!(
                 "启用 NTP（chrony 或 systemd-timesyncd）；回调签名、证书和话单都以本机时间为准",
                 "run an NTP client (chrony or systemd-timesyncd): callback signatures, certificates and call records depend on this clock"
@@ -101,7 +104,7 @@ mod tests {
     use crate::doctor::report::Verdict;
 
     #[test]
-    fn a_clock_that_nothing_keeps_right_is_warned_about() {
+    fn warns_about_an_unsynchronised_clock() {
         let chronyc = |status: &str| format!("Stratum         : 3\nLeap status     : {status}\n");
         let (normal, lost) = (chronyc("Normal"), chronyc("Not synchronised"));
         for (timedatectl, chronyc, verdict) in [
@@ -115,11 +118,13 @@ mod tests {
             ("", "", Verdict::Skip),
         ] {
             let mut report = Report::default();
-            let answers =
-                [("timedatectl", of_timedatectl(timedatectl)), ("chronyc", of_chronyc(chronyc))];
-            judge(&answers, &mut report);
+            let statuses = [
+                ("timedatectl", parse_timedatectl(timedatectl)),
+                ("chronyc", parse_chronyc(chronyc)),
+            ];
+            evaluate(&statuses, &mut report);
             assert_eq!(report.checks[0].verdict, verdict, "{timedatectl:?} {chronyc:?}");
-            assert!(report.is_well(), "a clock may be right by itself");
+            assert!(report.is_healthy(), "a clock may be right by itself");
         }
     }
 }

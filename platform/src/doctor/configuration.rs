@@ -1,5 +1,5 @@
-//! The trunks and addresses that the node works with: those of its database, or where it has none
-//! yet, those of the documents that its first start will apply.
+//! Loads the node's trunks and callback URLs from its database or, if it has none yet, from the
+//! documents that its first start will apply.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -11,29 +11,29 @@ use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::Random as _;
 use yunling_app::provisioning::apply;
-use yunling_app::provisioning::apply::Options;
+use yunling_app::provisioning::apply::PlanOptions;
 use yunling_app::secrets::Keyring;
 use yunling_store::{OpenOptions, Store};
 
 use super::database;
 use super::report::{Report, both};
 use crate::clock::SystemRandom;
-use crate::offline::assemble;
+use crate::offline::build_app;
 
-/// The configuration, open to be read.
+/// The configuration, opened for reading.
 pub(super) struct Configured {
     pub(super) app: App,
-    /// A database of our own, where the node has none yet.
-    own: Option<PathBuf>,
+    /// The directory of a temporary database, if the node has none yet.
+    temp_dir: Option<PathBuf>,
 }
 
 impl Configured {
-    /// The trunks that are enabled.
+    /// Returns the enabled trunks.
     pub(super) fn trunks(&self) -> Vec<Arc<Trunk>> {
         self.app.directory().trunks().filter(|trunk| trunk.enabled).cloned().collect()
     }
 
-    /// Where applications have their callbacks sent, each once.
+    /// Returns the applications' distinct callback URLs.
     pub(super) fn urls(&self) -> Vec<Arc<str>> {
         let directory = self.app.directory();
         let applications = directory.accounts().flat_map(|account| account.applications.values());
@@ -51,18 +51,21 @@ impl Configured {
         if let Err(error) = self.app.store().clone().close().await {
             tracing::debug!(%error, "failed to close the database");
         }
-        if let Some(own) = self.own {
-            let _ = std::fs::remove_dir_all(own);
+        if let Some(temp_dir) = self.temp_dir {
+            let _ = std::fs::remove_dir_all(temp_dir);
         }
     }
 }
 
-pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Configured> {
+pub(super) async fn load(settings: &Settings, report: &mut Report) -> Option<Configured> {
     let stored = Store::schema(&settings.database.url).await;
     let is_current = stored.is_ok_and(|state| state.pending.is_empty());
     let has_key = settings.data_dir.join(Keyring::FILE_NAME).exists();
-    let configured =
-        if is_current && has_key { of_node(settings).await } else { of_documents(settings).await };
+    let configured = if is_current && has_key {
+        from_database(settings).await
+    } else {
+        from_documents(settings).await
+    };
     match configured {
         Ok(configured) => {
             let (trunks, urls) = (configured.trunks().len(), configured.urls().len());
@@ -95,35 +98,35 @@ pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Con
     }
 }
 
-async fn of_node(settings: &Settings) -> anyhow::Result<Configured> {
+async fn from_database(settings: &Settings) -> anyhow::Result<Configured> {
     let keyring = Keyring::open(&settings.data_dir, &SystemRandom)?;
     let store = Store::open(&settings.database.url, database::options()).await?;
-    let app = assemble(settings, keyring, store).await?;
-    Ok(Configured { app, own: None })
+    let app = build_app(settings, keyring, store).await?;
+    Ok(Configured { app, temp_dir: None })
 }
 
-/// In a database of our own, which nobody else sees.
-async fn of_documents(settings: &Settings) -> anyhow::Result<Configured> {
+/// Applies the resource documents to a temporary database.
+async fn from_documents(settings: &Settings) -> anyhow::Result<Configured> {
     let mut random = [0; 8];
     SystemRandom.fill(&mut random);
-    let own = std::env::temp_dir().join(format!("yunling-doctor-{}", hex::encode(random)));
-    std::fs::create_dir(&own)?;
-    let made = async {
-        let keyring = Keyring::open(&own, &SystemRandom)?;
-        let url = format!("sqlite://{}", own.join("look.db").display());
+    let temp_dir = std::env::temp_dir().join(format!("yunling-doctor-{}", hex::encode(random)));
+    std::fs::create_dir(&temp_dir)?;
+    let building = async {
+        let keyring = Keyring::open(&temp_dir, &SystemRandom)?;
+        let url = format!("sqlite://{}", temp_dir.join("look.db").display());
         let store = Store::open(&url, OpenOptions::default()).await?;
-        let app = assemble(settings, keyring, store).await?;
+        let app = build_app(settings, keyring, store).await?;
         if !settings.resources.is_empty() {
             let files = documents::load(&settings.resources)?;
-            let operator = Operator::proven("doctor");
-            Box::pin(apply::apply(&app, &operator, &files, Options::default())).await?;
+            let operator = Operator::authenticated("doctor");
+            Box::pin(apply::apply(&app, &operator, &files, PlanOptions::default())).await?;
         }
         anyhow::Ok(app)
     };
-    match made.await {
-        Ok(app) => Ok(Configured { app, own: Some(own) }),
+    match building.await {
+        Ok(app) => Ok(Configured { app, temp_dir: Some(temp_dir) }),
         Err(error) => {
-            let _ = std::fs::remove_dir_all(&own);
+            let _ = std::fs::remove_dir_all(&temp_dir);
             Err(error)
         }
     }

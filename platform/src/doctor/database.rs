@@ -1,30 +1,30 @@
-//! The database: reachable, of this release's schema, taking writes in time.
+//! Checks the database's reachability, schema version and commit latency.
 
 use std::time::{Duration, Instant};
 
 use yunling_app::config::settings::{Migration, Settings};
-use yunling_store::prerequisites::Unmet;
+use yunling_store::prerequisites::UnmetPrerequisites;
 use yunling_store::{Migrate, OpenOptions, Store, StoreError};
 use yunling_workers::tables;
 
 use super::report::{Report, both};
 
-/// Writes that are timed.
-const WRITES: usize = 20;
-const SLOW: Duration = Duration::from_millis(50);
-const PATIENCE: Duration = Duration::from_secs(10);
+const SAMPLE_WRITES: usize = 20;
+const SLOW_COMMIT: Duration = Duration::from_millis(50);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Options that change nothing.
+/// Options that open the database without migrating it.
 pub(super) fn options() -> OpenOptions {
     OpenOptions { migrate: Migrate::Manual, readers: 1, writers: 1, ..OpenOptions::default() }
 }
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let url = &settings.database.url;
-    // First, because missing rights can keep the schema from being read. Errors recur below.
-    let unmet = match tokio::time::timeout(PATIENCE, Store::unmet(url)).await {
+    // Check rights first, because missing rights can prevent reading the schema. Other errors recur
+    // below.
+    let unmet = match tokio::time::timeout(TIMEOUT, Store::check_prerequisites(url)).await {
         Ok(Ok(unmet)) => unmet,
-        Ok(Err(_)) | Err(_) => Unmet::default(),
+        Ok(Err(_)) | Err(_) => UnmetPrerequisites::default(),
     };
     if let Some(encoding) = &unmet.encoding {
         report.fail(
@@ -39,8 +39,8 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             ),
         );
     }
-    judge_rights(&unmet.to_run, report);
-    let state = match tokio::time::timeout(PATIENCE, Store::schema(url)).await {
+    report_missing_rights(&unmet.to_run, report);
+    let state = match tokio::time::timeout(TIMEOUT, Store::schema(url)).await {
         Ok(Ok(state)) => state,
         Ok(Err(error)) => {
             report.fail(
@@ -56,7 +56,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         Err(_) => {
             report.fail(
                 "database",
-                both!("{PATIENCE:?} 内没有应答", "no response within {PATIENCE:?}"),
+                both!("{TIMEOUT:?} 内没有应答", "no response within {TIMEOUT:?}"),
                 both!("检查数据库服务和网络", "check the server and the network connection"),
             );
             return;
@@ -65,19 +65,19 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     let (applied, pending) = (state.applied.len(), state.pending.len());
     if applied == 0 {
         let found = both!("尚未创建，启动时建表", "not created yet; the first start creates it");
-        judge_pending(settings, &unmet, found, report);
+        report_pending(settings, &unmet, found, report);
         return;
     }
     if pending > 0 {
         let found = both!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
-        judge_pending(settings, &unmet, found, report);
+        report_pending(settings, &unmet, found, report);
         return;
     }
     // A failure to read them shows as missing rights above, or as a failed write below.
     if let Ok(pending @ 1..) = pending_job_migrations(url).await {
         let found =
             both!("任务表落后 {pending} 个迁移", "the job tables are {pending} migrations behind");
-        judge_pending(settings, &unmet, found, report);
+        report_pending(settings, &unmet, found, report);
     } else {
         report.ok(
             "database",
@@ -87,13 +87,13 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             ),
         );
     }
-    match write_times(url).await {
-        Ok([usual, slowest]) => {
+    match time_writes(url).await {
+        Ok([median, slowest]) => {
             let found = both!(
-                "提交延迟：中位 {usual:.1?}，最慢 {slowest:.1?}",
-                "commit latency {usual:.1?} (p50), {slowest:.1?} (max)"
+                "提交延迟：中位 {median:.1?}，最慢 {slowest:.1?}",
+                "commit latency {median:.1?} (p50), {slowest:.1?} (max)"
             );
-            if usual > SLOW {
+            if median > SLOW_COMMIT {
                 let advice = both!(
                     "数据库或其磁盘过慢；见 disk_speed",
                     "the database or its disk is slow; see disk_speed"
@@ -114,7 +114,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     }
 }
 
-/// Only PostgreSQL needs rights of its own for them.
+/// Returns 0 on SQLite: only PostgreSQL needs separate rights for these migrations.
 async fn pending_job_migrations(url: &str) -> Result<usize, StoreError> {
     if url.starts_with("sqlite:") {
         return Ok(0);
@@ -125,7 +125,7 @@ async fn pending_job_migrations(url: &str) -> Result<usize, StoreError> {
     pending
 }
 
-fn judge_rights(statements: &[String], report: &mut Report) {
+fn report_missing_rights(statements: &[String], report: &mut Report) {
     if statements.is_empty() {
         return;
     }
@@ -140,12 +140,17 @@ fn judge_rights(statements: &[String], report: &mut Report) {
     );
 }
 
-fn judge_pending(settings: &Settings, unmet: &Unmet, found: super::Both, report: &mut Report) {
+fn report_pending(
+    settings: &Settings,
+    unmet: &UnmetPrerequisites,
+    found: super::Bilingual,
+    report: &mut Report,
+) {
     let owners = unmet.other_owners.join(", ");
     match settings.database.migrate {
         Migration::Automatic if owners.is_empty() => {
             report.ok("database", found);
-            judge_rights(&unmet.to_migrate, report);
+            report_missing_rights(&unmet.to_migrate, report);
         }
         Migration::Automatic => report.fail(
             "database",
@@ -166,20 +171,20 @@ fn judge_pending(settings: &Settings, unmet: &Unmet, found: super::Both, report:
     }
 }
 
-async fn write_times(url: &str) -> Result<[Duration; 2], StoreError> {
+async fn time_writes(url: &str) -> Result<[Duration; 2], StoreError> {
     let store = Store::open(url, options()).await?;
-    let mut times = Vec::with_capacity(WRITES);
+    let mut times = Vec::with_capacity(SAMPLE_WRITES);
     let mut outcome = Ok(());
-    for _ in 0..WRITES {
-        let began = Instant::now();
+    for _ in 0..SAMPLE_WRITES {
+        let started = Instant::now();
         outcome = store.ping_writable().await;
         if outcome.is_err() {
             break;
         }
-        times.push(began.elapsed());
+        times.push(started.elapsed());
     }
     store.close().await?;
     outcome?;
     times.sort_unstable();
-    Ok([times[WRITES / 2], times[WRITES - 1]])
+    Ok([times[SAMPLE_WRITES / 2], times[SAMPLE_WRITES - 1]])
 }

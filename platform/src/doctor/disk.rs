@@ -1,4 +1,4 @@
-//! The data folder: writable, roomy, its key in place, and fast enough.
+//! Checks the data directory: write access, latency, free space and the key file's permissions.
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -12,25 +12,25 @@ use yunling_app::secrets::Keyring;
 
 use super::report::{Report, both};
 
-/// Less is soon full of a busy node's call records.
-const LITTLE_MIB: u64 = 1_024;
-/// Less stops a migration or a backup.
-const TOO_LITTLE_MIB: u64 = 100;
-/// Writes that are timed: small ones, as commits are.
-const WRITES: usize = 50;
+/// A busy node's CDRs soon fill less than this.
+const WARN_FREE_MIB: u64 = 1_024;
+/// A migration or backup fails with less than this.
+const MIN_FREE_MIB: u64 = 100;
+/// The number of timed writes. They are small, like commits.
+const SAMPLE_WRITES: usize = 50;
 const WRITE_BYTES: usize = 4_096;
-/// A call commits some five times before its record; commits of many calls share one write. Slower
-/// than this, requests are seen to wait.
-const SLOW: Duration = Duration::from_millis(20);
-/// Slower than this, writes of a busy second do not fit into it.
-const TOO_SLOW: Duration = Duration::from_millis(200);
+/// Above this, requests wait noticeably. A call commits about five times before its CDR, and
+/// concurrent commits share one write.
+const WARN_LATENCY: Duration = Duration::from_millis(20);
+/// Above this, writes fall behind under load.
+const MAX_LATENCY: Duration = Duration::from_millis(200);
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
-    let folder = settings.data_dir.clone();
-    let shown = folder.display().to_string();
-    if !folder.is_dir() {
-        let made = tokio::task::spawn_blocking(move || could_be_made(&folder)).await;
-        match made {
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
+    let dir = settings.data_dir.clone();
+    let shown = dir.display().to_string();
+    if !dir.is_dir() {
+        let creatable = tokio::task::spawn_blocking(move || can_create(&dir)).await;
+        match creatable {
             Ok(true) => report.ok(
                 "data_dir",
                 both!(
@@ -52,11 +52,11 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         }
         return;
     }
-    let timed = folder.clone();
-    match tokio::task::spawn_blocking(move || time_writes(&timed)).await {
-        Ok(Ok([usual, slowest])) => {
+    let probe_dir = dir.clone();
+    match tokio::task::spawn_blocking(move || time_writes(&probe_dir)).await {
+        Ok(Ok([median, p99])) => {
             report.ok("data_dir", both!("{shown}：可写", "{shown}: writable"));
-            judge_speed(usual, slowest, report);
+            evaluate_speed(median, p99, report);
         }
         Ok(Err(error)) => report.fail(
             "data_dir",
@@ -68,18 +68,18 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         ),
         Err(_) => report.skip("data_dir", both!("未能测试", "not tested")),
     }
-    look_for_room(&folder, report);
-    look_at_key(&folder, report);
+    check_free_space(&dir, report);
+    check_key_file(&dir, report);
 }
 
-fn could_be_made(folder: &Path) -> bool {
-    let parent = folder.ancestors().find(|parent| parent.is_dir());
+fn can_create(dir: &Path) -> bool {
+    let parent = dir.ancestors().find(|parent| parent.is_dir());
     parent.is_some_and(|parent| probe_file(parent).is_ok())
 }
 
-/// A file of our own, gone when it is dropped.
-fn probe_file(folder: &Path) -> io::Result<Probe> {
-    let path = folder.join(format!(".yunling-doctor-{}", std::process::id()));
+/// Creates a temporary file that is deleted on drop.
+fn probe_file(dir: &Path) -> io::Result<Probe> {
+    let path = dir.join(format!(".yunling-doctor-{}", std::process::id()));
     let file = fs::File::options().create_new(true).write(true).open(&path)?;
     Ok(Probe { file, path })
 }
@@ -95,40 +95,40 @@ impl Drop for Probe {
     }
 }
 
-/// How long a small write takes to be on the disk: usually, and at worst but for one in a hundred.
-fn time_writes(folder: &Path) -> io::Result<[Duration; 2]> {
-    let mut probe = probe_file(folder)?;
-    let mut times = Vec::with_capacity(WRITES);
-    for _ in 0..WRITES {
-        let began = Instant::now();
+/// Returns the median and p99 latency of a small synced write.
+fn time_writes(dir: &Path) -> io::Result<[Duration; 2]> {
+    let mut probe = probe_file(dir)?;
+    let mut times = Vec::with_capacity(SAMPLE_WRITES);
+    for _ in 0..SAMPLE_WRITES {
+        let started = Instant::now();
         probe.file.write_all(&[0; WRITE_BYTES])?;
         probe.file.sync_data()?;
-        times.push(began.elapsed());
+        times.push(started.elapsed());
     }
     times.sort_unstable();
-    Ok([times[WRITES / 2], times[WRITES * 99 / 100]])
+    Ok([times[SAMPLE_WRITES / 2], times[SAMPLE_WRITES * 99 / 100]])
 }
 
-fn judge_speed(usual: Duration, slowest: Duration, report: &mut Report) {
+fn evaluate_speed(median: Duration, p99: Duration, report: &mut Report) {
     let found = both!(
-        "小块写入并落盘：中位 {usual:.1?}，p99 {slowest:.1?}",
-        "fsync latency {usual:.1?} (p50), {slowest:.1?} (p99)"
+        "小块写入并落盘：中位 {median:.1?}，p99 {p99:.1?}",
+        "fsync latency {median:.1?} (p50), {p99:.1?} (p99)"
     );
     let advice = both!(
         "使用本地 SSD；网络盘和无掉电保护的盘每次提交都要等待",
         "use a local SSD: network disks and disks without power-loss protection slow every commit"
     );
-    if usual > TOO_SLOW {
+    if median > MAX_LATENCY {
         report.fail("disk_speed", found, advice);
-    } else if usual > SLOW || slowest > TOO_SLOW {
+    } else if median > WARN_LATENCY || p99 > MAX_LATENCY {
         report.warn("disk_speed", found, advice);
     } else {
         report.ok("disk_speed", found);
     }
 }
 
-fn look_for_room(folder: &Path, report: &mut Report) {
-    let Some(mib) = free_mib(folder) else {
+fn check_free_space(dir: &Path, report: &mut Report) {
+    let Some(mib) = free_mib(dir) else {
         report.skip("disk_space", both!("无法得知（没有 df）", "unknown (df is not available)"));
         return;
     };
@@ -137,25 +137,25 @@ fn look_for_room(folder: &Path, report: &mut Report) {
         "清理磁盘或扩容；磁盘满时节点停止受理呼叫",
         "free up disk space: a node with a full disk rejects calls"
     );
-    if mib < TOO_LITTLE_MIB {
+    if mib < MIN_FREE_MIB {
         report.fail("disk_space", found, advice);
-    } else if mib < LITTLE_MIB {
+    } else if mib < WARN_FREE_MIB {
         report.warn("disk_space", found, advice);
     } else {
         report.ok("disk_space", found);
     }
 }
 
-/// By POSIX's `df -Pk`, whose fourth column of the second line is what is available.
-fn free_mib(folder: &Path) -> Option<u64> {
-    let output = Command::new("df").arg("-Pk").arg(folder).output().ok()?;
+/// Reads the available space from POSIX `df -Pk`: line 2, column 4.
+fn free_mib(dir: &Path) -> Option<u64> {
+    let output = Command::new("df").arg("-Pk").arg(dir).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?;
     let kib: u64 = text.lines().nth(1)?.split_whitespace().nth(3)?.parse().ok()?;
     Some(kib / 1024)
 }
 
-fn look_at_key(folder: &Path, report: &mut Report) {
-    let path = folder.join(Keyring::FILE_NAME);
+fn check_key_file(dir: &Path, report: &mut Report) {
+    let path = dir.join(Keyring::FILE_NAME);
     let shown = path.display().to_string();
     match fs::metadata(&path) {
         Ok(found) if found.permissions().mode() & 0o077 == 0 => {

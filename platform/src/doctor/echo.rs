@@ -1,6 +1,5 @@
-//! Whether media flows: a call of a second, from an engine of our own to a handset of our own, over
-//! the address that the node's media has. What a call needs of the machine is all in it: sockets,
-//! threads on time, a firewall that lets datagrams pass.
+//! Checks that media flows, with a one-second call from a temporary engine to a simulated handset
+//! on the node's RTP address. This exercises sockets, thread scheduling and the local firewall.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -13,32 +12,32 @@ use yunling_app::config::settings::Settings;
 use yunling_carrier_sim::{Carrier, Options};
 use yunling_switch::SipListen;
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine as _, EventKind, HangUpWhy, LegId, MediaFigures, Owner, Peer,
+    Codec, Command, Dial, Engine as _, EventKind, HangUpReason, LegId, MediaStats, Owner, Peer,
     Play, PlayId, PlayItem, PlayMode, Transport,
 };
 
 use super::ports::Running;
 use super::report::{Report, both};
-use super::throwaway::{Throwaway, free_ports};
+use super::temp_engine::{TempEngine, free_ports};
 use crate::dev::network::free_port_at;
 
-/// How long we speak.
+/// The length of the test audio.
 const SPEECH_MS: u32 = 1_000;
-const PATIENCE: Duration = Duration::from_secs(10);
-/// Of the packets of a second, so few may be missing at the ends.
-const FEWEST_PACKETS: u64 = 40;
-/// What a callee hears of later packets is gaps.
-const LATE_MS: f32 = 20.0;
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Allows for a few of the second's packets to be missing at either end.
+const MIN_PACKETS: u64 = 40;
+/// A callee hears gaps if packets are later than this.
+const MAX_LATENESS_MS: f32 = 20.0;
 /// A number that answers and listens to the end.
-const LISTENER: &str = "13800000000";
+const TEST_NUMBER: &str = "13800000000";
 
-pub(super) async fn look(settings: &Settings, running: Running, report: &mut Report) {
+pub(super) async fn check(settings: &Settings, running: Running, report: &mut Report) {
     let address = match settings.rtp.address {
         any if any.is_unspecified() => IpAddr::V4(Ipv4Addr::LOCALHOST),
         address => address,
     };
-    let figures = match call(settings, address).await {
-        Ok(figures) => figures,
+    let stats = match test_call(settings, address).await {
+        Ok(stats) => stats,
         Err(error) => {
             report.fail(
                 "media",
@@ -54,25 +53,25 @@ pub(super) async fn look(settings: &Settings, running: Running, report: &mut Rep
             return;
         }
     };
-    let MediaFigures {
+    let MediaStats {
         sent_packets,
         received_packets,
         lost_packets,
         jitter_ms,
-        worst_lateness_ms,
+        max_lateness_ms: worst_lateness_ms,
         ..
-    } = figures;
+    } = stats;
     let found = both!(
         "{address}：发 {sent_packets} 包，收 {received_packets} 包，丢 {lost_packets} 包，抖动 {jitter_ms:.1} ms，发送最晚 {worst_lateness_ms:.1} ms",
         "{address}: {sent_packets} packets sent, {received_packets} received, {lost_packets} lost, jitter {jitter_ms:.1} ms, maximum send delay {worst_lateness_ms:.1} ms"
     );
-    if sent_packets < FEWEST_PACKETS || received_packets < FEWEST_PACKETS {
+    if sent_packets < MIN_PACKETS || received_packets < MIN_PACKETS {
         let advice = both!(
             "本机防火墙拦截了 UDP，或 rtp.address 不通",
             "a local firewall blocks UDP, or rtp.address is unreachable"
         );
         report.fail("media", found, advice);
-    } else if worst_lateness_ms > LATE_MS || jitter_ms > LATE_MS {
+    } else if worst_lateness_ms > MAX_LATENESS_MS || jitter_ms > MAX_LATENESS_MS {
         let advice = match running {
             Running::Yes => both!(
                 "机器繁忙；查看节点的 yunling_rtp 指标",
@@ -89,9 +88,9 @@ pub(super) async fn look(settings: &Settings, running: Running, report: &mut Rep
     }
 }
 
-async fn call(settings: &Settings, address: IpAddr) -> anyhow::Result<MediaFigures> {
+async fn test_call(settings: &Settings, address: IpAddr) -> anyhow::Result<MediaStats> {
     let handset = Handset::start(address).await.context("the handset")?;
-    let engine = Throwaway::start(settings, |config| {
+    let engine = TempEngine::start(settings, |config| {
         let address = SocketAddr::new(address, 0);
         config.sip_listen =
             vec![SipListen { transport: Transport::Udp, address, advertised: None }];
@@ -99,13 +98,13 @@ async fn call(settings: &Settings, address: IpAddr) -> anyhow::Result<MediaFigur
         config.rtp.advertised = address.ip();
     });
     let mut engine = engine.await.context("the engine")?;
-    let figures = speak(&mut engine, handset.address).await;
+    let stats = dial_and_play(&mut engine, handset.address).await;
     engine.switch.close().await;
-    figures
+    stats
 }
 
-/// Dials, speaks, hangs up.
-async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFigures> {
+/// Dials, plays the test audio and hangs up.
+async fn dial_and_play(engine: &mut TempEngine, to: SocketAddr) -> anyhow::Result<MediaStats> {
     let (leg, play) = (LegId::new("CAdoctor"), PlayId(1));
     let mut peer = Peer::new("doctor", to.ip().to_string(), Transport::Udp);
     peer.port = Some(to.port());
@@ -114,16 +113,16 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
         owner: Owner(0),
         attempt: 0,
         peer,
-        to: LISTENER.to_owned(),
+        to: TEST_NUMBER.to_owned(),
         from: "10000".to_owned(),
         codecs: vec![Codec::Pcma],
         max_forwards: yunling_switch_contract::MAX_FORWARDS,
         port: None,
     };
     engine.switch.send(Command::Dial(Box::new(dial)))?;
-    let until = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
-        let event = timeout_at(until, engine.calls.recv()).await;
+        let event = timeout_at(deadline, engine.calls.recv()).await;
         let event = event.context("the call timed out")?;
         let event = event.context("the engine stopped")?;
         match event.kind {
@@ -134,19 +133,19 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
                 engine.switch.send(Command::Play(Box::new(play)))?;
             }
             EventKind::PlayFinished { .. } => {
-                let why = HangUpWhy::Normal;
-                engine.switch.send(Command::HangUp { leg: leg.clone(), why })?;
+                let reason = HangUpReason::Normal;
+                engine.switch.send(Command::HangUp { leg: leg.clone(), reason })?;
             }
-            EventKind::Ended { termination, figures } => {
+            EventKind::Ended { termination, stats } => {
                 anyhow::ensure!(
-                    figures.sent_packets > 0,
+                    stats.sent_packets > 0,
                     "the call was not answered: {termination:?}"
                 );
-                return Ok(figures);
+                return Ok(stats);
             }
             EventKind::Trying
             | EventKind::Ringing { .. }
-            | EventKind::Key { .. }
+            | EventKind::Dtmf { .. }
             | EventKind::PlayMark { .. }
             | EventKind::EarlyAudio
             | EventKind::EarlyAudioStopped
@@ -161,7 +160,7 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
     }
 }
 
-/// A fake network of our own, gone when it is dropped.
+/// An in-process simulated carrier. Stopped on drop.
 struct Handset {
     address: SocketAddr,
     stop: CancellationToken,

@@ -1,4 +1,4 @@
-//! The limit of open files: a call has two sockets, and everything else some hundred.
+//! Checks the open-file limit against the call capacity.
 
 use std::sync::Arc;
 
@@ -8,22 +8,23 @@ use yunling_app::config::settings::Settings;
 use super::report::{Report, both};
 
 /// RTP and RTCP.
-const A_CALL: u64 = 2;
+const FILES_PER_CALL: u64 = 2;
 /// Database, HTTP connections, SIP over TCP, the log.
-const BESIDES: u64 = 2_000;
+const OTHER_FILES: u64 = 2_000;
 
-pub(super) fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
-    let Some(limit) = limit() else {
+pub(super) fn check(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
+    let Some(limit) = hard_limit() else {
         report.skip(
             "open_files",
             both!("/proc/self/limits 无法读取", "/proc/self/limits cannot be read"),
         );
         return;
     };
-    let of_trunks: u64 =
+    let trunk_capacity: u64 =
         trunks.iter().filter_map(|trunk| trunk.limits.max_calls).map(u64::from).sum();
-    let calls = if of_trunks == 0 { settings.rtp.ports.0.pairs().into() } else { of_trunks };
-    let needed = calls * A_CALL + BESIDES;
+    let calls =
+        if trunk_capacity == 0 { settings.rtp.ports.0.pairs().into() } else { trunk_capacity };
+    let needed = calls * FILES_PER_CALL + OTHER_FILES;
     let found = both!(
         "本会话上限 {limit}，{calls} 路呼叫需 {needed}",
         "the limit of this session is {limit}, {calls} calls need {needed}"
@@ -39,8 +40,8 @@ pub(super) fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Repo
     }
 }
 
-/// The hard limit, to which a process may raise itself.
-fn limit() -> Option<u64> {
+/// Returns the hard limit, up to which a process may raise its own.
+fn hard_limit() -> Option<u64> {
     parse(&std::fs::read_to_string("/proc/self/limits").ok()?)
 }
 

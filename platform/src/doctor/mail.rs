@@ -1,18 +1,18 @@
-//! Whether the mail server lets us in: connection, TLS and login as for a letter, and none is sent.
+//! Checks the mail server's connection, TLS and login, without sending an email.
 
 use std::time::Duration;
 
 use yunling_app::config::settings::Settings;
 use yunling_app::ports::MailError;
 
-use super::Both;
+use super::Bilingual;
 use super::report::{Report, both};
 use crate::smtp::Smtp;
 
-/// Somebody waits for the report; a letter has longer.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// Shorter than for an email, because a person is waiting for the report.
+const TIMEOUT: Duration = Duration::from_secs(10);
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let Some(mail) = &settings.mail else { return };
     let smtp = match Smtp::new(mail, settings) {
         Ok(smtp) => smtp,
@@ -28,9 +28,9 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             return;
         }
     };
-    let tried = tokio::time::timeout(PATIENCE, smtp.sign_in()).await;
+    let result = tokio::time::timeout(TIMEOUT, smtp.check_connection()).await;
     let sender = mail.from.email.as_str();
-    match tried {
+    match result {
         Ok(Ok(())) => report.ok(
             "mail",
             both!(
@@ -38,28 +38,28 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 "signed in to the mail server; the sender is {sender}"
             ),
         ),
-        Ok(Err(MailError::Refused(why))) => report.fail(
+        Ok(Err(MailError::Refused(reason))) => report.fail(
             "mail",
-            both!("邮件服务器拒绝：{why}", "the mail server rejected the login: {why}"),
+            both!("邮件服务器拒绝：{reason}", "the mail server rejected the login: {reason}"),
             both!(
                 "检查 mail.server 的用户名和密码（@ 写作 %40），以及该端口是否支持 TLS 和登录",
                 "check the username and password in mail.server (%40 for @), and that this port supports TLS and login"
             ),
         ),
-        Ok(Err(MailError::Unavailable(why))) => {
-            away(report, both!("邮件服务器不可用：{why}", "the mail server cannot be used: {why}"));
+        Ok(Err(MailError::Unavailable(reason))) => {
+            report_unavailable(report, both!("邮件服务器不可用：{reason}", "the mail server cannot be used: {reason}"));
         }
-        Err(_) => away(
+        Err(_) => report_unavailable(
             report,
             both!(
-                "邮件服务器在 {PATIENCE:?} 内没有应答",
-                "the mail server did not respond within {PATIENCE:?}"
+                "邮件服务器在 {TIMEOUT:?} 内没有应答",
+                "the mail server did not respond within {TIMEOUT:?}"
             ),
         ),
     }
 }
 
-fn away(report: &mut Report, found: Both) {
+fn report_unavailable(report: &mut Report, found: Bilingual) {
     let advice = both!(
         "检查 mail.server 的地址、端口和证书，以及防火墙；smtps:// 通常为 465，smtp:// 为 587",
         "check the address, port and certificate of mail.server, and the firewalls; smtps:// is usually 465, smtp:// 587"

@@ -1,6 +1,7 @@
-//! `yunling doctor`: looks at everything that a node needs, one question after the other, and says of
-//! each what was found and what to do. It changes nothing, and may look beside a node that runs: what
-//! that node holds it asks for, what it needs itself it takes elsewhere.
+//! `yunling doctor`: checks everything that a node needs, and reports findings and advice.
+//!
+//! It changes nothing and can run beside a live node: it queries the ports that the node holds, and
+//! uses others for its own tests.
 
 mod addresses;
 mod callbacks;
@@ -19,7 +20,7 @@ mod ports;
 mod report;
 mod setup;
 mod speech;
-mod throwaway;
+mod temp_engine;
 mod trunks;
 mod validity;
 
@@ -28,44 +29,44 @@ use std::path::Path;
 use yunling_app::config::settings::Settings;
 
 use report::both;
-pub(crate) use report::{Both, Language, Report};
+pub(crate) use report::{Bilingual, Language, Report};
 
-/// Looks at the node of this settings file.
-pub(crate) async fn examine(config: &Path) -> Report {
+/// Checks the node that `config` describes.
+pub(crate) async fn run_checks(config: &Path) -> Report {
     let mut report = Report::default();
-    let Some(settings) = settings(config, &mut report) else {
+    let Some(settings) = load_settings(config, &mut report) else {
         return report;
     };
-    disk::look(&settings, &mut report).await;
-    database::look(&settings, &mut report).await;
-    let configured = configuration::read(&settings, &mut report).await;
+    disk::check(&settings, &mut report).await;
+    database::check(&settings, &mut report).await;
+    let configured = configuration::load(&settings, &mut report).await;
     if let Some(configured) = &configured {
-        setup::look(&configured.app, &mut report).await;
+        setup::check(&configured.app, &mut report).await;
     }
     let trunks = configured.as_ref().map(configuration::Configured::trunks).unwrap_or_default();
-    let running = ports::look_sip(&settings, &mut report).await;
-    ports::look_rtp(&settings, &trunks, &mut report);
-    files::look(&settings, &trunks, &mut report);
-    addresses::look(&settings, &trunks, &mut report).await;
-    certificates::look(&settings, &mut report);
-    certificates::look_https(&settings, &mut report);
-    trunks::look(&settings, &trunks, &mut report).await;
+    let running = ports::check_sip(&settings, &mut report).await;
+    ports::check_rtp(&settings, &trunks, &mut report);
+    files::check(&settings, &trunks, &mut report);
+    addresses::check(&settings, &trunks, &mut report).await;
+    certificates::check_sip(&settings, &mut report);
+    certificates::check_https(&settings, &mut report);
+    trunks::check(&settings, &trunks, &mut report).await;
     let urls = configured.as_ref().map(configuration::Configured::urls).unwrap_or_default();
-    let dates = callbacks::look(&settings, &urls, &mut report).await;
-    mail::look(&settings, &mut report).await;
-    speech::look(&settings, &mut report).await;
-    object_store::look(&settings, &mut report).await;
-    oidc::look(&settings, &mut report).await;
-    clock_sync::look(&mut report).await;
-    clock::look(&settings, &dates, &mut report).await;
-    echo::look(&settings, running, &mut report).await;
+    let clock_readings = callbacks::check(&settings, &urls, &mut report).await;
+    mail::check(&settings, &mut report).await;
+    speech::check(&settings, &mut report).await;
+    object_store::check(&settings, &mut report).await;
+    oidc::check(&settings, &mut report).await;
+    clock_sync::check(&mut report).await;
+    clock::check(&settings, &clock_readings, &mut report).await;
+    echo::check(&settings, running, &mut report).await;
     if let Some(configured) = configured {
         configured.close().await;
     }
     report
 }
 
-fn settings(config: &Path, report: &mut Report) -> Option<Settings> {
+fn load_settings(config: &Path, report: &mut Report) -> Option<Settings> {
     let file = config.display();
     match Settings::load(config) {
         Ok(settings) => {

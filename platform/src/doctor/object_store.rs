@@ -1,11 +1,11 @@
-//! The object store: a probe object is written, read back and deleted.
+//! Checks the object store by writing, reading and deleting a probe object.
 
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use tokio::io::AsyncReadExt as _;
 use yunling_app::config::settings::{ObjectStore, Settings};
-use yunling_app::ports::{Clock as _, Objects as _};
+use yunling_app::ports::{Clock as _, ObjectStorage as _};
 
 use super::report::{Report, both};
 use crate::clock::SystemClock;
@@ -13,14 +13,14 @@ use crate::object_store::{Deletion, S3};
 
 const CHECK: &str = "object_store";
 const PROBE: &[u8] = b"yunling doctor";
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
-    let Some(store) = settings.recordings.objects() else { return };
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
+    let Some(store) = settings.recordings.object_store() else { return };
     let key = format!("doctor/{}-{}", settings.node.0, SystemClock.now().0);
-    let probed = tokio::time::timeout(PATIENCE, Box::pin(probe(store, &key))).await;
+    let probed = tokio::time::timeout(TIMEOUT, Box::pin(probe(store, &key))).await;
     let bucket = &store.bucket;
-    match probed.unwrap_or_else(|_| Err(anyhow::anyhow!("no response within {PATIENCE:?}"))) {
+    match probed.unwrap_or_else(|_| Err(anyhow::anyhow!("no response within {TIMEOUT:?}"))) {
         Ok(Deletion::Complete) => report.ok(
             CHECK,
             both!("存储桶 {bucket} 可写入、读取和删除", "bucket {bucket}: put, get and delete work"),
@@ -81,7 +81,7 @@ mod tests {
     use crate::object_store::mock::{KEY, serve, settings};
 
     #[tokio::test]
-    async fn the_probe_finds_a_wrong_bucket_a_refused_key_and_kept_versions() {
+    async fn probe_detects_wrong_bucket_refused_key_and_retained_versions() {
         for (bucket, denied, verdict, found, left) in [
             ("calls", "nothing", Verdict::Ok, "put, get and delete", 0),
             ("mistyped", "nothing", Verdict::Fail, "NoSuchBucket", 0),
@@ -93,10 +93,10 @@ mod tests {
             state.lock().is_versioned = true;
             state.lock().denied = vec![denied];
             let mut report = Report::default();
-            look(&settings(&endpoint, bucket, KEY), &mut report).await;
-            let check = &report.checks[0];
-            assert!(check.verdict == verdict && check.found.en.contains(found), "{check:?}");
-            assert_eq!(state.lock().versions.len(), left, "{check:?}");
+            check(&settings(&endpoint, bucket, KEY), &mut report).await;
+            let result = &report.checks[0];
+            assert!(result.verdict == verdict && result.found.en.contains(found), "{result:?}");
+            assert_eq!(state.lock().versions.len(), left, "{result:?}");
         }
     }
 }

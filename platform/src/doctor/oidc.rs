@@ -1,4 +1,5 @@
-//! Sign-in providers: the client secret is readable, and discovery names the configured issuer.
+//! Checks each sign-in provider: the client secret is readable, and discovery names the configured
+//! issuer.
 
 use yunling_app::AppError;
 use yunling_app::accounts::sign_in::oidc::Metadata;
@@ -7,7 +8,7 @@ use yunling_app::config::settings::{OidcProvider, Settings};
 use super::report::{Report, both};
 use crate::oidc_client::OidcClients;
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let clients = OidcClients::default();
     for provider in &settings.oidc {
         let name = format!("oidc {}", provider.name);
@@ -20,7 +21,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             continue;
         }
         match discover(&clients, provider).await {
-            Ok(metadata) => judge(name, provider, &metadata, report),
+            Ok(metadata) => check_issuer(name, provider, &metadata, report),
             Err(error) => {
                 let cause = &error.detail;
                 report.fail(
@@ -37,12 +38,12 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
 }
 
 async fn discover(clients: &OidcClients, provider: &OidcProvider) -> Result<Metadata, AppError> {
-    clients.of(provider)?.metadata().await
+    clients.for_provider(provider)?.metadata().await
 }
 
-fn judge(name: String, provider: &OidcProvider, metadata: &Metadata, report: &mut Report) {
+fn check_issuer(name: String, provider: &OidcProvider, metadata: &Metadata, report: &mut Report) {
     let (configured, actual) = (provider.issuer(), &metadata.issuer);
-    if metadata.is_of(provider) {
+    if metadata.matches_issuer(provider) {
         report.ok(name, both!("可连接，issuer 为 {actual}", "reachable, issuer {actual}"));
         return;
     }
@@ -83,10 +84,10 @@ mod tests {
             });
             let metadata: Metadata = serde_json::from_value(metadata).unwrap();
             let mut report = Report::default();
-            judge("oidc corp".to_owned(), &provider, &metadata, &mut report);
+            check_issuer("oidc corp".to_owned(), &provider, &metadata, &mut report);
             let check = report.checks.remove(0);
             assert_eq!(check.verdict, verdict, "{issuer}");
-            assert!(check.advice.map(|both| both.en).unwrap_or_default().contains(advice));
+            assert!(check.advice.map(|text| text.en).unwrap_or_default().contains(advice));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The sockets of SIP and of media.
+//! Checks the SIP and RTP ports.
 
 use std::io;
 use std::net::{TcpListener, UdpSocket};
@@ -10,21 +10,20 @@ use yunling_app::config::settings::{Http, Settings};
 
 use super::report::{Report, both};
 
-/// Ports of the range that are tried.
-const SAMPLE: u32 = 16;
-const HEALTH_WITHIN: Duration = Duration::from_secs(3);
-/// From where the system takes ports for whoever asks for any.
-const LOCAL_RANGE: &str = "/proc/sys/net/ipv4/ip_local_port_range";
+/// The number of RTP ports to try.
+const SAMPLE_PORTS: u32 = 16;
+const HEALTH_TIMEOUT: Duration = Duration::from_secs(3);
+const EPHEMERAL_RANGE_FILE: &str = "/proc/sys/net/ipv4/ip_local_port_range";
 
-/// Whether the node of these settings runs here.
+/// Whether the configured node is running on this machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Running {
     Yes,
     No,
 }
 
-pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Running {
-    let health = health(&settings.http).await;
+pub(super) async fn check_sip(settings: &Settings, report: &mut Report) -> Running {
+    let health = health_status(&settings.http).await;
     let running = if health.is_some() { Running::Yes } else { Running::No };
     match health {
         Some(200) => report.ok("node", both!("正在运行，/healthz 正常", "running and healthy")),
@@ -79,17 +78,17 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
     running
 }
 
-/// What the node's own health says; none where nobody answers there.
-async fn health(http: &Http) -> Option<u16> {
+/// Returns the status of the node's `/healthz`, or `None` if there is no response.
+async fn health_status(http: &Http) -> Option<u16> {
     // The certificate names the public host, not this address. The request carries no secret.
     let client =
         reqwest::Client::builder().no_proxy().tls_danger_accept_invalid_certs(http.tls.is_some());
-    let client = client.timeout(HEALTH_WITHIN).build().ok()?;
+    let client = client.timeout(HEALTH_TIMEOUT).build().ok()?;
     let url = format!("{}://{}/healthz", http.scheme(), http.local_address());
     Some(client.get(url).send().await.ok()?.status().as_u16())
 }
 
-pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
+pub(super) fn check_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Report) {
     let range = settings.rtp.ports.0;
     let pairs = range.pairs();
     let wanted: u32 = trunks.iter().filter_map(|trunk| trunk.limits.max_calls).sum();
@@ -107,7 +106,7 @@ pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut 
         report.ok("rtp_ports", found);
     }
 
-    let step = (u32::from(range.last - range.first) / SAMPLE).max(2) & !1;
+    let step = (u32::from(range.last - range.first) / SAMPLE_PORTS).max(2) & !1;
     let ports = (u32::from(range.first)..=u32::from(range.last)).step_by(step as usize);
     let ports: Vec<u16> = ports.filter_map(|port| u16::try_from(port).ok()).collect();
     let tried = ports.len();
@@ -142,13 +141,16 @@ pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut 
             ),
         );
     }
-    look_overlap(settings, report);
+    check_overlap(settings, report);
 }
 
-fn look_overlap(settings: &Settings, report: &mut Report) {
+fn check_overlap(settings: &Settings, report: &mut Report) {
     let range = settings.rtp.ports.0;
-    let Some((first, last)) = local_range() else {
-        report.skip("rtp_overlap", both!("{LOCAL_RANGE} 无法读取", "{LOCAL_RANGE} cannot be read"));
+    let Some((first, last)) = ephemeral_range() else {
+        report.skip(
+            "rtp_overlap",
+            both!("{EPHEMERAL_RANGE_FILE} 无法读取", "{EPHEMERAL_RANGE_FILE} cannot be read"),
+        );
         return;
     };
     if range.first <= last && first <= range.last {
@@ -175,8 +177,8 @@ fn look_overlap(settings: &Settings, report: &mut Report) {
     }
 }
 
-fn local_range() -> Option<(u16, u16)> {
-    let text = std::fs::read_to_string(LOCAL_RANGE).ok()?;
+fn ephemeral_range() -> Option<(u16, u16)> {
+    let text = std::fs::read_to_string(EPHEMERAL_RANGE_FILE).ok()?;
     let mut ports = text.split_whitespace().map(str::parse);
     Some((ports.next()?.ok()?, ports.next()?.ok()?))
 }

@@ -1,40 +1,38 @@
-//! What was found, for people in two languages and for machines.
+//! The doctor's report, as Chinese or English text, or as JSON.
 
 use std::fmt::Write as _;
 
 use serde::Serialize;
 
-/// The same said in both languages.
+/// A message in Chinese and English.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct Both {
+pub(crate) struct Bilingual {
     pub(crate) zh: String,
     pub(crate) en: String,
 }
 
-/// A [`Both`] of two format strings, Chinese first.
+/// Builds a [`Bilingual`] from two format strings, Chinese first.
 macro_rules! both {
     ($zh:literal, $en:literal) => {
-        $crate::doctor::Both { zh: format!($zh), en: format!($en) }
+        $crate::doctor::Bilingual { zh: format!($zh), en: format!($en) }
     };
 }
 pub(super) use both;
 
-/// How a check went.
+/// The outcome of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Verdict {
-    /// As it should be.
     Ok,
-    /// It works, and may not for long.
+    /// Works now, but may soon fail.
     Warn,
-    /// Something is wrong.
     Fail,
-    /// It could not be looked at.
+    /// Could not be checked.
     Skip,
 }
 
 impl Verdict {
-    const fn word(self, language: Language) -> &'static str {
+    const fn label(self, language: Language) -> &'static str {
         match (self, language) {
             (Self::Ok, Language::Zh) => "正常",
             (Self::Warn, Language::Zh) => "注意",
@@ -48,7 +46,7 @@ impl Verdict {
     }
 }
 
-/// In which language people read.
+/// The language of the report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Language {
     /// 中文
@@ -58,46 +56,44 @@ pub(crate) enum Language {
 }
 
 impl Language {
-    /// Of a POSIX locale, `zh_CN.UTF-8`.
-    pub(crate) fn of_locale(locale: &str) -> Self {
+    /// Chooses the language for a POSIX locale, such as `zh_CN.UTF-8`.
+    pub(crate) fn from_locale(locale: &str) -> Self {
         if locale.starts_with("zh") { Self::Zh } else { Self::En }
     }
 }
 
-/// One question and its answer.
+/// The result of one check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Check {
-    /// What was looked at; stable.
+    /// A stable identifier.
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
-    /// What was found.
-    pub(crate) found: Both,
-    /// What to do next.
+    pub(crate) found: Bilingual,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) advice: Option<Both>,
+    pub(crate) advice: Option<Bilingual>,
 }
 
-/// Every answer, in order.
+/// All results, in order.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub(crate) struct Report {
     pub(crate) checks: Vec<Check>,
 }
 
 impl Report {
-    pub(super) fn ok(&mut self, name: impl Into<String>, found: Both) {
+    pub(super) fn ok(&mut self, name: impl Into<String>, found: Bilingual) {
         self.add(name, Verdict::Ok, found, None);
     }
 
-    pub(super) fn warn(&mut self, name: impl Into<String>, found: Both, advice: Both) {
+    pub(super) fn warn(&mut self, name: impl Into<String>, found: Bilingual, advice: Bilingual) {
         self.add(name, Verdict::Warn, found, Some(advice));
     }
 
-    pub(super) fn fail(&mut self, name: impl Into<String>, found: Both, advice: Both) {
+    pub(super) fn fail(&mut self, name: impl Into<String>, found: Bilingual, advice: Bilingual) {
         self.add(name, Verdict::Fail, found, Some(advice));
     }
 
-    /// It could not be looked at, for this reason.
-    pub(super) fn skip(&mut self, name: impl Into<String>, reason: Both) {
+    /// Records a check that could not run.
+    pub(super) fn skip(&mut self, name: impl Into<String>, reason: Bilingual) {
         self.add(name, Verdict::Skip, reason, None);
     }
 
@@ -105,14 +101,14 @@ impl Report {
         &mut self,
         name: impl Into<String>,
         verdict: Verdict,
-        found: Both,
-        advice: Option<Both>,
+        found: Bilingual,
+        advice: Option<Bilingual>,
     ) {
         self.checks.push(Check { name: name.into(), verdict, found, advice });
     }
 
-    /// Whether nothing is wrong; what is only to be watched is not.
-    pub(crate) fn is_well(&self) -> bool {
+    /// Whether no check failed. Warnings do not count.
+    pub(crate) fn is_healthy(&self) -> bool {
         self.count(Verdict::Fail) == 0
     }
 
@@ -120,33 +116,32 @@ impl Report {
         self.checks.iter().filter(|check| check.verdict == verdict).count()
     }
 
-    /// A line a check, and one for what to do.
-    pub(crate) fn text(&self, language: Language) -> String {
-        let say = |both: &Both| match language {
+    /// Renders one line per check, and another for its advice.
+    pub(crate) fn to_text(&self, language: Language) -> String {
+        let localise = |both: &Bilingual| match language {
             Language::Zh => both.zh.clone(),
             Language::En => both.en.clone(),
         };
         let mut text = String::new();
         for check in &self.checks {
-            let (word, name, found) =
-                (check.verdict.word(language), &check.name, say(&check.found));
-            let _ = writeln!(text, "{word}  {name:<22} {found}");
+            let (label, name, found) =
+                (check.verdict.label(language), &check.name, localise(&check.found));
+            let _ = writeln!(text, "{label}  {name:<22} {found}");
             if let Some(advice) = &check.advice {
-                let _ = writeln!(text, "      → {}", say(advice));
+                let _ = writeln!(text, "      → {}", localise(advice));
             }
         }
         let [fail, warn] = [Verdict::Fail, Verdict::Warn].map(|verdict| self.count(verdict));
-        let all = self.checks.len();
+        let total = self.checks.len();
         let _ = match language {
-            Language::Zh => writeln!(text, "共 {all} 项，{fail} 项故障，{warn} 项需注意"),
-            Language::En => writeln!(text, "{all} checks, {fail} failed, {warn} with warnings"),
+            Language::Zh => writeln!(text, "共 {total} 项，{fail} 项故障，{warn} 项需注意"),
+            Language::En => writeln!(text, "{total} checks, {fail} failed, {warn} with warnings"),
         };
         text
     }
 
-    /// The same for machines.
-    pub(crate) fn json(&self) -> serde_json::Value {
-        serde_json::json!({ "well": self.is_well(), "checks": self.checks })
+    pub(crate) fn to_json(&self) -> serde_json::Value {
+        serde_json::json!({ "well": self.is_healthy(), "checks": self.checks })
     }
 }
 
@@ -155,20 +150,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_languages_say_the_same_and_a_warning_is_no_fault() {
+    fn renders_both_languages_and_a_warning_is_not_a_failure() {
         let mut report = Report::default();
         report.ok("one", both!("好", "good"));
         report.warn("two", both!("慢", "slow"), both!("换盘", "another disk"));
-        assert!(report.is_well());
+        assert!(report.is_healthy());
         report.fail("three", both!("坏", "broken"), both!("修", "mend it"));
-        assert!(!report.is_well());
-        let english = report.text(Language::En);
+        assert!(!report.is_healthy());
+        let english = report.to_text(Language::En);
         assert!(english.contains("FAIL  three"), "{english}");
         assert!(english.contains("      → mend it"), "{english}");
         assert!(english.ends_with("3 checks, 1 failed, 1 with warnings\n"), "{english}");
-        assert!(report.text(Language::Zh).contains("故障  three"));
-        assert_eq!(report.json()["checks"][1]["verdict"], "warn");
-        assert_eq!(Language::of_locale("zh_CN.UTF-8"), Language::Zh);
-        assert_eq!(Language::of_locale("C"), Language::En);
+        assert!(report.to_text(Language::Zh).contains("故障  three"));
+        assert_eq!(report.to_json()["checks"][1]["verdict"], "warn");
+        assert_eq!(Language::from_locale("zh_CN.UTF-8"), Language::Zh);
+        assert_eq!(Language::from_locale("C"), Language::En);
     }
 }

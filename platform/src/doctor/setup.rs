@@ -1,14 +1,15 @@
-//! Signs of an unfinished installation: invalid resource files, no operator, sample values.
+//! Checks for signs of an unfinished installation: invalid resource files, no operator, sample
+//! values.
 
 use yunling_app::App;
 use yunling_app::accounts::users;
 use yunling_app::config::documents;
-use yunling_app::provisioning::apply::{self, Options};
+use yunling_app::provisioning::apply::{self, PlanOptions};
 
 use super::report::{Report, both};
 use crate::placeholders;
 
-pub(super) async fn look(app: &App, report: &mut Report) {
+pub(super) async fn check(app: &App, report: &mut Report) {
     let count = app.settings().resources.len();
     if count > 0 {
         match Box::pin(validate_resources(app)).await {
@@ -45,7 +46,7 @@ pub(super) async fn look(app: &App, report: &mut Report) {
 /// Every start applies the files, so they must be valid even after the database is filled.
 async fn validate_resources(app: &App) -> anyhow::Result<()> {
     let files = documents::load(&app.settings().resources)?;
-    let plan = Box::pin(apply::plan(app, &files, Options::default())).await?;
+    let plan = Box::pin(apply::plan(app, &files, PlanOptions::default())).await?;
     anyhow::ensure!(plan.problems.is_empty(), "{plan}");
     Ok(())
 }

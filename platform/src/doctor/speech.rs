@@ -1,4 +1,4 @@
-//! Whether the text-to-speech provider speaks a sentence in each language.
+//! Checks that the text-to-speech provider synthesises a sentence in each language.
 
 use std::time::Instant;
 
@@ -10,14 +10,14 @@ use yunling_domain::Lang;
 use super::report::{Report, both};
 use crate::speech_provider::Provider;
 
-pub(super) async fn look(settings: &Settings, report: &mut Report) {
+pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let advice = || {
         both!(
             "检查 speech 设置（url 或 command、model、voice、api_key），并确认语音合成服务已启动",
             "check the speech settings (url or command, model, voice, api_key), and that the provider is running"
         )
     };
-    let provider = match Provider::of(&settings.speech) {
+    let provider = match Provider::from_settings(&settings.speech) {
         Ok(Some(provider)) => provider,
         Ok(None) => return,
         Err(problem) => {
@@ -26,12 +26,12 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     };
     let mut failures = Vec::new();
     for lang in [Lang::Zh, Lang::En] {
-        let began = Instant::now();
+        let started = Instant::now();
         let audio = match provider.synthesise(test_text(lang), lang).await {
             Ok(file) => decode(file).await,
             Err(error) => Err(error),
         };
-        let took_ms = began.elapsed().as_millis();
+        let took_ms = started.elapsed().as_millis();
         match audio.map(|audio| audio.duration_ms()) {
             Ok(ms) => report.ok(
                 "speech",
@@ -40,9 +40,9 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                     "text to speech ({lang}) made {ms} ms of audio in {took_ms} ms"
                 ),
             ),
-            Err(why) => failures.push(both!(
-                "语音合成（{lang}）失败：{why}",
-                "text to speech ({lang}) failed: {why}"
+            Err(reason) => failures.push(both!(
+                "语音合成（{lang}）失败：{reason}",
+                "text to speech ({lang}) failed: {reason}"
             )),
         }
     }

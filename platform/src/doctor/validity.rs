@@ -1,11 +1,11 @@
-//! Between which days a certificate holds, and nothing else of it: whether it can be believed is for
-//! the TLS library, which does not tell the dates.
+//! Reads a certificate's validity period, which the TLS library does not expose. Trust is left to
+//! that library.
 
 use chrono::{DateTime, NaiveDateTime};
 use x509_parser::pem::Pem;
 use x509_parser::time::ASN1Time;
 
-/// A certificate's two dates (RFC 5280, section 4.1.2.5), UTC.
+/// A certificate's validity period in UTC (RFC 5280, section 4.1.2.5).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Validity {
     pub(super) from: NaiveDateTime,
@@ -13,8 +13,8 @@ pub(super) struct Validity {
 }
 
 impl Validity {
-    /// Of a certificate in DER; nothing where that is none.
-    pub(super) fn of(der: &[u8]) -> Option<Self> {
+    /// Returns `None` if `der` is not a certificate.
+    pub(super) fn from_der(der: &[u8]) -> Option<Self> {
         let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
         let utc = |time: ASN1Time| Some(DateTime::from_timestamp(time.timestamp(), 0)?.naive_utc());
         let validity = certificate.validity();
@@ -22,15 +22,15 @@ impl Validity {
     }
 }
 
-/// The first certificate of a PEM file (RFC 7468), which is the holder's own, in DER.
-pub(super) fn first_of_pem(text: &str) -> Option<Vec<u8>> {
+/// Returns the first (leaf) certificate of a PEM file (RFC 7468), in DER.
+pub(super) fn first_pem_certificate(text: &str) -> Option<Vec<u8>> {
     let start = text.find("-----BEGIN CERTIFICATE-----")?;
     Some(Pem::iter_from_buffer(&text.as_bytes()[start..]).next()?.ok()?.contents)
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
@@ -48,16 +48,16 @@ mod tests {
                 "2126-01-01 00:00:00",
             ),
         ] {
-            let der = first_of_pem(&format!("a word before\n{pem}{pem}")).unwrap();
-            let validity = Validity::of(&der).unwrap();
+            let der = first_pem_certificate(&format!("a word before\n{pem}{pem}")).unwrap();
+            let validity = Validity::from_der(&der).unwrap();
             assert_eq!([validity.from, validity.until].map(|at| at.to_string()), [from, until]);
-            // Cut anywhere, it is none: the outermost value has the length of the whole.
+            // Any truncation is invalid, because the outermost value holds the total length.
             for length in 0..der.len() {
-                assert_eq!(Validity::of(&der[..length]), None, "{length}");
+                assert_eq!(Validity::from_der(&der[..length]), None, "{length}");
             }
         }
         for text in ["", "-----BEGIN CERTIFICATE-----\nMIIB", "-----BEGIN PRIVATE KEY-----"] {
-            assert_eq!(first_of_pem(text), None, "{text}");
+            assert_eq!(first_pem_certificate(text), None, "{text}");
         }
     }
 }

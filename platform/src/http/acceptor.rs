@@ -1,5 +1,5 @@
-//! Takes connections, so many at once and no more: descriptors are shared with calls. What is not
-//! taken waits in the system's backlog. A connection on which nothing moves is ended.
+//! Limits concurrent connections, because file descriptors are shared with calls. Excess
+//! connections wait in the system's backlog. Stalled connections are closed.
 
 use std::io;
 use std::pin::Pin;
@@ -17,126 +17,139 @@ use yunling_app::config::settings::Cidr;
 use yunling_app::config::yaml::Parsed;
 
 use super::address_limit::{AddressLimit, Slot};
-use super::departure::{Client, Clients};
+use super::disconnect::{Client, Clients};
 
-/// Connections at once. Each WebPhone page holds two.
-pub(super) const MOST_CONNECTIONS: usize = 16_384;
-/// How long to wait after the system refused a connection: it has no descriptors left, and would
-/// refuse the next one too.
-const BREATH: Duration = Duration::from_millis(100);
-/// A connection ends when nothing came or went for so long: its request's head never came to an end,
-/// or its client takes no answer. Longer than any answer takes.
-const STILL_FOR: Duration = Duration::from_secs(120);
+/// Each WebPhone page holds two connections.
+pub(super) const MAX_CONNECTIONS: usize = 16_384;
+/// The pause after a failed accept. The system is out of descriptors, so the next accept would fail
+/// too.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
+/// Closes a connection with no traffic for this long, such as one with an unfinished request head
+/// or a client that does not read. Longer than any response takes.
+const STALL_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// An acceptor with a limit. One address gets at most half of it, unless it is a trusted proxy.
-pub(super) struct Limited<A> {
+pub(super) struct LimitedAcceptor<A> {
     inner: A,
-    seats: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     by_address: AddressLimit,
     proxies: Vec<Parsed<Cidr>>,
     pub(super) clients: Clients,
 }
 
-impl<A> Limited<A> {
-    pub(super) fn new(inner: A, most: usize, proxies: Vec<Parsed<Cidr>>) -> Self {
-        let (seats, by_address) =
-            (Arc::new(Semaphore::new(most)), AddressLimit::new(most.div_ceil(2), most));
-        Self { inner, seats, by_address, proxies, clients: Clients::default() }
+impl<A> LimitedAcceptor<A> {
+    pub(super) fn new(inner: A, max: usize, proxies: Vec<Parsed<Cidr>>) -> Self {
+        let (permits, by_address) =
+            (Arc::new(Semaphore::new(max)), AddressLimit::new(max.div_ceil(2), max));
+        Self { inner, permits, by_address, proxies, clients: Clients::default() }
     }
 }
 
-impl<A: Acceptor> Acceptor for Limited<A> {
-    type Io = Seated<A::Io>;
+impl<A: Acceptor> Acceptor for LimitedAcceptor<A> {
+    type Io = LimitedStream<A::Io>;
 
     fn local_addr(&self) -> Vec<LocalAddr> {
         self.inner.local_addr()
     }
 
     async fn accept(&mut self) -> io::Result<(Self::Io, LocalAddr, RemoteAddr, Scheme)> {
-        let seats = Arc::clone(&self.seats);
-        let seat = seats.acquire_owned().await.map_err(io::Error::other)?;
+        let permits = Arc::clone(&self.permits);
+        let permit = permits.acquire_owned().await.map_err(io::Error::other)?;
         match self.inner.accept().await {
             Ok((io, local, remote, scheme)) => {
                 let peer = remote.as_socket_addr().map(|address| address.ip().to_canonical());
                 let peer = peer.filter(|ip| !self.proxies.iter().any(|range| range.contains(*ip)));
                 // The server drops the connection and accepts the next one.
                 let refused = || io::Error::from(io::ErrorKind::QuotaExceeded);
-                let slot =
-                    peer.map(|ip| self.by_address.take(ip).ok_or_else(refused)).transpose()?;
-                let client = remote.as_socket_addr().map(|address| self.clients.enter(*address));
-                Ok((Seated::new(io, (seat, slot), client, STILL_FOR), local, remote, scheme))
+                let slot = peer
+                    .map(|ip| self.by_address.try_acquire(ip).ok_or_else(refused))
+                    .transpose()?;
+                let client = remote.as_socket_addr().map(|address| self.clients.register(*address));
+                Ok((
+                    LimitedStream::new(io, (permit, slot), client, STALL_TIMEOUT),
+                    local,
+                    remote,
+                    scheme,
+                ))
             }
             Err(error) => {
                 tracing::warn!(%error, "failed to accept an HTTP connection");
-                tokio::time::sleep(BREATH).await;
+                tokio::time::sleep(ACCEPT_BACKOFF).await;
                 Err(error)
             }
         }
     }
 }
 
-/// A connection with its seat.
-pub(super) struct Seated<T> {
+/// A connection that holds its permit.
+pub(super) struct LimitedStream<T> {
     inner: T,
-    still_for: Duration,
-    still: Pin<Box<Sleep>>,
+    stall_timeout: Duration,
+    stall_timer: Pin<Box<Sleep>>,
     client: Option<Client>,
-    _seat: (OwnedSemaphorePermit, Option<Slot>),
+    _permit: (OwnedSemaphorePermit, Option<Slot>),
 }
 
-impl<T> Seated<T> {
+impl<T> LimitedStream<T> {
     fn new(
         inner: T,
-        seat: (OwnedSemaphorePermit, Option<Slot>),
+        permit: (OwnedSemaphorePermit, Option<Slot>),
         client: Option<Client>,
-        still_for: Duration,
+        stall_timeout: Duration,
     ) -> Self {
-        Self { inner, still_for, still: Box::pin(sleep(still_for)), client, _seat: seat }
+        Self {
+            inner,
+            stall_timeout,
+            stall_timer: Box::pin(sleep(stall_timeout)),
+            client,
+            _permit: permit,
+        }
     }
 
-    /// Begins the time anew where something moved, and ends the connection where it has run out.
-    fn watched<R>(
+    /// Restarts the stall timer if the I/O made progress, and fails the connection if the timer has
+    /// expired.
+    fn track_progress<R>(
         &mut self,
-        moved: Poll<io::Result<R>>,
+        result: Poll<io::Result<R>>,
         cx: &mut Context<'_>,
     ) -> Poll<io::Result<R>> {
-        if moved.is_ready() {
-            self.still.as_mut().reset(Instant::now() + self.still_for);
-            return moved;
+        if result.is_ready() {
+            self.stall_timer.as_mut().reset(Instant::now() + self.stall_timeout);
+            return result;
         }
-        match self.still.as_mut().poll(cx) {
+        match self.stall_timer.as_mut().poll(cx) {
             Poll::Ready(()) => Poll::Ready(Err(io::ErrorKind::TimedOut.into())),
             Poll::Pending => Poll::Pending,
         }
     }
 }
 
-impl<T: AsyncRead + Unpin> AsyncRead for Seated<T> {
+impl<T: AsyncRead + Unpin> AsyncRead for LimitedStream<T> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let room = buffer.remaining();
-        let moved = Pin::new(&mut self.inner).poll_read(cx, buffer);
-        let moved = self.watched(moved, cx);
-        // A read that is over and has brought nothing is the stream's end, or its failure.
-        let is_end = moved.is_ready() && room > 0 && buffer.remaining() == room;
+        let capacity = buffer.remaining();
+        let result = Pin::new(&mut self.inner).poll_read(cx, buffer);
+        let result = self.track_progress(result, cx);
+        // A completed read of no bytes means end of stream or an error.
+        let is_end = result.is_ready() && capacity > 0 && buffer.remaining() == capacity;
         if is_end && let Some(client) = &self.client {
-            client.depart();
+            client.mark_disconnected();
         }
-        moved
+        result
     }
 }
 
-impl<T: AsyncWrite + Unpin> AsyncWrite for Seated<T> {
+impl<T: AsyncWrite + Unpin> AsyncWrite for LimitedStream<T> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        let moved = Pin::new(&mut self.inner).poll_write(cx, bytes);
-        self.watched(moved, cx)
+        let result = Pin::new(&mut self.inner).poll_write(cx, bytes);
+        self.track_progress(result, cx)
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -160,7 +173,7 @@ mod tests {
     async fn a_connection_waits_until_another_ends() {
         let inner = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
         let address = *inner.local_addr()[0].as_socket_addr().unwrap();
-        let mut acceptor = Limited::new(inner, 1, Vec::new());
+        let mut acceptor = LimitedAcceptor::new(inner, 1, Vec::new());
         let _clients = (
             TcpStream::connect(address).await.unwrap(),
             TcpStream::connect(address).await.unwrap(),
@@ -171,7 +184,7 @@ mod tests {
             let mut context = Context::from_waker(std::task::Waker::noop());
             assert!(second.as_mut().poll(&mut context).is_pending());
         }
-        assert_eq!(acceptor.seats.available_permits(), 0);
+        assert_eq!(acceptor.permits.available_permits(), 0);
         drop(first);
         assert!(acceptor.accept().await.is_ok());
     }
@@ -181,7 +194,7 @@ mod tests {
         for (proxy, expected) in [("192.0.2.0/24", 2), ("127.0.0.0/8", 4)] {
             let inner = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
             let address = *inner.local_addr()[0].as_socket_addr().unwrap();
-            let mut acceptor = Limited::new(inner, 4, vec![Parsed(proxy.parse().unwrap())]);
+            let mut acceptor = LimitedAcceptor::new(inner, 4, vec![Parsed(proxy.parse().unwrap())]);
             let (mut clients, mut accepted) = (Vec::new(), Vec::new());
             for _ in 0..4 {
                 clients.push(TcpStream::connect(address).await.unwrap());
@@ -192,21 +205,21 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_connection_on_which_nothing_moves_is_ended() {
+    async fn stalled_connection_is_closed() {
         let (mut client, server) = duplex(64);
-        let seat = Arc::new(Semaphore::new(1)).acquire_owned().await.unwrap();
-        let still_for = Duration::from_millis(50);
-        let mut served = Seated::new(server, (seat, None), None, still_for);
+        let permit = Arc::new(Semaphore::new(1)).acquire_owned().await.unwrap();
+        let stall_timeout = Duration::from_millis(50);
+        let mut served = LimitedStream::new(server, (permit, None), None, stall_timeout);
         let (mut byte, mut last) = ([0], Instant::now());
-        // Bytes that come now and then keep it open for longer than it may be still.
+        // Occasional bytes keep the connection open beyond the stall timeout.
         for _ in 0..4 {
-            sleep(still_for / 2).await;
+            sleep(stall_timeout / 2).await;
             client.write_all(b"G").await.unwrap();
             last = Instant::now();
             served.read_exact(&mut byte).await.unwrap();
         }
         let error = served.read_exact(&mut byte).await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
-        assert!(last.elapsed() >= still_for, "the time began anew with the last byte");
+        assert!(last.elapsed() >= stall_timeout, "the time began anew with the last byte");
     }
 }

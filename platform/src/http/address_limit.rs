@@ -1,4 +1,4 @@
-//! Limits how many of something one client address holds at once.
+//! Limits the slots that one client address holds at once.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -33,7 +33,7 @@ impl AddressLimit {
     }
 
     /// An IPv6 client is counted by its /64 network.
-    pub(crate) fn take(&self, address: IpAddr) -> Option<Slot> {
+    pub(crate) fn try_acquire(&self, address: IpAddr) -> Option<Slot> {
         let address = match address.to_canonical() {
             IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
             address @ IpAddr::V4(_) => address,
@@ -78,12 +78,12 @@ mod tests {
             ("2001:db8:0:1::1", true),
             ("192.0.2.2", false),
         ] {
-            let slot = limit.take(address.parse().unwrap());
+            let slot = limit.try_acquire(address.parse().unwrap());
             assert_eq!(slot.is_some(), expected, "{address}");
             slots.extend(slot);
         }
         slots.clear();
         assert!(limit.counts.lock().by_address.is_empty());
-        assert!(limit.take("192.0.2.2".parse().unwrap()).is_some());
+        assert!(limit.try_acquire("192.0.2.2".parse().unwrap()).is_some());
     }
 }

@@ -1,5 +1,5 @@
-//! From where a request comes. Behind reverse proxies the peer is the proxy, and the client's address
-//! stands in `X-Forwarded-For`, which anybody can write: only what our own proxies have added counts.
+//! Determines a request's client address. Behind a reverse proxy it is in `X-Forwarded-For`, which
+//! clients can forge, so only entries added by trusted proxies count.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -13,25 +13,26 @@ use crate::cluster::forward::Forwarded;
 
 const FORWARDED_FOR: &str = "x-forwarded-for";
 
-/// The client's address; nothing where the connection is no socket's.
+/// Returns the client's address, or `None` if the connection has no socket address.
 pub(crate) fn client_address(request: &Request) -> Option<IpAddr> {
     if let Some(forwarded) = request.data::<Forwarded>() {
         return forwarded.client;
     }
     let peer = request.remote_addr().as_socket_addr()?.ip().to_canonical();
     let proxies = request.data::<App>().map(|app| &*app.settings().http.trusted_proxies);
-    Some(behind(peer, request.headers(), proxies.unwrap_or_default()))
+    Some(first_untrusted(peer, request.headers(), proxies.unwrap_or_default()))
 }
 
-/// The last address that no proxy of ours has.
-fn behind(peer: IpAddr, headers: &HeaderMap, proxies: &[Parsed<Cidr>]) -> IpAddr {
-    let is_ours = |address: IpAddr| proxies.iter().any(|range| range.contains(address));
+/// Walks back from the peer through `X-Forwarded-For` to the first address that is not a trusted
+/// proxy.
+fn first_untrusted(peer: IpAddr, headers: &HeaderMap, proxies: &[Parsed<Cidr>]) -> IpAddr {
+    let is_trusted = |address: IpAddr| proxies.iter().any(|range| range.contains(address));
     let lines = headers.get_all(FORWARDED_FOR).iter().filter_map(|line| line.to_str().ok());
-    let told: Vec<&str> = lines.flat_map(|line| line.split(',')).map(str::trim).collect();
+    let forwarded_for: Vec<&str> = lines.flat_map(|line| line.split(',')).map(str::trim).collect();
     let mut address = peer;
-    for next in told.into_iter().rev() {
+    for next in forwarded_for.into_iter().rev() {
         match parse_entry(next) {
-            Some(next) if is_ours(address) => address = next.to_canonical(),
+            Some(next) if is_trusted(address) => address = next.to_canonical(),
             _ => break,
         }
     }
@@ -53,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_our_own_proxies_are_believed() {
+    fn trusts_only_configured_proxies() {
         let proxies = ["127.0.0.0/8", "10.0.0.0/8"].map(|range| Parsed(range.parse().unwrap()));
         let cases = [
             ("192.0.2.1", "", "192.0.2.1"),
@@ -69,17 +70,17 @@ mod tests {
             ("127.0.0.1", "203.0.113.7:port", "127.0.0.1"),
             ("192.0.2.1", "203.0.113.7:51234", "192.0.2.1"),
         ];
-        for (peer, told, expected) in cases {
+        for (peer, forwarded_for, expected) in cases {
             let mut headers = HeaderMap::new();
-            if !told.is_empty() {
-                headers.insert(FORWARDED_FOR, told.parse().unwrap());
+            if !forwarded_for.is_empty() {
+                headers.insert(FORWARDED_FOR, forwarded_for.parse().unwrap());
             }
-            let found = behind(peer.parse().unwrap(), &headers, &proxies);
-            assert_eq!(found, expected.parse::<IpAddr>().unwrap(), "{peer} with {told:?}");
+            let found = first_untrusted(peer.parse().unwrap(), &headers, &proxies);
+            assert_eq!(found, expected.parse::<IpAddr>().unwrap(), "{peer} with {forwarded_for:?}");
         }
         let mut headers = HeaderMap::new();
         headers.insert(FORWARDED_FOR, "198.51.100.9".parse().unwrap());
         let peer = "127.0.0.1".parse().unwrap();
-        assert_eq!(behind(peer, &headers, &[]), peer);
+        assert_eq!(first_untrusted(peer, &headers, &[]), peer);
     }
 }

@@ -1,9 +1,9 @@
-//! The console: its page at `/` and at every address that the browser resolves by itself, and the
-//! files that the page names. They come compressed out of the binary.
+//! Serves the console: its page at `/` and at every client-side route, and its assets, which are
+//! embedded in the binary in compressed form.
 
 use std::io::Read as _;
 
-use super::coding::takes;
+use super::content_encoding::accepts_encoding;
 use crate::console::{console_file, console_page};
 use flate2::read::GzDecoder;
 use poem::endpoint::make_sync;
@@ -14,14 +14,14 @@ use poem::http::header::{
 };
 use poem::{EndpointExt as _, Request, Response, Result, Route, get};
 
-/// Nothing from another host, no script or style within the page, and nobody may frame it.
-/// `frame-src` is for the phone bar; `connect-src 'self'` includes its WebSockets.
-const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
+/// Forbids other hosts, inline scripts and styles, and framing. `frame-src` is for the phone bar;
+/// `connect-src 'self'` includes its WebSockets.
+const CSP: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
                       img-src 'self' data: blob:; media-src 'self' blob:; connect-src 'self'; \
                       frame-src 'self'; form-action 'self'; base-uri 'none'; \
                       frame-ancestors 'none'";
 
-/// What is there instead where the binary was built without the console.
+/// Served if the binary was built without the console.
 const PLACEHOLDER: &str = include_str!("no_console.html");
 
 /// Adds the console to the routes.
@@ -29,7 +29,7 @@ pub(super) fn mount(routes: Route) -> Route {
     routes
         .at("/", get(make_sync(|_| page())))
         .at("/assets/:file", get(make_sync(file).map_to_response()))
-        .at("/*address", get(make_sync(address).map_to_response()))
+        .at("/*address", get(make_sync(fallback).map_to_response()))
 }
 
 fn page() -> Response {
@@ -38,14 +38,13 @@ fn page() -> Response {
         .header(CACHE_CONTROL, "no-cache")
         .header(REFERRER_POLICY, "same-origin");
     match console_page() {
-        Some(page) => response.header(CONTENT_SECURITY_POLICY, POLICY).body(page.into_owned()),
+        Some(page) => response.header(CONTENT_SECURITY_POLICY, CSP).body(page.into_owned()),
         None => response.body(PLACEHOLDER),
     }
 }
 
-/// An address of the console's own is the page again: the program in it knows what to show. Who does
-/// not ask for a page has mistaken the address.
-fn address(request: Request) -> Result<Response> {
+/// Serves the page for client-side routes. Requests that do not accept HTML get 404.
+fn fallback(request: Request) -> Result<Response> {
     let wants_page = request.header(ACCEPT).is_some_and(|kinds| kinds.contains("text/html"));
     let is_root = request.uri().path() == "/";
     if wants_page || is_root { Ok(page()) } else { Err(NotFoundError.into()) }
@@ -60,10 +59,10 @@ fn file(request: Request) -> Result<Response> {
         .header(CACHE_CONTROL, "public, max-age=31536000, immutable")
         .header(VARY, ACCEPT_ENCODING);
     let accepted = request.header(ACCEPT_ENCODING);
-    if takes("br", accepted) {
+    if accepts_encoding("br", accepted) {
         return Ok(response.header(CONTENT_ENCODING, "br").body(file.brotli.into_owned()));
     }
-    if takes("gzip", accepted) {
+    if accepts_encoding("gzip", accepted) {
         return Ok(response.header(CONTENT_ENCODING, "gzip").body(file.gzip.into_owned()));
     }
     let mut plain = Vec::new();
@@ -98,22 +97,22 @@ mod tests {
     use super::*;
     use crate::console::embed;
 
-    /// As `cargo xtask console` writes one: a page, and what it names in two codings.
+    /// A minimal `cargo xtask console` output: a page, and its script in two encodings.
     fn small_console(name: &str) -> Option<Cow<'static, [u8]>> {
         let script = b"console.log('yunling');\n".repeat(100);
         match name {
             "index.html" => Some(b"<script src=\"/assets/a.js\"></script>".into()),
             "a.js.br" => Some(b"Brotli's".into()),
             "a.js.gz" => {
-                let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-                packed.write_all(&script).unwrap();
-                Some(packed.finish().unwrap().into())
+                let mut compressed = GzEncoder::new(Vec::new(), Compression::default());
+                compressed.write_all(&script).unwrap();
+                Some(compressed.finish().unwrap().into())
             }
             _ => None,
         }
     }
 
-    async fn ask(path: &str, accept: &str, coding: &str) -> Response {
+    async fn fetch(path: &str, accept: &str, coding: &str) -> Response {
         let request = Request::builder()
             .uri(path.parse().unwrap())
             .header(ACCEPT, accept)
@@ -123,36 +122,36 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn every_address_that_a_browser_opens_is_the_page_and_nothing_else_is() {
+    async fn serves_the_page_only_for_html_requests() {
         for (path, accept, expected) in [
             ("/", "*/*", StatusCode::OK),
             ("/calls/CA1", "text/html,application/xhtml+xml", StatusCode::OK),
             ("/calls/CA1", "application/json", StatusCode::NOT_FOUND),
             ("/assets/none.js", "text/html", StatusCode::NOT_FOUND),
         ] {
-            let answer = ask(path, accept, "identity").await;
-            assert_eq!(answer.status(), expected, "{path} {accept}");
+            let response = fetch(path, accept, "identity").await;
+            assert_eq!(response.status(), expected, "{path} {accept}");
             if expected == StatusCode::OK {
-                assert_eq!(answer.header(CONTENT_TYPE), Some("text/html; charset=utf-8"));
+                assert_eq!(response.header(CONTENT_TYPE), Some("text/html; charset=utf-8"));
             }
         }
     }
 
     #[tokio::test]
-    async fn the_files_that_the_page_names_are_there_in_every_coding_and_may_be_kept() {
+    async fn assets_are_cacheable_and_served_in_every_encoding() {
         embed(small_console);
         let page = page().into_body().into_string().await.unwrap();
         let named = page.split('"').filter(|part| part.starts_with("/assets/"));
         assert_eq!(named.clone().count(), 1);
         for name in named {
-            let plain = ask(name, "*/*", "identity").await;
+            let plain = fetch(name, "*/*", "identity").await;
             assert_eq!(plain.status(), StatusCode::OK, "{name}");
             assert!(plain.header(CACHE_CONTROL).unwrap().ends_with("immutable"));
             let plain = plain.into_body().into_vec().await.unwrap();
             for coding in ["br", "gzip"] {
-                let packed = ask(name, "*/*", coding).await;
-                assert_eq!(packed.header(CONTENT_ENCODING), Some(coding), "{name}");
-                assert!(packed.into_body().into_vec().await.unwrap().len() < plain.len());
+                let compressed = fetch(name, "*/*", coding).await;
+                assert_eq!(compressed.header(CONTENT_ENCODING), Some(coding), "{name}");
+                assert!(compressed.into_body().into_vec().await.unwrap().len() < plain.len());
             }
         }
     }

@@ -1,5 +1,5 @@
-//! What every exchange has: an identifier, a span, a line in the access log at debug, the security
-//! headers, and an answer even where its handling panics.
+//! Middleware for every request: an ID, a span, a debug-level access log line, security headers,
+//! and a response even if the handler panics.
 
 use std::fmt;
 use std::panic::AssertUnwindSafe;
@@ -18,15 +18,15 @@ use crate::api;
 use crate::cluster::forward::Forwarded;
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
-/// Random bytes of an identifier.
+/// The number of random bytes in an ID.
 const ID_BYTES: usize = 12;
 
-/// Names one exchange, in the answer's `x-request-id` and in the log.
+/// Identifies a request in the `x-request-id` response header and in the log.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RequestId(Arc<str>);
 
 impl RequestId {
-    fn fresh(app: &App) -> Self {
+    fn generate(app: &App) -> Self {
         let mut bytes = [0; ID_BYTES];
         app.random().fill(&mut bytes);
         Self(hex::encode(bytes).into())
@@ -39,7 +39,6 @@ impl fmt::Display for RequestId {
     }
 }
 
-/// Guards every exchange.
 pub(super) struct Guard(pub(super) App);
 
 impl<E: Endpoint> Middleware<E> for Guard {
@@ -66,7 +65,7 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         let forwarded = Forwarded::verify(&self.app, &request);
         let id = match forwarded.as_ref().map(|forwarded| forwarded.request_id.as_str()) {
             Some(id) if !id.is_empty() => RequestId(id.into()),
-            _ => RequestId::fresh(&self.app),
+            _ => RequestId::generate(&self.app),
         };
         if let Some(forwarded) = forwarded {
             request.extensions_mut().insert(forwarded);
@@ -87,18 +86,18 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
             server.port = tracing::field::Empty,
         );
         let parent = request.header(trace_context::HEADER);
-        trace_context::adopt(&span, parent);
+        trace_context::set_parent(&span, parent);
         let uri = request.uri().clone();
         let lang = api::problem_language(request.headers());
         let observation = Observation::begin(&request);
         let mut response = async {
-            let handled = AssertUnwindSafe(api::in_language(lang, self.inner.call(request)))
+            let handled = AssertUnwindSafe(api::with_language(lang, self.inner.call(request)))
                 .catch_unwind()
                 .await;
             let response = match handled {
-                Ok(Ok(answer)) => answer.into_response(),
+                Ok(Ok(output)) => output.into_response(),
                 Ok(Err(error)) => error.into_response(),
-                // The panic hook has logged what it was.
+                // The panic hook has already logged it.
                 Err(_) => api::internal_failure(&self.app, &uri, &id, lang),
             };
             observation.end(&response);
@@ -108,12 +107,12 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         .instrument(span)
         .await;
         prefix::add(path_prefix, uri.path(), &mut response).await;
-        secure(&mut response, &id);
+        add_security_headers(&mut response, &id);
         Ok(response)
     }
 }
 
-fn secure(response: &mut Response, id: &RequestId) {
+fn add_security_headers(response: &mut Response, id: &RequestId) {
     let is_page = response.header(CONTENT_TYPE).is_some_and(|kind| kind.starts_with("text/html"));
     let headers = response.headers_mut();
     headers.insert(

@@ -1,5 +1,5 @@
-//! Whether this node can take calls: its database takes writes, its SIP sockets are bound, and it
-//! is not about to stop. Trunks that are down do not count: they show elsewhere.
+//! The health check. A node is healthy if its database accepts writes, its SIP sockets are bound
+//! and it is not draining. Trunk state is reported elsewhere and does not count.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -14,24 +14,23 @@ use yunling_switch::Switch;
 
 use crate::node::Node;
 
-/// A database that does not take a write within this time is of no use to a caller.
-const WRITABLE_WITHIN: Duration = Duration::from_secs(3);
+/// A slower write counts as a failure.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// How often the database is looked at, however often somebody asks.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// The minimum time between database probes, however often health is requested.
+const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// What health is judged by.
 pub(super) struct Health {
     app: App,
     switch: Option<Switch>,
     draining: CancellationToken,
-    /// What the last look at the database found. Anybody may ask for health, and a look is a write.
+    /// The last probe's time and result. Cached because the endpoint is public and a probe is a
+    /// write.
     database: tokio::sync::Mutex<Option<(Instant, bool)>>,
 }
 
 impl Health {
-    /// The health of a node.
-    pub(super) fn of(node: &Node) -> Self {
+    pub(super) fn from_node(node: &Node) -> Self {
         Self::new(node.app.clone(), node.switch.clone(), node.draining.clone())
     }
 
@@ -39,7 +38,7 @@ impl Health {
         Self { app, switch, draining, database: tokio::sync::Mutex::default() }
     }
 
-    /// Everything that stands in the way of calls.
+    /// Lists everything that prevents calls.
     async fn problems(&self) -> Vec<String> {
         let mut problems = Vec::new();
         if self.draining.is_cancelled() {
@@ -54,24 +53,24 @@ impl Health {
         problems
     }
 
-    /// Whether a write goes through, looked at once in [`LOOK_EVERY`] at most.
+    /// Whether a write succeeds. Probes at most once per [`PROBE_INTERVAL`].
     async fn database_is_writable(&self) -> bool {
-        let mut known = self.database.lock().await;
-        if let Some((at, writable)) = *known
-            && at.elapsed() < LOOK_EVERY
+        let mut cached = self.database.lock().await;
+        if let Some((at, writable)) = *cached
+            && at.elapsed() < PROBE_INTERVAL
         {
             return writable;
         }
-        let probe = tokio::time::timeout(WRITABLE_WITHIN, self.app.store().ping_writable()).await;
+        let probe = tokio::time::timeout(WRITE_TIMEOUT, self.app.store().ping_writable()).await;
         let writable = matches!(probe, Ok(Ok(())));
         match probe {
             Ok(Ok(())) => {}
             Ok(Err(error)) => tracing::warn!(%error, "database writes are failing"),
             Err(_) => {
-                tracing::warn!("a database write did not complete within {WRITABLE_WITHIN:?}")
+                tracing::warn!("a database write did not complete within {WRITE_TIMEOUT:?}")
             }
         }
-        *known = Some((Instant::now(), writable));
+        *cached = Some((Instant::now(), writable));
         writable
     }
 }
@@ -80,12 +79,12 @@ impl Health {
 #[handler]
 pub(super) async fn healthz(health: Data<&Arc<Health>>) -> Response {
     let problems = health.problems().await;
-    let (status, word) = if problems.is_empty() {
+    let (status, label) = if problems.is_empty() {
         (StatusCode::OK, "ok")
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "unavailable")
     };
-    Json(json!({ "status": word, "problems": problems })).with_status(status).into_response()
+    Json(json!({ "status": label, "problems": problems })).with_status(status).into_response()
 }
 
 #[cfg(test)]
@@ -95,7 +94,7 @@ mod tests {
     use crate::api::tests::world::World;
 
     #[tokio::test]
-    async fn a_node_is_well_until_it_drains_or_its_database_takes_no_writes() {
+    async fn unhealthy_when_draining_or_database_is_unwritable() {
         let world = World::open().await;
         let draining = CancellationToken::new();
         let health = Health::new(world.app.clone(), None, draining.clone());

@@ -1,12 +1,12 @@
-//! The HTTP server: sockets, what is common to every answer, health and metrics. What the
-//! interfaces themselves say is in [`crate::api`].
+//! The HTTP server: sockets, common middleware, health and metrics. The APIs themselves are in
+//! [`crate::api`].
 
 mod acceptor;
 mod address_limit;
 mod client_address;
-mod coding;
 mod console;
-mod departure;
+mod content_encoding;
+mod disconnect;
 mod guard;
 mod health;
 mod observation;
@@ -26,7 +26,7 @@ use poem::{Endpoint as _, EndpointExt as _, Response, Route, get, handler};
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 
-use self::acceptor::{Limited, MOST_CONNECTIONS};
+use self::acceptor::{LimitedAcceptor, MAX_CONNECTIONS};
 use self::tls::MaybeTls;
 use crate::api::{self, OperatorToken};
 use crate::clock::SystemRandom;
@@ -36,30 +36,30 @@ use crate::node::Node;
 
 pub(crate) use self::address_limit::{AddressLimit, Slot};
 pub(crate) use self::client_address::client_address;
-pub(crate) use self::coding::takes;
-pub(crate) use self::departure::Departure;
+pub(crate) use self::content_encoding::accepts_encoding;
+pub(crate) use self::disconnect::ClientDisconnect;
 pub(crate) use self::guard::RequestId;
 pub(crate) use self::tls::{Tls, load_tls};
 
-/// How long requests that are being answered may take once the server stops.
-const LAST_ANSWERS: Duration = Duration::from_secs(5);
-/// A connection that is kept open for the next request is closed after so long.
-const IDLE: Duration = Duration::from_secs(60);
+/// How long requests in flight may take once the server stops.
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);
+/// An idle keep-alive connection is closed after this long.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A bound socket that nobody is served from yet.
+/// A bound socket that is not serving yet.
 pub(crate) struct Listener {
     acceptor: TcpAcceptor,
     address: SocketAddr,
     tls: Option<Tls>,
 }
 
-/// A server that answers.
+/// A running server.
 pub(crate) struct Server {
     stop: CancellationToken,
     task: tokio::task::JoinHandle<std::io::Result<()>>,
 }
 
-/// Binds the socket of the HTTP interfaces.
+/// Binds `http.listen`.
 pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<Listener> {
     bind_for("http.listen", address).await
 }
@@ -84,12 +84,12 @@ impl Listener {
         Self { tls, ..self }
     }
 
-    /// The address, with the port that port 0 became.
+    /// The bound address, with the real port if port 0 was requested.
     pub(crate) fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Serves the interfaces of a node, and the webhook inbox where there is one.
+    /// Serves the node's APIs and console, and the `/dev` routes if given.
     pub(crate) async fn serve(self, node: &Node, dev: Option<Route>) -> anyhow::Result<Server> {
         let operator = OperatorToken::open(&node.app.settings().data_dir, &SystemRandom)
             .context("cannot load the operator token")?;
@@ -98,20 +98,23 @@ impl Listener {
             routes = routes.nest("/dev", dev);
         }
         if let Some(cluster) = &node.cluster {
-            cluster.describe(|profile| profile.operator_token = Some(operator.digest()));
+            cluster.update_profile(|profile| profile.operator_token = Some(operator.digest()));
         }
-        let endpoint = self.interfaces(routes, node, operator).await;
-        Ok(self.answer(node, endpoint))
+        let endpoint = self.build_endpoint(routes, node, operator).await;
+        Ok(self.spawn(node, endpoint))
     }
 
     /// For a node without the `api` role: serves health, metrics and what other nodes forward.
     pub(crate) async fn serve_health(self, node: &Node) -> Server {
-        let health = Arc::new(watched(Route::new(), node).with(guard::Guard(node.app.clone())));
+        let health =
+            Arc::new(with_monitoring(Route::new(), node).with(guard::Guard(node.app.clone())));
         if node.cluster.is_none() {
-            return self.answer(node, health.boxed());
+            return self.spawn(node, health.boxed());
         }
-        let (all, app) =
-            (self.interfaces(Route::new(), node, OperatorToken::none()).await, node.app.clone());
+        let (all, app) = (
+            self.build_endpoint(Route::new(), node, OperatorToken::none()).await,
+            node.app.clone(),
+        );
         let chosen = all.around(move |all, request| {
             let (health, is_forwarded) =
                 (Arc::clone(&health), Forwarded::verify(&app, &request).is_some());
@@ -119,22 +122,22 @@ impl Listener {
                 if is_forwarded { all.call(request).await } else { health.call(request).await }
             }
         });
-        self.answer(node, chosen.boxed())
+        self.spawn(node, chosen.boxed())
     }
 
-    /// Adds everything but the console to the routes, and tells the cluster where it is served.
-    async fn interfaces(
+    /// Adds everything but the console to the routes, and publishes this node's URL to the cluster.
+    async fn build_endpoint(
         &self,
         routes: Route,
         node: &Node,
         operator: OperatorToken,
     ) -> BoxEndpoint<'static, Response> {
-        let mut routes = watched(crate::cti::mount(routes, node), node);
+        let mut routes = with_monitoring(crate::cti::mount(routes, node), node);
         if let Some(cluster) = &node.cluster {
             routes = cluster::internal::mount(routes, node.hub.as_ref());
             let url = cluster::node_url(node.app.settings(), self.address).await;
             tracing::info!(url, "serving requests from other nodes");
-            cluster.describe(|profile| profile.url = Some(url));
+            cluster.update_profile(|profile| profile.url = Some(url));
         }
         endpoint(routes, node.app.clone(), operator).data_opt(node.cluster.clone()).boxed()
     }
@@ -142,25 +145,28 @@ impl Listener {
     /// Serves `http.metrics_listen`.
     pub(crate) fn serve_metrics(self, node: &Node) -> Server {
         let routes = with_metrics(with_health(Route::new(), node), node);
-        self.answer(node, routes.with(guard::Guard(node.app.clone())).boxed())
+        self.spawn(node, routes.with(guard::Guard(node.app.clone())).boxed())
     }
 
-    fn answer(self, node: &Node, endpoint: BoxEndpoint<'static, Response>) -> Server {
+    fn spawn(self, node: &Node, endpoint: BoxEndpoint<'static, Response>) -> Server {
         let stop = CancellationToken::new();
         let stopped = stop.clone().cancelled_owned();
         let proxies = node.app.settings().http.trusted_proxies.clone();
         let inner = MaybeTls { tcp: self.acceptor, tls: self.tls };
-        let acceptor = Limited::new(inner, MOST_CONNECTIONS, proxies);
+        let acceptor = LimitedAcceptor::new(inner, MAX_CONNECTIONS, proxies);
         let endpoint = endpoint.data(acceptor.clients.clone());
-        let server = poem::Server::new_with_acceptor(acceptor).idle_timeout(IDLE);
-        let task =
-            tokio::spawn(server.run_with_graceful_shutdown(endpoint, stopped, Some(LAST_ANSWERS)));
+        let server = poem::Server::new_with_acceptor(acceptor).idle_timeout(IDLE_TIMEOUT);
+        let task = tokio::spawn(server.run_with_graceful_shutdown(
+            endpoint,
+            stopped,
+            Some(SHUTDOWN_GRACE),
+        ));
         Server { stop, task }
     }
 }
 
-/// Adds what whoever watches over nodes asks for.
-fn watched(routes: Route, node: &Node) -> Route {
+/// Adds `/healthz`, and `/metrics` unless it has its own listener.
+fn with_monitoring(routes: Route, node: &Node) -> Route {
     let routes = with_health(routes, node);
     if node.app.settings().http.metrics_listen.is_some() {
         routes
@@ -170,14 +176,14 @@ fn watched(routes: Route, node: &Node) -> Route {
 }
 
 fn with_health(routes: Route, node: &Node) -> Route {
-    routes.at("/healthz", get(health::healthz).data(Arc::new(health::Health::of(node))))
+    routes.at("/healthz", get(health::healthz).data(Arc::new(health::Health::from_node(node))))
 }
 
 fn with_metrics(routes: Route, node: &Node) -> Route {
     routes.at("/metrics", get(metrics).data(node.metrics.clone()))
 }
 
-/// Everything that is served: these routes and the interfaces.
+/// Combines `routes` with the APIs and the common middleware.
 pub(crate) fn endpoint(
     routes: Route,
     app: App,
@@ -187,7 +193,7 @@ pub(crate) fn endpoint(
 }
 
 impl Server {
-    /// Takes no new requests, and waits for the answers that are under way.
+    /// Stops accepting requests and waits for those in flight.
     pub(crate) async fn stop(self) {
         self.stop.cancel();
         match self.task.await {
@@ -212,7 +218,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn an_address_in_use_is_said_to_be() {
+    async fn reports_an_address_in_use() {
         let first = bind("127.0.0.1:0".parse().unwrap()).await.unwrap();
         assert_ne!(first.address().port(), 0);
         let error = bind(first.address()).await.err().unwrap();

@@ -12,9 +12,9 @@ use crate::api::route_name;
 /// Any other method is labelled `_OTHER`, so that clients cannot create series.
 const METHODS: [&str; 7] = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
-/// What is kept of a request until its response is ready.
+/// The details of a request that are recorded when its response is ready.
 pub(super) struct Observation {
-    began: Instant,
+    started: Instant,
     method: &'static str,
     scheme: &'static str,
     server: Option<Authority>,
@@ -25,16 +25,16 @@ impl Observation {
         let method = METHODS.into_iter().find(|known| *known == request.method().as_str());
         let is_https = *request.scheme() == Scheme::HTTPS
             || request.header("x-forwarded-proto") == Some("https");
-        let host = request.header(HOST).filter(|_| trace_context::is_on());
+        let host = request.header(HOST).filter(|_| trace_context::is_enabled());
         Self {
-            began: Instant::now(),
+            started: Instant::now(),
             method: method.unwrap_or("_OTHER"),
             scheme: if is_https { "https" } else { "http" },
             server: host.and_then(|host| host.parse().ok()),
         }
     }
 
-    /// To be called inside the exchange's span.
+    /// Must be called inside the request's span.
     pub(super) fn end(self, response: &Response) {
         let route = response.data::<PathPattern>().map(|pattern| route_name(&pattern.0));
         let status = response.status().as_u16();
@@ -44,8 +44,8 @@ impl Observation {
             "route" => route.unwrap_or("unmatched").to_owned(),
             "status" => status.to_string()
         )
-        .record(self.began.elapsed());
-        if trace_context::is_on() {
+        .record(self.started.elapsed());
+        if trace_context::is_enabled() {
             let (span, server) = (tracing::Span::current(), self.server.as_ref());
             // Unsigned values would be exported as strings.
             span.record("status", i64::from(status));

@@ -19,19 +19,21 @@ const OWN_PATHS: [&str; 10] = [
     "/record",
     "/sip",
 ];
-/// How the addresses in our pages begin. Code samples do not match, because their `<` is escaped.
-const IN_PAGES: &[&str] = &[" href=\"", " data-url=\"", "<script src=\""];
-/// How the server's address and Markdown links begin in the OpenAPI document.
-const IN_OPENAPI: &[&str] = &["\"url\":\"", "]("];
+/// The text that precedes a link in our pages. Code samples do not match, because their `<` is
+/// escaped.
+const HTML_MARKERS: &[&str] = &[" href=\"", " data-url=\"", "<script src=\""];
+/// The text that precedes the server URL and Markdown links in the OpenAPI document.
+const OPENAPI_MARKERS: &[&str] = &["\"url\":\"", "]("];
 
-/// The address without the prefix, or `None` if it has none. A proxy may have removed it already.
+/// Returns the URI without the prefix, or `None` if it has none. A proxy may have removed it
+/// already.
 pub(super) fn strip(prefix: &str, uri: &Uri) -> Option<Uri> {
     let path = uri.path();
-    if prefix.is_empty() || OWN_PATHS.iter().any(|own| below(own, path).is_some()) {
+    if prefix.is_empty() || OWN_PATHS.iter().any(|own| strip_base(own, path).is_some()) {
         return None;
     }
     // Proxies block `/metrics` by its path, so it must not gain a second one.
-    let rest = below(prefix, path).filter(|rest| *rest != "/metrics")?;
+    let rest = strip_base(prefix, path).filter(|rest| *rest != "/metrics")?;
     let rest = if rest.is_empty() { "/" } else { rest };
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let mut parts = uri.clone().into_parts();
@@ -39,8 +41,8 @@ pub(super) fn strip(prefix: &str, uri: &Uri) -> Option<Uri> {
     Uri::from_parts(parts).ok()
 }
 
-fn below<'a>(folder: &str, path: &'a str) -> Option<&'a str> {
-    path.strip_prefix(folder).filter(|rest| rest.is_empty() || rest.starts_with('/'))
+fn strip_base<'a>(base: &str, path: &'a str) -> Option<&'a str> {
+    path.strip_prefix(base).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// Adds the prefix to a response's redirect, cookies and links. `path` is the unprefixed request path.
@@ -62,14 +64,14 @@ pub(super) async fn add(prefix: &str, path: &str, response: &mut Response) {
         }
     }
     let is_page = response.header(CONTENT_TYPE).is_some_and(|kind| kind.starts_with("text/html"));
-    let marks = match path {
-        "/openapi.json" | "/docs/openapi.json" => IN_OPENAPI,
-        _ if is_page => IN_PAGES,
+    let markers = match path {
+        "/openapi.json" | "/docs/openapi.json" => OPENAPI_MARKERS,
+        _ if is_page => HTML_MARKERS,
         _ => return,
     };
     response.headers_mut().remove(CONTENT_LENGTH);
     match response.take_body().into_string().await {
-        Ok(text) => response.set_body(insert(prefix, &text, marks)),
+        Ok(text) => response.set_body(insert(prefix, &text, markers)),
         Err(error) => {
             tracing::error!(%error, "failed to add the path prefix to a page");
             response.set_status(StatusCode::INTERNAL_SERVER_ERROR);
@@ -77,10 +79,10 @@ pub(super) async fn add(prefix: &str, path: &str, response: &mut Response) {
     }
 }
 
-/// Inserts the prefix wherever an absolute path follows one of the marks.
-fn insert(prefix: &str, text: &str, marks: &[&str]) -> String {
-    marks.iter().fold(text.to_owned(), |text, mark| {
-        text.replace(&format!("{mark}/"), &format!("{mark}{prefix}/"))
+/// Inserts the prefix wherever an absolute path follows one of the markers.
+fn insert(prefix: &str, text: &str, markers: &[&str]) -> String {
+    markers.iter().fold(text.to_owned(), |text, marker| {
+        text.replace(&format!("{marker}/"), &format!("{marker}{prefix}/"))
     })
 }
 
@@ -90,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_prefix_is_removed_only_where_it_is_one() {
+    fn strips_only_a_real_prefix() {
         for (prefix, uri, expected) in [
             ("/voice", "/voice/api/v1/a%2Fb?x=1", Some("/api/v1/a%2Fb?x=1")),
             ("/voice", "/voice?x=1", Some("/?x=1")),

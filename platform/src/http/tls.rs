@@ -154,12 +154,13 @@ mod tests {
 
     #[test]
     fn an_unusable_file_is_reported_with_its_setting() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = |name: String| folder.path().join(name);
+        let dir = tempfile::tempdir().unwrap();
+        let path = |name: String| dir.path().join(name);
         for name in ["a", "b"] {
-            let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-            std::fs::write(path(format!("{name}.pem")), own.cert.pem()).unwrap();
-            std::fs::write(path(format!("{name}.key")), own.signing_key.serialize_pem()).unwrap();
+            let generated = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+            std::fs::write(path(format!("{name}.pem")), generated.cert.pem()).unwrap();
+            std::fs::write(path(format!("{name}.key")), generated.signing_key.serialize_pem())
+                .unwrap();
         }
         let error = |certificate: &str, key: &str| {
             let files = HttpTls { certificate: path(certificate.into()), key: path(key.into()) };

@@ -36,13 +36,13 @@ impl CredentialSource {
 
 fn read(settings: &ObjectStore) -> Result<Credentials, String> {
     if let Some(file) = &settings.credentials_file {
-        let place = format!("recordings.s3.credentials_file: {}", file.display());
+        let location = format!("recordings.s3.credentials_file: {}", file.display());
         let text = std::fs::read_to_string(file)
-            .map_err(|error| format!("{place} cannot be read: {error}"))?;
+            .map_err(|error| format!("{location} cannot be read: {error}"))?;
         let text = text.trim_start_matches('\u{feff}');
         return from_json(text).or_else(|| from_profile(text)).ok_or_else(|| {
             format!(
-                "{place}: expected JSON with AccessKeyId and SecretAccessKey, or a [default] \
+                "{location}: expected JSON with AccessKeyId and SecretAccessKey, or a [default] \
                  profile with aws_access_key_id and aws_secret_access_key"
             )
         });
@@ -63,7 +63,7 @@ fn credentials(key: &str, secret: &str, token: Option<&str>) -> Credentials {
     }
 }
 
-/// The JSON of AWS's and Aliyun's token services.
+/// Parses the JSON of AWS's and Aliyun's token services.
 fn from_json(text: &str) -> Option<Credentials> {
     let json: Value = serde_json::from_str(text).ok()?;
     let json = json.get("Credentials").unwrap_or(&json);
@@ -72,7 +72,7 @@ fn from_json(text: &str) -> Option<Credentials> {
     Some(credentials(json["AccessKeyId"].as_str()?, secret, token))
 }
 
-/// The `[default]` profile of an AWS shared credentials file.
+/// Parses the `[default]` profile of an AWS shared credentials file.
 fn from_profile(text: &str) -> Option<Credentials> {
     let lines = text.lines().map(str::trim).skip_while(|line| *line != "[default]").skip(1);
     let lines = lines.take_while(|line| !line.starts_with('['));

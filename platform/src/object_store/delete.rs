@@ -9,7 +9,7 @@ use super::{S3, xml};
 /// The version ID of an object that was stored without versioning.
 const UNVERSIONED: &str = "null";
 
-/// What a deletion achieved.
+/// The outcome of a deletion.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Deletion {
     /// No version is left.
@@ -49,7 +49,7 @@ impl S3 {
 
     /// `None` if the store does not allow or support the listing.
     async fn versions(&self, key: &str) -> Result<Option<Versions>, ObjectError> {
-        let name = self.name(key);
+        let name = self.object_name(key);
         let list = Request::new(Method::Get, self.bucket.base_url().clone());
         let page = match self.fetch(list.query("versions", "").query("prefix", &name)).await {
             Ok(page) => page,

@@ -27,7 +27,7 @@ pub(crate) struct Version {
     pub(crate) data: Option<Vec<u8>>,
 }
 
-/// The bucket `calls`, and how the server behaves.
+/// The contents of the bucket `calls`, and the server's behaviour.
 #[derive(Default)]
 pub(crate) struct State {
     pub(crate) versions: Vec<Version>,
@@ -36,10 +36,10 @@ pub(crate) struct State {
     pub(crate) denied: Vec<&'static str>,
     /// How many of the next requests get a 503.
     pub(crate) outages: u32,
-    pub(crate) fails_to_join: bool,
+    pub(crate) fails_to_complete: bool,
     /// The parts of the multipart upload in progress.
     pub(crate) parts: Vec<Vec<u8>>,
-    /// Of the last object that was created.
+    /// The content type of the last object created.
     pub(crate) content_type: String,
     /// The access key and session token of the last request.
     pub(crate) signer: (String, Option<String>),
@@ -85,8 +85,8 @@ impl State {
         status(206).body(data[first..=last].to_vec())
     }
 
-    fn join(&mut self, key: &str, list: &str) -> Response {
-        if self.fails_to_join {
+    fn complete_upload(&mut self, key: &str, list: &str) -> Response {
+        if self.fails_to_complete {
             return error(200, "InternalError");
         }
         let tags: Vec<_> = (1..=self.parts.len()).map(|number| format!("\"{number}\"")).collect();
@@ -96,7 +96,7 @@ impl State {
         status(200).body("<CompleteMultipartUploadResult></CompleteMultipartUploadResult>")
     }
 
-    fn answer(&mut self, request: &Request, body: Vec<u8>) -> Response {
+    fn respond(&mut self, request: &Request, body: Vec<u8>) -> Response {
         self.requests += 1;
         let query = request.uri().query().unwrap_or_default().as_bytes();
         let query: HashMap<String, String> =
@@ -127,7 +127,7 @@ impl State {
             Method::GET if has("versions") => self.list(&query["prefix"]),
             Method::GET => self.read(key, request.header("range")),
             Method::POST if has("uploads") => status(200).body("<R><UploadId>u/1</UploadId></R>"),
-            Method::POST => self.join(key, &String::from_utf8(body).unwrap()),
+            Method::POST => self.complete_upload(key, &String::from_utf8(body).unwrap()),
             Method::PUT if has("uploadId") => {
                 assert_eq!(query["uploadId"], "u/1");
                 self.parts.push(body);
@@ -161,16 +161,16 @@ impl State {
 pub(crate) async fn serve() -> (String, Arc<Mutex<State>>) {
     let state = Arc::<Mutex<State>>::default();
     let shared = Arc::clone(&state);
-    let answer = endpoint::make(move |mut request: Request| {
+    let handler = endpoint::make(move |mut request: Request| {
         let state = Arc::clone(&shared);
         async move {
             let body = request.take_body().into_vec().await.unwrap();
-            state.lock().answer(&request, body)
+            state.lock().respond(&request, body)
         }
     });
     let acceptor = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
     let address = *acceptor.local_addr()[0].as_socket_addr().unwrap();
-    tokio::spawn(Server::new_with_acceptor(acceptor).run(answer.map_to_response().boxed()));
+    tokio::spawn(Server::new_with_acceptor(acceptor).run(handler.map_to_response().boxed()));
     (format!("http://{address}"), state)
 }
 

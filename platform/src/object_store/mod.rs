@@ -19,22 +19,20 @@ use reqwest::{Client, ClientBuilder, StatusCode};
 use rusty_s3::{Bucket, Method, UrlStyle};
 use tokio_util::io::StreamReader;
 use yunling_app::config::settings::ObjectStore;
-use yunling_app::ports::{Bytes, Coming, ObjectError, Objects};
+use yunling_app::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
 
 use credentials::CredentialSource;
 pub(crate) use delete::Deletion;
 use request::Request;
 
-/// How long a connection may take.
-const CONNECTS_WITHIN: Duration = Duration::from_secs(5);
-/// How long the store may be silent.
-const SILENT: Duration = Duration::from_secs(30);
-/// How long the upload of one part may take.
-const UPLOADED_WITHIN: Duration = Duration::from_secs(30 * 60);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+const READ_TIMEOUT: Duration = Duration::from_secs(30);
+/// The timeout for uploading one part.
+const UPLOAD_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// Larger files are uploaded in parts of this size. An upload holds one part in memory.
 const PART_BYTES: u64 = 16 * 1024 * 1024;
 
-/// A bucket.
+/// A client for one bucket.
 pub(crate) struct S3 {
     client: Client,
     uploads: Client,
@@ -45,10 +43,10 @@ pub(crate) struct S3 {
 }
 
 impl S3 {
-    /// The store that the settings name. Nothing is sent yet.
+    /// Creates a client without sending any request.
     ///
     /// # Errors
-    /// The credentials cannot be read, or the endpoint and bucket form no URL.
+    /// Fails if the credentials cannot be read, or the endpoint and bucket form no URL.
     pub(crate) fn new(settings: &ObjectStore) -> anyhow::Result<Self> {
         let credentials =
             CredentialSource::new(settings).map_err(|problem| anyhow!("{problem}"))?;
@@ -56,47 +54,48 @@ impl S3 {
         let (endpoint, name) = (settings.endpoint.0.clone(), settings.bucket.clone());
         let bucket = Bucket::new(endpoint, style, name, settings.region.clone())
             .context("recordings.s3: endpoint and bucket do not form a valid URL")?;
-        let built = |client: ClientBuilder| {
-            let client = client.connect_timeout(CONNECTS_WITHIN);
+        let build = |client: ClientBuilder| {
+            let client = client.connect_timeout(CONNECT_TIMEOUT);
             let client = client.redirect(reqwest::redirect::Policy::none());
             client.build().context("recordings.s3: cannot create the HTTP client")
         };
-        let client = built(Client::builder().read_timeout(SILENT))?;
-        // An upload's silence lasts until its end, so it has its own patience.
-        let uploads = built(Client::builder().timeout(UPLOADED_WITHIN))?;
+        let client = build(Client::builder().read_timeout(READ_TIMEOUT))?;
+        // The store sends nothing until an upload ends, so uploads need a total timeout instead of
+        // a read timeout.
+        let uploads = build(Client::builder().timeout(UPLOAD_TIMEOUT))?;
         let prefix = settings.prefix.clone();
         Ok(Self { client, uploads, bucket, credentials, prefix, part_bytes: PART_BYTES })
     }
 
-    fn name(&self, key: &str) -> String {
+    fn object_name(&self, key: &str) -> String {
         format!("{}{key}", self.prefix)
     }
 
     fn request(&self, method: Method, key: &str) -> Request {
-        Request::new(method, self.bucket.object_url(&self.name(key)))
+        Request::new(method, self.bucket.object_url(&self.object_name(key)))
     }
 }
 
-impl Objects for S3 {
-    fn put<'a>(&'a self, key: &'a str, file: &'a Path, octets: u64) -> Coming<'a, ()> {
-        Box::pin(self.upload(key, file, octets))
+impl ObjectStorage for S3 {
+    fn put<'a>(&'a self, key: &'a str, file: &'a Path, bytes: u64) -> ObjectFuture<'a, ()> {
+        Box::pin(self.upload(key, file, bytes))
     }
 
-    fn get<'a>(&'a self, key: &'a str, part: Option<(u64, u64)>) -> Coming<'a, Bytes> {
+    fn get<'a>(&'a self, key: &'a str, range: Option<(u64, u64)>) -> ObjectFuture<'a, ByteStream> {
         Box::pin(async move {
-            let response = self.send(self.request(Method::Get, key).range(part)).await?;
-            if part.is_some() && response.status() != StatusCode::PARTIAL_CONTENT {
+            let response = self.send(self.request(Method::Get, key).range(range)).await?;
+            if range.is_some() && response.status() != StatusCode::PARTIAL_CONTENT {
                 let problem = "the store ignored the Range header".to_owned();
                 return Err(ObjectError::Unavailable(problem));
             }
             // The URL carries the signature.
             let stream =
                 response.bytes_stream().map_err(|error| std::io::Error::other(error.without_url()));
-            Ok(Box::pin(StreamReader::new(stream)) as Bytes)
+            Ok(Box::pin(StreamReader::new(stream)) as ByteStream)
         })
     }
 
-    fn delete<'a>(&'a self, key: &'a str) -> Coming<'a, ()> {
+    fn delete<'a>(&'a self, key: &'a str) -> ObjectFuture<'a, ()> {
         Box::pin(async move {
             match self.delete_object(key).await? {
                 Deletion::Complete => Ok(()),

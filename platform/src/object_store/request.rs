@@ -17,11 +17,11 @@ use super::{S3, xml};
 use crate::clock::SystemClock;
 
 /// How long a signature is valid.
-const SIGNED_FOR_S: u64 = 15 * 60;
+const SIGNATURE_TTL_S: u64 = 15 * 60;
 /// The pauses before the retries of a 5xx or 429 response.
 const RETRY_PAUSES_MS: [u64; 3] = [200, 600, 1_800];
-/// How much of an error response is logged.
-const MESSAGE_CHARS: usize = 300;
+/// The most characters of an error response that are logged.
+const MAX_MESSAGE_CHARS: usize = 300;
 
 /// An unsigned request. Signing needs the query and the headers sorted by name.
 pub(super) struct Request {
@@ -66,7 +66,6 @@ impl Request {
     }
 }
 
-/// Why a request failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     #[error("{0}")]
@@ -77,13 +76,13 @@ pub(super) enum Failure {
 
 impl Failure {
     /// Keeps the underlying cause and drops the URL, which carries the signature.
-    fn of_transport(error: reqwest::Error) -> Self {
+    fn from_transport(error: reqwest::Error) -> Self {
         Self::Transport(format!("{:#}", anyhow::Error::new(error.without_url())))
     }
 
     /// Keeps only the code and the message: other elements can echo the session token.
-    pub(super) fn of_response(status: StatusCode, body: &str) -> Self {
-        let clipped = |text: &str| text.trim().chars().take(MESSAGE_CHARS).collect::<String>();
+    pub(super) fn from_response(status: StatusCode, body: &str) -> Self {
+        let clipped = |text: &str| text.trim().chars().take(MAX_MESSAGE_CHARS).collect::<String>();
         let code = clipped(xml::text(body, "Code").as_deref().unwrap_or(body));
         let message = clipped(&xml::text(body, "Message").unwrap_or_default());
         Self::Response { status, code, message }
@@ -94,7 +93,7 @@ impl Failure {
         matches!(self, Self::Response { code, .. } if code == "NoSuchKey" || code == "NoSuchVersion")
     }
 
-    /// Whether the store answered, and would answer the same again.
+    /// Whether the store responded with an error that a retry would not change.
     pub(super) fn is_refusal(&self) -> bool {
         matches!(self, Self::Response { status, .. } if !is_transient(*status))
     }
@@ -116,13 +115,13 @@ fn is_transient(status: StatusCode) -> bool {
 }
 
 impl S3 {
-    /// Returns a successful response.
+    /// Sends a request, retrying transient errors. Returns only a successful response.
     pub(super) async fn send(&self, request: Request) -> Result<Response, Failure> {
         let mut pauses_ms = RETRY_PAUSES_MS.into_iter();
         loop {
             let credentials = self.credentials.current().await;
             let sending = Box::pin(self.signed(&request, &credentials).send());
-            let response = sending.await.map_err(Failure::of_transport)?;
+            let response = sending.await.map_err(Failure::from_transport)?;
             let status = response.status();
             if status.is_success() {
                 return Ok(response);
@@ -132,7 +131,7 @@ impl S3 {
                 Some(pause_ms) if is_transient(status) => {
                     tokio::time::sleep(Duration::from_millis(pause_ms)).await;
                 }
-                _ => return Err(Failure::of_response(status, &body)),
+                _ => return Err(Failure::from_response(status, &body)),
             }
         }
     }
@@ -140,7 +139,7 @@ impl S3 {
     /// Returns the body of a successful response.
     pub(super) async fn fetch(&self, request: Request) -> Result<String, Failure> {
         let response = self.send(request).await?;
-        Box::pin(response.text()).await.map_err(Failure::of_transport)
+        Box::pin(response.text()).await.map_err(Failure::from_transport)
     }
 
     fn signed(&self, request: &Request, credentials: &Credentials) -> RequestBuilder {
@@ -155,7 +154,7 @@ impl S3 {
             credentials.secret(),
             credentials.token(),
             self.bucket.region(),
-            SIGNED_FOR_S,
+            SIGNATURE_TTL_S,
             request.query.iter().map(|(name, value)| (*name, value.as_str())),
             request.headers.iter().map(|(name, value)| (*name, value.as_str())),
         );

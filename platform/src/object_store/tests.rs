@@ -2,20 +2,20 @@
 
 use rusty_s3::Method;
 use tokio::io::AsyncReadExt as _;
-use yunling_app::ports::{Bytes, ObjectError, Objects as _};
+use yunling_app::ports::{ByteStream, ObjectError, ObjectStorage as _};
 
 use super::mock::{KEY, serve, settings};
 use super::request::Request;
 use super::{Deletion, S3};
 
-/// The address of a real server to try instead of the mock.
-const REAL: &str = "YUNLING_TEST_S3";
+/// The environment variable that names a real server to test instead of the mock.
+const REAL_ENDPOINT_VARIABLE: &str = "YUNLING_TEST_S3";
 
 fn store(endpoint: &str, bucket: &str, key: &str) -> S3 {
-    S3::new(settings(endpoint, bucket, key).recordings.objects().unwrap()).unwrap()
+    S3::new(settings(endpoint, bucket, key).recordings.object_store().unwrap()).unwrap()
 }
 
-async fn all(bytes: Result<Bytes, ObjectError>) -> Vec<u8> {
+async fn read_all(bytes: Result<ByteStream, ObjectError>) -> Vec<u8> {
     let mut read = Vec::new();
     bytes.unwrap().read_to_end(&mut read).await.unwrap();
     read
@@ -30,33 +30,33 @@ fn assert_unavailable(result: Result<(), ObjectError>, cause: &str) {
 }
 
 #[tokio::test]
-async fn files_are_put_given_whole_and_in_parts_and_deleted() {
-    let endpoint = match std::env::var(REAL) {
+async fn puts_gets_ranges_and_deletes() {
+    let endpoint = match std::env::var(REAL_ENDPOINT_VARIABLE) {
         Ok(real) => real,
         Err(_) => serve().await.0,
     };
     let s3 = store(&endpoint, "calls", KEY);
     s3.send(Request::new(Method::Put, s3.bucket.base_url().clone())).await.unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let (file, key) = (folder.path().join("x.wav"), "10000/20261124/RE1_D_2_1.wav");
+    let dir = tempfile::tempdir().unwrap();
+    let (file, key) = (dir.path().join("x.wav"), "10000/20261124/RE1_D_2_1.wav");
     let sound: Vec<u8> = (0..200_000_u32).map(|n| n as u8).collect();
     std::fs::write(&file, &sound).unwrap();
-    let octets = sound.len() as u64;
+    let size = sound.len() as u64;
     assert_eq!(s3.get(key, None).await.err(), Some(ObjectError::NotFound));
     for _ in 0..2 {
-        s3.put(key, &file, octets).await.unwrap();
+        s3.put(key, &file, size).await.unwrap();
     }
-    assert_eq!(all(s3.get(key, None).await).await, sound);
-    assert_eq!(all(s3.get(key, Some((1_000, 1_999))).await).await, sound[1_000..2_000]);
+    assert_eq!(read_all(s3.get(key, None).await).await, sound);
+    assert_eq!(read_all(s3.get(key, Some((1_000, 1_999))).await).await, sound[1_000..2_000]);
     s3.delete(key).await.unwrap();
     assert_eq!(s3.get(key, None).await.err(), Some(ObjectError::NotFound));
 
-    let gone = folder.path().join("gone.wav");
+    let gone = dir.path().join("gone.wav");
     assert_eq!(s3.put(key, &gone, 1).await, Err(ObjectError::NotFound));
-    // A port that nobody listens on: bound, and closed again.
+    // A closed port: bound, then released.
     let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let away = store(&format!("http://{closed}"), "calls", KEY);
-    assert_unavailable(away.delete(key).await, "refused");
+    let unreachable = store(&format!("http://{closed}"), "calls", KEY);
+    assert_unavailable(unreachable.delete(key).await, "refused");
 }
 
 #[tokio::test]
@@ -124,16 +124,16 @@ async fn an_upload_has_a_checksum_and_a_type_and_is_retried() {
 async fn a_large_file_is_uploaded_in_parts_or_aborted() {
     let (endpoint, state) = serve().await;
     let s3 = S3 { part_bytes: 1_000, ..store(&endpoint, "calls", KEY) };
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("export");
-    for octets in [2_000_u64, 2_501] {
-        let data: Vec<u8> = (0..octets).map(|n| (n % 251) as u8).collect();
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("export");
+    for size in [2_000_u64, 2_501] {
+        let data: Vec<u8> = (0..size).map(|n| (n % 251) as u8).collect();
         std::fs::write(&file, &data).unwrap();
-        s3.put("a.csv", &file, octets).await.unwrap();
-        assert_eq!(all(s3.get("a.csv", None).await).await, data);
+        s3.put("a.csv", &file, size).await.unwrap();
+        assert_eq!(read_all(s3.get("a.csv", None).await).await, data);
     }
     assert_eq!(state.lock().content_type, "text/csv; charset=utf-8");
-    state.lock().fails_to_join = true;
+    state.lock().fails_to_complete = true;
     assert_unavailable(s3.put("b.csv", &file, 2_501).await, "InternalError");
     assert!(state.lock().parts.is_empty());
 }
@@ -146,8 +146,8 @@ async fn temporary_credentials_are_sent_and_reloaded() {
     fixed.put_bytes("a.wav", vec![1]).await.unwrap();
     assert_eq!(state.lock().signer, signer("AK", "T0"));
 
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("credentials");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("credentials");
     let aws = r#"{"AccessKeyId": "A1", "SecretAccessKey": "S", "SessionToken": "T1"}"#;
     let aliyun =
         r#"{"Credentials": {"AccessKeyId": "A2", "AccessKeySecret": "S", "SecurityToken": "T2"}}"#;

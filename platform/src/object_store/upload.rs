@@ -20,22 +20,22 @@ impl S3 {
         &self,
         key: &str,
         path: &Path,
-        octets: u64,
+        size: u64,
     ) -> Result<(), ObjectError> {
         let mut file = File::open(path).await.map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => ObjectError::NotFound,
             _ => ObjectError::Unavailable(format!("{}: {error}", path.display())),
         })?;
-        if octets <= self.part_bytes {
-            let body = read(&mut file, octets).await?;
+        if size <= self.part_bytes {
+            let body = read(&mut file, size).await?;
             return self.put_bytes(key, body).await;
         }
         let create = self.request(Method::Post, key).query("uploads", "");
         let created = self.fetch(create.content_type(media_type(key))).await?;
         let id = xml::text(&created, "UploadId").ok_or_else(|| missing("UploadId"))?;
-        let uploaded = self.upload_parts(key, &id, &mut file, octets).await;
+        let uploaded = self.upload_parts(key, &id, &mut file, size).await;
         if uploaded.is_err() {
-            // The store keeps, and bills for, the parts until the upload is aborted.
+            // The store retains, and bills for, the parts until the upload is aborted.
             let abort = self.request(Method::Delete, key).query("uploadId", &id);
             if let Err(error) = self.send(abort).await {
                 tracing::warn!(key, %error, "failed to abort a multipart upload");
@@ -56,12 +56,12 @@ impl S3 {
         key: &str,
         id: &str,
         file: &mut File,
-        octets: u64,
+        size: u64,
     ) -> Result<(), ObjectError> {
-        let part_bytes = self.part_bytes.max(octets.div_ceil(MAX_PARTS));
+        let part_bytes = self.part_bytes.max(size.div_ceil(MAX_PARTS));
         let mut parts = String::new();
-        for index in 0..octets.div_ceil(part_bytes) {
-            let body = read(file, part_bytes.min(octets - index * part_bytes)).await?;
+        for index in 0..size.div_ceil(part_bytes) {
+            let body = read(file, part_bytes.min(size - index * part_bytes)).await?;
             let number = (index + 1).to_string();
             let put = self.request(Method::Put, key).query("partNumber", &number);
             let put = put.query("uploadId", id).body(body).await?;
@@ -76,22 +76,22 @@ impl S3 {
         let result = self.fetch(complete).await?;
         // The store sends 200 before it joins the parts, so a failure shows only in the body.
         if !result.contains("<CompleteMultipartUploadResult") {
-            return Err(Failure::of_response(StatusCode::OK, &result).into());
+            return Err(Failure::from_response(StatusCode::OK, &result).into());
         }
         Ok(())
     }
 }
 
-async fn read(file: &mut File, octets: u64) -> Result<Vec<u8>, ObjectError> {
-    let mut bytes = vec![0; octets as usize];
+async fn read(file: &mut File, size: u64) -> Result<Vec<u8>, ObjectError> {
+    let mut bytes = vec![0; size as usize];
     file.read_exact(&mut bytes).await.map_err(|error| {
         ObjectError::Unavailable(format!("the file to upload cannot be read: {error}"))
     })?;
     Ok(bytes)
 }
 
-fn missing(what: &str) -> ObjectError {
-    ObjectError::Unavailable(format!("the store's response has no {what}"))
+fn missing(element: &str) -> ObjectError {
+    ObjectError::Unavailable(format!("the store's response has no {element}"))
 }
 
 fn media_type(key: &str) -> &'static str {

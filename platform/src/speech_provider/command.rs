@@ -9,7 +9,7 @@ use yunling_app::config::settings::Speech;
 use yunling_app::ports::SynthesisError;
 use yunling_domain::Lang;
 
-use super::{EXPLANATION_BYTES, MAX_AUDIO_BYTES, one_line, too_large, unavailable};
+use super::{MAX_AUDIO_BYTES, MAX_MESSAGE_BYTES, one_line, too_large, unavailable};
 
 /// The program is killed if the future is dropped.
 pub(super) async fn run(
@@ -34,7 +34,7 @@ pub(super) async fn run(
     let pipes = child.stdin.take().zip(child.stdout.take()).zip(child.stderr.take());
     let ((mut stdin, stdout), stderr) = pipes.expect("all three are piped");
     let write = async move {
-        // A program that exits without reading is judged by its exit status.
+        // If the program exits without reading, its exit status decides the result.
         let _ = stdin.write_all(format!("{text}\n").as_bytes()).await;
         Ok(())
     };
@@ -52,13 +52,13 @@ pub(super) async fn run(
     Ok(audio)
 }
 
-/// Reads to the end, so that the program never blocks, and keeps the last part.
+/// Reads to the end, so that the program never blocks, and returns the last part.
 async fn tail(mut stderr: ChildStderr) -> String {
-    let mut kept = Vec::with_capacity(4_096);
-    while let Ok(1..) = stderr.read_buf(&mut kept).await {
-        kept.drain(..kept.len().saturating_sub(EXPLANATION_BYTES));
+    let mut buffer = Vec::with_capacity(4_096);
+    while let Ok(1..) = stderr.read_buf(&mut buffer).await {
+        buffer.drain(..buffer.len().saturating_sub(MAX_MESSAGE_BYTES));
     }
-    one_line(&kept)
+    one_line(&buffer)
 }
 
 #[cfg(test)]
@@ -69,24 +69,25 @@ mod tests {
     use super::*;
     use crate::speech_provider::Provider;
 
-    async fn ask(command: &[&str], text: &str) -> Result<String, String> {
+    async fn synthesise(command: &[&str], text: &str) -> Result<String, String> {
         let command = Some(command.iter().map(|word| (*word).to_owned()).collect());
         let timeout_s = if text == "slow" { 1 } else { 30 };
         let settings =
             Speech { command, timeout_s, voice: Some("amy".into()), ..Speech::default() };
-        let audio = Provider::of(&settings).unwrap().unwrap().synthesise(text, Lang::En).await;
+        let audio =
+            Provider::from_settings(&settings).unwrap().unwrap().synthesise(text, Lang::En).await;
         audio.map(|bytes| String::from_utf8(bytes).unwrap()).map_err(|error| error.to_string())
     }
 
     #[tokio::test]
     async fn the_program_gets_the_text_and_the_voice() {
-        assert_eq!(ask(&["cat"], "$HOME; 你好").await.unwrap(), "$HOME; 你好\n");
+        assert_eq!(synthesise(&["cat"], "$HOME; 你好").await.unwrap(), "$HOME; 你好\n");
         let names = ["printenv", "YUNLING_SPEECH_LANG", "YUNLING_SPEECH_VOICE"];
-        assert_eq!(ask(&names, "x").await.unwrap(), "en\namy\n");
+        assert_eq!(synthesise(&names, "x").await.unwrap(), "en\namy\n");
     }
 
     #[tokio::test]
-    async fn a_failure_says_why() {
+    async fn errors_include_the_cause() {
         let cases: [(&[&str], &str, &str); 4] = [
             (&["/no/such/program"], "x", "cannot start /no/such/program"),
             (&["sh", "-c", "echo no model >&2; exit 3"], "x", "3: no model"),
@@ -94,7 +95,7 @@ mod tests {
             (&["yes"], "x", "the audio exceeds"),
         ];
         for (command, text, expected) in cases {
-            let error = ask(command, text).await.unwrap_err();
+            let error = synthesise(command, text).await.unwrap_err();
             assert!(error.contains(expected), "{error}");
         }
     }

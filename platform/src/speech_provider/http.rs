@@ -5,26 +5,26 @@ use reqwest::{Client, StatusCode, header};
 use serde_json::json;
 use yunling_app::config::settings::Speech;
 use yunling_app::ports::{Clock as _, SynthesisError};
-use yunling_app::secrets::Plain;
+use yunling_app::secrets::PlainSecret;
 use yunling_domain::{Lang, retry_after};
 
-use super::{EXPLANATION_BYTES, MAX_AUDIO_BYTES, one_line, too_large, unavailable};
+use super::{MAX_AUDIO_BYTES, MAX_MESSAGE_BYTES, one_line, too_large, unavailable};
 use crate::clock::SystemClock;
 
-/// Statuses that blame the request: its text, voice or model. Any other failure may pass.
+/// Statuses that reject the request's text, voice or model. Any other failure may be transient.
 const REJECTIONS: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::PAYLOAD_TOO_LARGE, StatusCode::UNPROCESSABLE_ENTITY];
 
 pub(super) struct Endpoint {
     client: Client,
     url: url::Url,
-    api_key: Option<Plain>,
+    api_key: Option<PlainSecret>,
 }
 
 impl Endpoint {
     pub(super) fn new(url: &url::Url, settings: &Speech) -> anyhow::Result<Self> {
         let api_key = match &settings.api_key_env {
-            Some(name) => Some(Plain::new(std::env::var(name).with_context(|| {
+            Some(name) => Some(PlainSecret::new(std::env::var(name).with_context(|| {
                 format!("speech.api_key_env: the environment variable {name:?} is not set")
             })?)),
             None => settings.api_key.clone(),
@@ -33,7 +33,7 @@ impl Endpoint {
         Ok(Self { client: client.build()?, url: url.clone(), api_key })
     }
 
-    pub(super) async fn ask(
+    pub(super) async fn synthesise(
         &self,
         settings: &Speech,
         text: &str,
@@ -52,18 +52,18 @@ impl Endpoint {
         let mut response = request.send().await.map_err(failed)?;
         let status = response.status();
         if !status.is_success() {
-            let asked = response.headers().get(header::RETRY_AFTER);
-            let wait_ms =
-                asked.and_then(|value| retry_after::parse(value.to_str().ok()?, SystemClock.now()));
+            let retry_header = response.headers().get(header::RETRY_AFTER);
+            let wait_ms = retry_header
+                .and_then(|value| retry_after::parse(value.to_str().ok()?, SystemClock.now()));
             let body = response.chunk().await.ok().flatten().unwrap_or_default();
-            let why =
-                format!("HTTP {status}: {}", one_line(&body[..body.len().min(EXPLANATION_BYTES)]));
+            let reason =
+                format!("HTTP {status}: {}", one_line(&body[..body.len().min(MAX_MESSAGE_BYTES)]));
             return Err(if REJECTIONS.contains(&status) {
-                SynthesisError::Rejected(why)
+                SynthesisError::Rejected(reason)
             } else if status == StatusCode::TOO_MANY_REQUESTS || wait_ms.is_some() {
-                SynthesisError::Throttled(why, wait_ms)
+                SynthesisError::Throttled(reason, wait_ms)
             } else {
-                SynthesisError::Unavailable(why)
+                SynthesisError::Unavailable(reason)
             });
         }
         let mut audio = Vec::new();

@@ -1,4 +1,4 @@
-//! From spans that have ended to the collector.
+//! Queues ended spans and exports them to the collector in batches.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,57 +15,56 @@ use tokio_util::sync::CancellationToken;
 
 use super::spans;
 
-/// Spans that may wait for the collector: some seconds of a busy node. Beyond, they are dropped and
-/// counted.
-const QUEUE: usize = 8_192;
-/// Spans of one export.
-const BATCH: usize = 512;
+/// A few seconds of a busy node's spans. Further spans are dropped and counted.
+const QUEUE_CAPACITY: usize = 8_192;
+const BATCH_SIZE: usize = 512;
 /// How long the first span of a batch waits for others.
-const GATHER: Duration = Duration::from_millis(500);
-/// How long the collector may take for a batch.
-pub(super) const WITHIN: Duration = Duration::from_secs(5);
-/// How long the last spans may take when the node stops.
-const LAST: Duration = Duration::from_secs(2);
-/// The log says at most once in so long that the collector does not take spans.
-const COMPLAIN_EVERY: Duration = Duration::from_secs(60);
+const BATCH_DELAY: Duration = Duration::from_millis(500);
+/// The timeout for one batch.
+pub(super) const EXPORT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The time allowed for the remaining spans when the node stops.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
+/// The minimum time between warnings about dropped spans.
+const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Takes spans as they end, without waiting for anything.
+/// Queues spans as they end. Never blocks.
 #[derive(Debug)]
-pub(super) struct Queue {
+pub(super) struct SpanQueue {
     sender: mpsc::Sender<SpanData>,
     dropped: Arc<AtomicU64>,
 }
 
-/// What exports them.
-pub(crate) struct Export {
+/// Exports the queued spans.
+pub(crate) struct TraceExporter {
     exporter: SpanExporter,
     queue: mpsc::Receiver<SpanData>,
-    /// Since the log last said so.
+    /// Spans dropped since the last warning.
     dropped: Arc<AtomicU64>,
-    complained: Option<Instant>,
+    warned_at: Option<Instant>,
 }
 
-/// The export, running.
-pub(crate) struct Exporting {
+/// The running exporter.
+pub(crate) struct TraceExporterTask {
     closing: CancellationToken,
     task: JoinHandle<()>,
 }
 
-impl Queue {
-    pub(super) fn new(exporter: SpanExporter) -> (Self, Export) {
-        let (sender, queue) = mpsc::channel(QUEUE);
+impl SpanQueue {
+    pub(super) fn new(exporter: SpanExporter) -> (Self, TraceExporter) {
+        let (sender, queue) = mpsc::channel(QUEUE_CAPACITY);
         let dropped = Arc::<AtomicU64>::default();
-        let export = Export { exporter, queue, dropped: Arc::clone(&dropped), complained: None };
+        let export =
+            TraceExporter { exporter, queue, dropped: Arc::clone(&dropped), warned_at: None };
         (Self { sender, dropped }, export)
     }
 }
 
-impl SpanProcessor for Queue {
+impl SpanProcessor for SpanQueue {
     fn on_start(&self, _: &mut Span, _: &Context) {}
 
     fn on_end(&self, span: SpanData) {
         if span.span_context.is_sampled() && self.sender.try_send(span).is_err() {
-            lose(&self.dropped, 1);
+            count_dropped(&self.dropped, 1);
         }
     }
 
@@ -78,81 +77,81 @@ impl SpanProcessor for Queue {
     }
 }
 
-impl Export {
-    /// Begins to export. Inside a runtime.
-    pub(crate) fn run(self) -> Exporting {
+impl TraceExporter {
+    /// Spawns the export task. Must be called inside a runtime.
+    pub(crate) fn start(self) -> TraceExporterTask {
         let closing = CancellationToken::new();
         let task = tokio::spawn(self.export(closing.clone()));
-        Exporting { closing, task }
+        TraceExporterTask { closing, task }
     }
 
     async fn export(mut self, closing: CancellationToken) {
-        let mut batch = Vec::with_capacity(BATCH);
+        let mut batch = Vec::with_capacity(BATCH_SIZE);
         while let Some(1..) =
-            closing.run_until_cancelled(self.queue.recv_many(&mut batch, BATCH)).await
+            closing.run_until_cancelled(self.queue.recv_many(&mut batch, BATCH_SIZE)).await
         {
-            let gather_until = Instant::now() + GATHER;
-            while batch.len() < BATCH && !closing.is_cancelled() {
-                let room = BATCH - batch.len();
-                let more = self.queue.recv_many(&mut batch, room);
-                let more = closing.run_until_cancelled(timeout_at(gather_until, more));
+            let batch_deadline = Instant::now() + BATCH_DELAY;
+            while batch.len() < BATCH_SIZE && !closing.is_cancelled() {
+                let space = BATCH_SIZE - batch.len();
+                let more = self.queue.recv_many(&mut batch, space);
+                let more = closing.run_until_cancelled(timeout_at(batch_deadline, more));
                 if !matches!(more.await, Some(Ok(1..))) {
                     break;
                 }
             }
             let count = batch.len() as u64;
-            let sending = self.send(std::mem::take(&mut batch), WITHIN);
+            let sending = self.send(std::mem::take(&mut batch), EXPORT_TIMEOUT);
             if closing.run_until_cancelled(sending).await.is_none() {
-                lose(&self.dropped, count);
+                count_dropped(&self.dropped, count);
             }
         }
         self.queue.close();
-        let last_until = Instant::now() + LAST;
-        while self.queue.recv_many(&mut batch, BATCH).await > 0 {
-            let within = last_until.saturating_duration_since(Instant::now());
-            self.send(std::mem::take(&mut batch), within).await;
+        let shutdown_deadline = Instant::now() + SHUTDOWN_TIMEOUT;
+        while self.queue.recv_many(&mut batch, BATCH_SIZE).await > 0 {
+            let time_limit = shutdown_deadline.saturating_duration_since(Instant::now());
+            self.send(std::mem::take(&mut batch), time_limit).await;
         }
     }
 
-    async fn send(&mut self, batch: Vec<SpanData>, within: Duration) {
+    async fn send(&mut self, batch: Vec<SpanData>, time_limit: Duration) {
         let count = batch.len() as u64;
         let batch = batch.into_iter().map(spans::translate).collect();
-        let trouble = match timeout(within, self.exporter.export(batch)).await {
+        let failure = match timeout(time_limit, self.exporter.export(batch)).await {
             Ok(Ok(())) => {
                 metrics::counter!("yunling_trace_spans_exported_total").increment(count);
                 None
             }
             Ok(Err(error)) => Some(error.to_string()),
-            Err(_) => Some(format!("no response within {} ms", within.as_millis())),
+            Err(_) => Some(format!("no response within {} ms", time_limit.as_millis())),
         };
-        if trouble.is_some() {
-            lose(&self.dropped, count);
+        if failure.is_some() {
+            count_dropped(&self.dropped, count);
         }
-        self.complain(trouble);
+        self.warn_dropped(failure);
     }
 
-    fn complain(&mut self, trouble: Option<String>) {
+    fn warn_dropped(&mut self, failure: Option<String>) {
         let now = Instant::now();
-        if self.complained.is_some_and(|last| now - last < COMPLAIN_EVERY) {
+        if self.warned_at.is_some_and(|last| now - last < WARN_INTERVAL) {
             return;
         }
         let dropped = self.dropped.swap(0, Ordering::Relaxed);
         if dropped == 0 {
             return;
         }
-        self.complained = Some(now);
-        let why = trouble.unwrap_or_else(|| "the span queue is full".to_owned());
-        tracing::warn!(dropped, why, "telemetry.otlp: failed to export some spans");
+        self.warned_at = Some(now);
+        let reason = failure.unwrap_or_else(|| "the span queue is full".to_owned());
+        tracing::warn!(dropped, why = reason, "telemetry.otlp: failed to export some spans");
     }
 }
 
-fn lose(dropped: &AtomicU64, count: u64) {
+fn count_dropped(dropped: &AtomicU64, count: u64) {
     dropped.fetch_add(count, Ordering::Relaxed);
     metrics::counter!("yunling_trace_spans_dropped_total").increment(count);
 }
 
-impl Exporting {
-    /// Exports what waits, for some seconds at most.
+impl TraceExporterTask {
+    /// Exports the queued spans within [`SHUTDOWN_TIMEOUT`], and stops.
     pub(crate) async fn stop(self) {
         self.closing.cancel();
         if let Err(error) = self.task.await {

@@ -1,9 +1,9 @@
-//! Traces for an OpenTelemetry collector: one for each request, from the HTTP exchange over the
-//! conversation and its legs to the callback (`telemetry:` in deploy/yunling.yaml).
+//! Exports traces to an OpenTelemetry collector (`telemetry:` in deploy/yunling.yaml). Each request
+//! has one trace, from the HTTP exchange through the conversation and its legs to the callback.
 //!
-//! Spans are those of `tracing` that [`SPANS`] names; the log shows them too. They are handed to a
-//! queue of a fixed length and exported by one task: a collector that is slow or gone costs spans,
-//! which are counted, and nothing else.
+//! The spans are the `tracing` spans named in [`SPANS`], which the log shows too. One task exports
+//! them from a bounded queue, so a slow or unreachable collector only causes dropped spans, which
+//! are counted.
 
 mod export;
 pub(crate) mod prometheus;
@@ -28,33 +28,32 @@ use yunling_app::config::settings::Telemetry as Settings;
 use yunling_app::trace_context;
 use yunling_domain::NodeNumber;
 
-pub(crate) use self::export::Export;
-use self::export::Queue;
+use self::export::SpanQueue;
+pub(crate) use self::export::TraceExporter;
 use self::sampling::Sampling;
 
-/// The spans that become traces, by name. Those of libraries and of the call engine do not.
+/// The names of the exported spans. Spans of libraries and of the call engine are not exported.
 const SPANS: &[&str] = &["http", "conversation", "leg", "recovery", "callback"];
-/// Our crates whose spans they are: the engine has a `leg` of its own, for its log.
+/// The crates whose spans are exported. The engine has its own `leg` span, for logging only.
 const CRATES: &[&str] = &["yunling", "yunling_workers"];
-/// The path of traces behind a collector's base address (OTLP, "OTLP/HTTP request").
+/// The traces path under a collector's base URL (OTLP, "OTLP/HTTP request").
 const TRACES_PATH: &str = "v1/traces";
 
-/// Traces that are to be exported.
+/// A configured trace pipeline that has not started yet.
 pub(crate) struct Traces {
     provider: SdkTracerProvider,
-    export: Export,
+    export: TraceExporter,
 }
 
 impl Traces {
-    /// Prepares the export where the settings name a collector.
+    /// Prepares the export if the settings name a collector.
     ///
     /// # Errors
-    /// The operator's fault: the variable with the headers is not set or cannot be read, or the
-    /// client cannot be made.
+    /// Fails if the headers variable is unset or malformed, or the client cannot be created.
     pub(crate) fn prepare(settings: &Settings, node: NodeNumber) -> anyhow::Result<Option<Self>> {
         let Some(collector) = &settings.otlp else { return Ok(None) };
         let headers = match &settings.headers_env {
-            Some(name) => headers(name)?,
+            Some(name) => headers_from_env(name)?,
             None => HashMap::new(),
         };
         let base = collector.0.as_str().trim_end_matches('/');
@@ -62,7 +61,7 @@ impl Traces {
             .with_http()
             .with_endpoint(format!("{base}/{TRACES_PATH}"))
             .with_headers(headers)
-            .with_timeout(export::WITHIN)
+            .with_timeout(export::EXPORT_TIMEOUT)
             .build()
             .context("telemetry.otlp: cannot create the exporter")?;
         let resource = Resource::builder_empty()
@@ -73,7 +72,7 @@ impl Traces {
             ])
             .build();
         exporter.set_resource(&resource);
-        let (queue, export) = Queue::new(exporter);
+        let (queue, export) = SpanQueue::new(exporter);
         let provider = SdkTracerProvider::builder()
             .with_span_processor(queue)
             .with_sampler(Sampling::new(settings.sample_ratio))
@@ -82,12 +81,12 @@ impl Traces {
         Ok(Some(Self { provider, export }))
     }
 
-    /// The layer that makes spans traces, and what exports them: to be run inside the runtime.
-    pub(crate) fn split<S>(self) -> (impl Layer<S> + Send + Sync, Export)
+    /// Returns the `tracing` layer, and the exporter, which must be started inside the runtime.
+    pub(crate) fn split<S>(self) -> (impl Layer<S> + Send + Sync, TraceExporter)
     where
         S: Subscriber + for<'s> LookupSpan<'s> + Send + Sync,
     {
-        trace_context::switch_on();
+        trace_context::enable();
         let layer = tracing_opentelemetry::layer()
             .with_tracer(self.provider.tracer("yunling"))
             .with_location(false)
@@ -105,8 +104,8 @@ impl Traces {
     }
 }
 
-/// `name=value,name=value` of an environment variable.
-fn headers(variable: &str) -> anyhow::Result<HashMap<String, String>> {
+/// Parses `name=value,name=value` from an environment variable.
+fn headers_from_env(variable: &str) -> anyhow::Result<HashMap<String, String>> {
     let text = std::env::var(variable)
         .with_context(|| format!("telemetry.headers_env: the variable {variable}"))?;
     let entries = text.split(',').map(str::trim).filter(|entry| !entry.is_empty());

@@ -4,9 +4,9 @@ use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, Promet
 
 const CATALOGUE: &str = include_str!("metrics.txt");
 /// From a fast commit to a phone that rings for a minute.
-const SECONDS: &[f64] =
+const DURATION_BUCKETS: &[f64] =
     &[0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0];
-const SIZES: &[f64] = &[1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 512.0];
+const SIZE_BUCKETS: &[f64] = &[1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 512.0];
 
 /// Installs the process's recorder.
 pub(crate) fn install() -> Result<PrometheusHandle, BuildError> {
@@ -18,8 +18,8 @@ pub(crate) fn install() -> Result<PrometheusHandle, BuildError> {
 /// Distributions that get no buckets here are exported as summaries.
 fn builder() -> Result<PrometheusBuilder, BuildError> {
     PrometheusBuilder::new()
-        .set_buckets_for_metric(Matcher::Suffix("_duration_seconds".to_owned()), SECONDS)?
-        .set_buckets_for_metric(Matcher::Full("yunling_store_commit_size".to_owned()), SIZES)
+        .set_buckets_for_metric(Matcher::Suffix("_duration_seconds".to_owned()), DURATION_BUCKETS)?
+        .set_buckets_for_metric(Matcher::Full("yunling_store_commit_size".to_owned()), SIZE_BUCKETS)
 }
 
 /// Type, name, initial series and help text of each metric.
@@ -96,8 +96,8 @@ mod tests {
     #[test]
     fn every_metric_in_the_source_is_listed() {
         let mut names = Vec::new();
-        for folder in ["src", "app/src", "store/src", "../switch/src", "../workers/src"] {
-            find_names(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut names);
+        for dir in ["src", "app/src", "store/src", "../switch/src", "../workers/src"] {
+            find_names(&Path::new(env!("CARGO_MANIFEST_DIR")).join(dir), &mut names);
         }
         assert!(names.len() > 50, "{names:?}");
         names.retain(|name| catalogue().all(|row| row[1] != name.as_str()));

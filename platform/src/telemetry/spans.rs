@@ -1,11 +1,11 @@
-//! Our spans in OpenTelemetry's words.
+//! Maps our spans to OpenTelemetry's conventions.
 
 use opentelemetry::trace::{SpanKind, Status};
 use opentelemetry::{Key, Value};
 use opentelemetry_sdk::trace::SpanData;
 
-/// Translates a span that has ended: its kind, and the names of its attributes by the semantic
-/// conventions where they have one, behind `yunling.` where not.
+/// Sets an ended span's kind, and renames its attributes by the semantic conventions. Other
+/// attributes get the prefix `yunling.`.
 pub(super) fn translate(mut span: SpanData) -> SpanData {
     span.span_kind = match span.name.as_ref() {
         "http" => SpanKind::Server,
@@ -21,7 +21,7 @@ pub(super) fn translate(mut span: SpanData) -> SpanData {
             None => method.value.to_string().into(),
         };
     }
-    // The trace is named by the span itself.
+    // The span already carries its trace ID.
     span.attributes.retain(|attribute| attribute.key.as_str() != "trace_id");
     for attribute in &mut span.attributes {
         let key = attribute.key.as_str();

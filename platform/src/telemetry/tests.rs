@@ -18,9 +18,9 @@ fn parent(is_sampled: bool, is_remote: bool) -> Context {
     Context::new().with_remote_span_context(context)
 }
 
-/// Share, parent, path of the exchange → whether it is recorded.
+/// Each row is: ratio, parent, request path, whether it is recorded.
 #[test]
-fn the_share_is_kept_whoever_asks() {
+fn remote_parent_cannot_raise_the_sample_ratio() {
     let rows = [
         (1.0, None, "/x", true),
         (0.0, None, "/x", false),
@@ -28,9 +28,9 @@ fn the_share_is_kept_whoever_asks() {
         (1.0, Some(parent(true, true)), "/metrics", false),
         (1.0, Some(parent(true, true)), "/x", true),
         (1.0, Some(parent(false, true)), "/x", false),
-        // A caller cannot make us record more than we want.
+        // A client cannot raise the ratio.
         (0.0, Some(parent(true, true)), "/x", false),
-        // A part of what is recorded already.
+        // A child of a local span that is already recorded.
         (0.0, Some(parent(true, false)), "/x", true),
         (1.0, Some(parent(false, false)), "/x", false),
     ];

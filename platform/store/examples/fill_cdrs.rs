@@ -1,25 +1,25 @@
-//! Fills a database with call records, for `cargo xtask bench cdr`.
+//! Fills a database with CDRs, for `cargo xtask bench cdr`.
 //!
 //! `cargo run -p yunling-store --example fill_cdrs DATABASE_URL ROWS ACCOUNT APPLICATION`
 //!
-//! Of four rows one is a notice, one of a batch, two the legs of a click. Of a thousand rows one went
-//! over the trunk `rare`. A million callees, ten lines, two applications, a request a thousand rows;
-//! a click's first leg is that of one of 200 agents in ten queues; a year of it, whatever the number.
+//! Of every four rows, one is a notice, one a batch call and two the legs of a click-to-call, whose
+//! first leg goes to one of 200 agents in ten queues. One row in a thousand uses the trunk `rare`.
+//! There are a million callees, ten caller IDs, two applications and one request per thousand rows.
+//! The rows always span one year.
 
 use sqlx::pool::PoolConnection;
 use sqlx::{AssertSqlSafe, Executor as _, Postgres, Sqlite};
 use yunling_store::{JobPool, OpenOptions, Store};
 
-type Failed = Box<dyn std::error::Error>;
+type BoxError = Box<dyn std::error::Error>;
 
-/// Rows of one statement.
-const ROWS: u64 = 20_000;
-/// The end of the year: 2026-11-24.
+const ROWS_PER_STATEMENT: u64 = 20_000;
+/// The end of the generated year: 2026-11-24.
 const END_US: u64 = 1_795_500_000_000_000;
 const YEAR_US: u64 = 365 * 24 * 3_600 * 1_000_000;
 
 #[tokio::main]
-async fn main() -> Result<(), Failed> {
+async fn main() -> Result<(), BoxError> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let [url, rows, account, application] = arguments.as_slice() else {
         return Err("expected DATABASE_URL ROWS ACCOUNT APPLICATION".into());
@@ -36,7 +36,7 @@ async fn main() -> Result<(), Failed> {
     }
     let mut from = 0;
     while from < rows {
-        let to = (from + ROWS).min(rows);
+        let to = (from + ROWS_PER_STATEMENT).min(rows);
         for sql in statements(from, to, YEAR_US / rows.max(1)) {
             let sql = sql.replace("ACCOUNT", account).replace("APPLICATION", application);
             database.run(&sql).await?;
@@ -56,15 +56,15 @@ async fn main() -> Result<(), Failed> {
     Ok(())
 }
 
-/// One connection, so that what is set for it holds.
+/// A single connection, so that session settings persist.
 enum Connection {
     Sqlite(PoolConnection<Sqlite>),
     Postgres(PoolConnection<Postgres>),
 }
 
 impl Connection {
-    async fn run(&mut self, sql: &str) -> Result<(), Failed> {
-        // Only numbers and the names that were given on the command line are in it.
+    async fn run(&mut self, sql: &str) -> Result<(), BoxError> {
+        // The SQL contains only numbers and names from the command line.
         match self {
             Self::Sqlite(connection) => {
                 connection.execute(AssertSqlSafe(sql)).await?;
@@ -76,9 +76,9 @@ impl Connection {
         Ok(())
     }
 
-    /// The filled tables' indexes, by name, with their definitions: made at the end, they take a tenth of
-    /// the time. Those of keys stay.
-    async fn indexes(&mut self) -> Result<Vec<(String, String)>, Failed> {
+    /// Returns the names and definitions of the filled tables' indexes, except those of keys.
+    /// Building them at the end takes a tenth of the time.
+    async fn indexes(&mut self) -> Result<Vec<(String, String)>, BoxError> {
         match self {
             Self::Sqlite(connection) => {
                 let sql = "SELECT name, sql FROM sqlite_master WHERE type = 'index' \
@@ -86,7 +86,7 @@ impl Connection {
                 Ok(sqlx::query_as(sql).fetch_all(&mut **connection).await?)
             }
             Self::Postgres(connection) => {
-                // An index takes longer than a node would wait for a statement.
+                // Building an index takes longer than a node's statement timeout.
                 connection.execute("SET statement_timeout = 0").await?;
                 let sql = "SELECT indexname::text, indexdef FROM pg_indexes \
                            WHERE schemaname = current_schema() \
@@ -97,13 +97,13 @@ impl Connection {
         }
     }
 
-    /// What the planner has to know.
-    async fn analyze(&mut self) -> Result<(), Failed> {
+    /// Updates the planner's statistics.
+    async fn analyze(&mut self) -> Result<(), BoxError> {
         match self {
             // As a node does while its tables are small.
             Self::Sqlite(_) => self.run("PRAGMA analysis_limit = 1000; ANALYZE").await,
             Self::Postgres(_) => {
-                // As autovacuum does by itself on a server that is not made for a test.
+                // Autovacuum does this on a production server.
                 self.run("VACUUM ANALYZE").await?;
                 self.run("CHECKPOINT").await
             }
@@ -111,8 +111,8 @@ impl Connection {
     }
 }
 
-/// The rows from `from` to before `to`, `step_us` after one another. Written so that both databases
-/// take it.
+/// Builds the statements that insert rows `from..to`, `step_us` apart. They are valid on both
+/// databases.
 fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
     let begin_us = END_US - YEAR_US;
     let conversation = "'CV1000020260101000000' || substr(CAST(10000000000000 + n - \
@@ -153,12 +153,12 @@ fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
                CASE WHEN (n / 4) % 5 = 0 THEN 0 ELSE 1 END AS answered FROM numbers) AS told",
         series(from, to)
     );
-    let talks = format!(
+    let conversation_ends = format!(
         "INSERT INTO talk (conversation_id, account, application, request_id, bye_type, ended_by, \
          hangup_reason, ended_at) {} SELECT {conversation}, 'ACCOUNT', {application}, {request}, \
          CASE WHEN (n / 4) % 5 = 0 THEN 2 ELSE 4 END, 'callee', 'remote_bye', \
          {begin_us} + n * {step_us} + 36000000 FROM numbers WHERE n % 4 = 3",
         series(from, to)
     );
-    [requests, calls, talks]
+    [requests, calls, conversation_ends]
 }

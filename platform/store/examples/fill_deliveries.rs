@@ -1,28 +1,29 @@
-//! Fills a running node's outbox with callbacks that are all due at one instant, when the filling is
-//! over, for `cargo xtask bench deliveries`.
+//! Fills a running node's outbox with callbacks that all become due at one instant after the
+//! filling, for `cargo xtask bench deliveries`.
 //!
-//! `cargo run -p yunling-store --example fill_deliveries DATABASE_URL COUNT ACCOUNT APPLICATION URL`
+//! `cargo run -p yunling-store --example fill_deliveries DATABASE_URL COUNT ACCOUNT APPLICATION
+//! URL`
 //!
-//! Each is of a conversation of its own, and as long as the result of a notice.
+//! Each belongs to its own conversation and is the size of a notice result.
 
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::{OpenOptions, Store};
 
-type Failed = Box<dyn std::error::Error>;
+type BoxError = Box<dyn std::error::Error>;
 
-/// Rows that are written a second at the least.
-const SLOWEST_PER_S: u32 = 2_500;
+/// The lowest expected insert rate.
+const MIN_ROWS_PER_S: u32 = 2_500;
 
 #[tokio::main]
-async fn main() -> Result<(), Failed> {
+async fn main() -> Result<(), BoxError> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let [database, count, account, application, url] = arguments.as_slice() else {
         return Err("expected DATABASE_URL COUNT ACCOUNT APPLICATION URL".into());
     };
     let (count, account) = (count.parse::<u32>()?, AccountId::new(account.as_str()));
     let application = ApplicationId::new(application.as_str());
-    let due_at = now()?.plus_ms(5_000 + i64::from(count / SLOWEST_PER_S) * 1_000);
+    let due_at = now()?.plus_ms(5_000 + i64::from(count / MIN_ROWS_PER_S) * 1_000);
     let store = Store::open(database, OpenOptions::default()).await?;
     let rows = (0..count).map(|n| NewDelivery {
         id: format!("msg_bench{n:09}"),
@@ -38,10 +39,10 @@ async fn main() -> Result<(), Failed> {
         ),
         created_at: due_at,
     });
-    let writing = store.writer().write_rows(rows.collect(), move |tx, some: Vec<NewDelivery>| {
+    let writing = store.writer().write_rows(rows.collect(), move |tx, chunk: Vec<NewDelivery>| {
         let account = account.clone();
         Box::pin(async move {
-            for row in &some {
+            for row in &chunk {
                 deliveries::insert(tx, &account, row).await?;
             }
             Ok(())
@@ -55,8 +56,8 @@ async fn main() -> Result<(), Failed> {
     Ok(())
 }
 
-#[expect(clippy::disallowed_methods, reason = "the node goes by the wall clock")]
-fn now() -> Result<Micros, Failed> {
+#[expect(clippy::disallowed_methods, reason = "the node uses the wall clock")]
+fn now() -> Result<Micros, BoxError> {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
     Ok(Micros(i64::try_from(since.as_micros())?))
 }

@@ -1,4 +1,4 @@
-//! How many writes a second the writer commits to SQLite, synced to the disk.
+//! Measures the writer's synced SQLite writes per second.
 //!
 //! `cargo run -p yunling-store --example writer_throughput [SECONDS] [FOLDER]`
 
@@ -15,24 +15,24 @@ use yunling_store::{
     requests::{self, NewRequest},
 };
 
-/// Callers that wait for their answer before they write again.
+/// Numbers of concurrent callers. Each waits for its result before writing again.
 const CALLERS: [usize; 4] = [1, 8, 64, 512];
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut arguments = std::env::args().skip(1);
     let seconds: u64 = arguments.next().map_or(Ok(3), |text| text.parse())?;
-    let folder = arguments.next().map_or_else(std::env::temp_dir, PathBuf::from);
-    let folder = folder.join(format!("yunling-throughput-{}", std::process::id()));
-    let url = format!("sqlite://{}/bench.db", folder.display());
+    let dir = arguments.next().map_or_else(std::env::temp_dir, PathBuf::from);
+    let dir = dir.join(format!("yunling-throughput-{}", std::process::id()));
+    let url = format!("sqlite://{}/bench.db", dir.display());
     let store = Store::open(&url, OpenOptions::default()).await?;
     for callers in CALLERS {
-        single(&store, callers, Duration::from_secs(seconds), Work::Touch).await?;
-        single(&store, callers, Duration::from_secs(seconds), Work::Accept).await?;
+        measure_single_writes(&store, callers, Duration::from_secs(seconds), Work::Touch).await?;
+        measure_single_writes(&store, callers, Duration::from_secs(seconds), Work::Accept).await?;
     }
-    bulk(&store).await?;
+    measure_bulk_writes(&store).await?;
     store.close().await?;
-    std::fs::remove_dir_all(folder)?;
+    std::fs::remove_dir_all(dir)?;
     Ok(())
 }
 
@@ -40,31 +40,31 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
 enum Work {
     /// One statement.
     Touch,
-    /// What accepting a notice writes: the request and its attempt.
+    /// The writes of accepting a notice: the request and its attempt.
     Accept,
 }
 
-async fn single(
+async fn measure_single_writes(
     store: &Store,
     callers: usize,
-    time: Duration,
+    duration: Duration,
     work: Work,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    let began = Instant::now();
+    let started = Instant::now();
     let tasks: Vec<_> = (0..callers)
         .map(|caller| {
             let store = store.clone();
             tokio::spawn(async move {
                 let mut waits = Vec::new();
-                while began.elapsed() < time {
-                    let asked = Instant::now();
+                while started.elapsed() < duration {
+                    let sent_at = Instant::now();
                     match work {
                         Work::Touch => store.ping_writable().await?,
                         Work::Accept => {
                             accept(&store, &format!("{callers}-{caller}-{}", waits.len())).await?;
                         }
                     }
-                    waits.push(asked.elapsed());
+                    waits.push(sent_at.elapsed());
                 }
                 Ok::<_, StoreError>(waits)
             })
@@ -74,7 +74,7 @@ async fn single(
     for task in tasks {
         waits.extend(task.await??);
     }
-    let elapsed = began.elapsed().as_secs_f64();
+    let elapsed = started.elapsed().as_secs_f64();
     waits.sort();
     let at = |share: f64| waits[((waits.len() - 1) as f64 * share) as usize];
     println!(
@@ -101,7 +101,7 @@ async fn accept(store: &Store, name: &str) -> Result<(), StoreError> {
         .await
 }
 
-async fn bulk(store: &Store) -> Result<(), Box<dyn std::error::Error>> {
+async fn measure_bulk_writes(store: &Store) -> Result<(), Box<dyn std::error::Error>> {
     const ROWS: usize = 50_000;
     let batch = request("batch");
     store
@@ -109,15 +109,15 @@ async fn bulk(store: &Store) -> Result<(), Box<dyn std::error::Error>> {
         .write(Lane::Live, move |tx| Box::pin(async move { requests::insert(tx, &batch).await }))
         .await?;
     let rows: Vec<_> = (0..ROWS).map(|row| attempt(&format!("bulk-{row}"), "batch")).collect();
-    let began = Instant::now();
+    let started = Instant::now();
     let writing = store
         .writer()
         .write_rows(rows, |tx, rows| Box::pin(async move { attempts::insert(tx, &rows).await }));
-    let (written, worst) = tokio::join!(writing, worst_wait(store, began));
+    let (written, worst) = tokio::join!(writing, worst_wait(store, started));
     written?;
     println!(
         "bulk, turns of {BULK_ROWS}: {:.0} rows/s; a live write beside it waited {worst:?} at most",
-        ROWS as f64 / began.elapsed().as_secs_f64()
+        ROWS as f64 / started.elapsed().as_secs_f64()
     );
     let count = store
         .reader()
@@ -131,14 +131,14 @@ async fn bulk(store: &Store) -> Result<(), Box<dyn std::error::Error>> {
     Ok(())
 }
 
-async fn worst_wait(store: &Store, began: Instant) -> Duration {
+async fn worst_wait(store: &Store, started: Instant) -> Duration {
     let mut worst = Duration::ZERO;
-    while began.elapsed() < Duration::from_millis(800) {
-        let asked = Instant::now();
+    while started.elapsed() < Duration::from_millis(800) {
+        let sent_at = Instant::now();
         if store.ping_writable().await.is_err() {
             break;
         }
-        worst = worst.max(asked.elapsed());
+        worst = worst.max(sent_at.elapsed());
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     worst

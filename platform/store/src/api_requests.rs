@@ -1,4 +1,4 @@
-//! The log of the requests that accounts' programs make. Written in bulk, beside the requests.
+//! The log of accounts' API requests. Written in bulk, off the request path.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DbBackend, EntityTrait, QueryFilter,
     QueryOrder, QuerySelect, sea_query::OnConflict,
@@ -6,57 +6,51 @@ use sea_orm::{
 use yunling_domain::{AccountId, Micros};
 
 use crate::{
-    Cursor, MAX_PAGE, Page, PageRequest, StoreError, TimeRange, compare,
+    Cursor, MAX_PAGE_SIZE, Page, PageRequest, StoreError, TimeRange, compare,
     entity::api_request::{ActiveModel, Column, Entity, Model},
 };
 
-/// A request and how it was answered; nothing in it is secret.
+/// A request and its response. Contains no secrets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApiRequest {
-    /// The answer's `x-request-id`.
+    /// The response's `x-request-id`.
     pub id: String,
-    /// Whose it is.
     pub account: AccountId,
-    /// When it came.
+    /// When the request arrived.
     pub at: Micros,
-    /// The HTTP method.
     pub method: String,
     /// The path with its query.
     pub path: String,
-    /// The HTTP status.
     pub status: u16,
-    /// What the surface answered: a `statusCode`, or a problem's name.
+    /// The API's result: a `statusCode`, or a problem's name.
     pub code: Option<String>,
-    /// The five digits of the catalogue, where it failed.
+    /// The five-digit catalogue code of a failure.
     pub error_code: Option<String>,
-    /// Until the answer began.
+    /// The time until the response started.
     pub latency_ms: u32,
-    /// The credential that was shown; absent where it was not valid.
+    /// The credential presented; `None` if it was invalid.
     pub credential: Option<String>,
-    /// From where it came.
+    /// The client's address.
     pub address: String,
-    /// The `requestid` or `conversationSid` that was answered.
+    /// The `requestid` or `conversationSid` in the response.
     pub request_id: Option<String>,
-    /// The beginning of what was sent.
+    /// The start of the request body.
     pub request_body: Option<String>,
-    /// The beginning of what was answered.
+    /// The start of the response body.
     pub response_body: Option<String>,
 }
 
-/// Which requests a list shows. Conditions are joined by "and".
+/// Selects requests to list. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct ApiRequestFilter {
-    /// Whose path begins so.
+    /// A path prefix.
     pub path: Option<String>,
-    /// With this HTTP method.
     pub method: Option<String>,
-    /// With this HTTP status.
     pub status: Option<u16>,
-    /// With this code of the surface or of the catalogue.
+    /// Matches `code` or `error_code`.
     pub code: Option<String>,
-    /// Named so: an `x-request-id`, or the `requestid` or `conversationSid` that was answered.
+    /// An `x-request-id`, or the `requestid` or `conversationSid` in the response.
     pub request_id: Option<String>,
-    /// Which came in this range.
     pub at: TimeRange,
 }
 
@@ -81,12 +75,12 @@ impl From<Model> for ApiRequest {
     }
 }
 
-/// How many rows a page looks at where a condition has no index.
-pub const SCANNED_ROWS: u64 = 50_000;
+/// The most rows that one page scans for a condition without an index.
+pub const MAX_SCANNED_ROWS: u64 = 50_000;
 
 impl ApiRequestFilter {
-    /// Whether rows have to be looked at one by one.
-    fn is_scanned(&self) -> bool {
+    /// Whether no index serves the filter.
+    fn needs_scan(&self) -> bool {
         self.request_id.is_none()
             && (self.path.is_some()
                 || self.method.is_some()
@@ -109,11 +103,10 @@ impl ApiRequestFilter {
     }
 }
 
-/// The account's requests, newest first. Where a condition has no index, at most `scanned_rows` are
-/// looked at: the page then has what was found until there, which may be nothing, and a cursor to go on.
+/// Lists the account's requests, newest first.
 ///
-/// # Errors
-/// Those of a read.
+/// If a condition has no index, scans at most `scanned_rows`. The page may then be short or empty,
+/// with a cursor to continue from.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -121,16 +114,16 @@ pub async fn list(
     page: &PageRequest,
     scanned_rows: u64,
 ) -> Result<Page<ApiRequest>, StoreError> {
-    let theirs = match &filter.request_id {
+    let account_rows = match &filter.request_id {
         Some(id) => {
-            let ids = named(connection, account, id).await?;
+            let ids = find_ids(connection, account, id).await?;
             Entity::find()
-                .filter(compare::besides(Column::Account, account.as_str()))
+                .filter(compare::eq_unindexed(Column::Account, account.as_str()))
                 .filter(Column::Id.is_in(ids))
         }
         None => Entity::find().filter(Column::Account.eq(account.as_str())),
     };
-    let mut find = theirs
+    let mut find = account_rows
         .filter(compare::within(Column::At, filter.at))
         .order_by_desc(Column::At)
         .order_by_desc(Column::Id);
@@ -138,9 +131,9 @@ pub async fn list(
         find = find.filter(compare::after(Column::At, cursor.at, Column::Id, cursor.id.as_str()));
     }
     let mut last_scanned = None;
-    if filter.is_scanned() {
-        let places = find.clone().select_only().columns([Column::At, Column::Id]);
-        let last = places.offset(scanned_rows.saturating_sub(1)).limit(1);
+    if filter.needs_scan() {
+        let positions = find.clone().select_only().columns([Column::At, Column::Id]);
+        let last = positions.offset(scanned_rows.saturating_sub(1)).limit(1);
         let last: Option<(i64, String)> = last.into_tuple().one(connection).await?;
         last_scanned = last.map(|(at, id)| Cursor { at: Micros(at), id });
     }
@@ -153,35 +146,36 @@ pub async fn list(
         .all(connection)
         .await?;
     let rows = rows.into_iter().map(ApiRequest::from).collect();
-    let found = Page::cut(rows, page, |row: &ApiRequest| Cursor { at: row.at, id: row.id.clone() });
+    let found =
+        Page::from_rows(rows, page, |row: &ApiRequest| Cursor { at: row.at, id: row.id.clone() });
     Ok(Page { next: found.next.or(last_scanned), rows: found.rows })
 }
 
-/// The newest requests that have this identifier, or were answered with it. Each of the two has an index,
-/// which the databases only take where nothing else tempts them: hence a search of its own.
-async fn named(
+/// Returns the IDs of the newest requests whose `id` or `request_id` matches. This is a separate
+/// query, because the planners use those two indexes only if no other applies.
+async fn find_ids(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &str,
 ) -> Result<Vec<String>, StoreError> {
-    let own = Condition::all()
+    let by_id = Condition::all()
         .add(Column::Id.eq(id))
-        .add(compare::besides(Column::Account, account.as_str()));
-    let answered =
+        .add(compare::eq_unindexed(Column::Account, account.as_str()));
+    let by_request_id =
         Condition::all().add(Column::Account.eq(account.as_str())).add(Column::RequestId.eq(id));
     let ids: Vec<String> = Entity::find()
         .select_only()
         .column(Column::Id)
-        .filter(Condition::any().add(own).add(answered))
+        .filter(Condition::any().add(by_id).add(by_request_id))
         .order_by_desc(Column::At)
-        .limit(u64::from(MAX_PAGE))
+        .limit(u64::from(MAX_PAGE_SIZE))
         .into_tuple()
         .all(connection)
         .await?;
     Ok(ids)
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{ActiveModel, ApiRequest, Entity, OnConflict, Set};
     use sea_orm::{ConnectionTrait, EntityTrait};
@@ -190,17 +184,14 @@ pub mod platform_side {
     use crate::{StoreError, backend, entity::api_request::Column};
 
     /// Adds requests to the log.
-    ///
-    /// # Errors
-    /// Those of a write.
     pub async fn insert(tx: &impl ConnectionTrait, new: &[ApiRequest]) -> Result<(), StoreError> {
         if new.is_empty() {
             return Ok(());
         }
-        // One that was written and reported as failed is written again.
-        let again = OnConflict::column(Column::Id).do_nothing().to_owned();
+        // A write that was committed but reported as failed is repeated.
+        let on_conflict = OnConflict::column(Column::Id).do_nothing().to_owned();
         Entity::insert_many(new.iter().map(row))
-            .on_conflict(again)
+            .on_conflict(on_conflict)
             .exec_without_returning(tx)
             .await?;
         Ok(())
@@ -225,10 +216,7 @@ pub mod platform_side {
         }
     }
 
-    /// Deletes requests from before `before`, at most `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` requests older than `before`. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

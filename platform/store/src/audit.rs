@@ -1,4 +1,4 @@
-//! Who changed what.
+//! The audit log.
 use sea_orm::{
     ActiveValue::{NotSet, Set},
     ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select,
@@ -12,20 +12,19 @@ use crate::{
 };
 
 /// The column's width.
-const WHO_CHARS: usize = 128;
+const MAX_ACTOR_CHARS: usize = 128;
 
 /// A change, written in the transaction that makes it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AuditEntry {
-    /// When.
     pub at: Micros,
     /// The account whose object was changed; empty for the platform's own.
     pub account: AccountId,
-    /// Who: a credential, a user, a file set.
-    pub who: String,
-    /// What was done, as `resource.update`.
+    /// A credential, a user or a file set.
+    pub actor: String,
+    /// For example, `resource.update`.
     pub action: String,
-    /// To what, as `application/demo`.
+    /// For example, `application/demo`.
     pub object: String,
     /// The change itself, without secrets.
     pub detail: Value,
@@ -36,7 +35,7 @@ impl From<Model> for AuditEntry {
         Self {
             at: Micros(row.at),
             account: AccountId::new(row.account),
-            who: row.who,
+            actor: row.who,
             action: row.action,
             object: row.object,
             detail: row.detail,
@@ -45,16 +44,13 @@ impl From<Model> for AuditEntry {
 }
 
 /// Appends an entry.
-///
-/// # Errors
-/// Those of a write.
 pub async fn append(tx: &impl ConnectionTrait, entry: &AuditEntry) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: NotSet,
         at: Set(entry.at.0),
         account: Set(entry.account.to_string()),
-        // An address may be longer than the column, which one of the databases refuses.
-        who: Set(entry.who.chars().take(WHO_CHARS).collect()),
+        // An email address may be longer than the column, which PostgreSQL rejects.
+        who: Set(entry.actor.chars().take(MAX_ACTOR_CHARS).collect()),
         action: Set(entry.action.clone()),
         object: Set(entry.object.clone()),
         detail: Set(entry.detail.clone()),
@@ -63,32 +59,29 @@ pub async fn append(tx: &impl ConnectionTrait, entry: &AuditEntry) -> Result<(),
     Ok(())
 }
 
-/// An entry as it is stored.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Logged {
-    /// Its number, rising with time.
+pub struct StoredAuditEntry {
+    /// Increases with time.
     pub id: i64,
-    /// What happened.
     pub entry: AuditEntry,
 }
 
-/// Which entries a list shows. Conditions are joined by "and".
+/// Selects entries to list. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct AuditFilter {
-    /// Made by somebody whose name holds this.
-    pub who: Option<String>,
-    /// Whose action begins so.
+    /// A substring of the actor.
+    pub actor: Option<String>,
+    /// An action prefix.
     pub action: Option<String>,
-    /// Whose object begins so.
+    /// An object prefix.
     pub object: Option<String>,
-    /// Made in this range.
     pub at: TimeRange,
 }
 
-/// The account's entries, newest first.
+/// Lists the account's entries, newest first.
 ///
 /// # Errors
-/// [`StoreError::BadCursor`], or those of a read.
+/// [`StoreError::BadCursor`] if the cursor is invalid.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -100,30 +93,30 @@ pub async fn list(
     Ok(Page { rows: found.rows.into_iter().map(|row| row.entry).collect(), next: found.next })
 }
 
-/// The account's entries that the filter picks, newest first.
+/// Lists the account's entries that match `filter`, newest first.
 ///
 /// # Errors
-/// [`StoreError::BadCursor`], or those of a read.
+/// [`StoreError::BadCursor`] if the cursor is invalid.
 pub async fn search(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, StoreError> {
-    let own = Entity::find().filter(Column::Account.eq(account.as_str()));
-    read(connection, own, filter, page).await
+) -> Result<Page<StoredAuditEntry>, StoreError> {
+    let account_rows = Entity::find().filter(Column::Account.eq(account.as_str()));
+    read(connection, account_rows, filter, page).await
 }
 
 async fn read(
     connection: &impl ConnectionTrait,
-    among: Select<Entity>,
+    base: Select<Entity>,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, StoreError> {
-    let mut find = among.filter(compare::within(Column::At, filter.at));
+) -> Result<Page<StoredAuditEntry>, StoreError> {
+    let mut find = base.filter(compare::within(Column::At, filter.at));
     let backend = connection.get_database_backend();
-    if let Some(who) = &filter.who {
-        find = find.filter(compare::contains(backend, Column::Who, who));
+    if let Some(actor) = &filter.actor {
+        find = find.filter(compare::contains(backend, Column::Who, actor));
     }
     if let Some(action) = &filter.action {
         find = find.filter(compare::starts_with(backend, Column::Action, action));
@@ -141,27 +134,28 @@ async fn read(
         .limit(page.rows() + 1)
         .all(connection)
         .await?;
-    let page = Page::cut(rows, page, |row| Cursor { at: Micros(row.at), id: row.id.to_string() });
-    let rows = page.rows.into_iter().map(|row| Logged { id: row.id, entry: row.into() });
+    let page =
+        Page::from_rows(rows, page, |row| Cursor { at: Micros(row.at), id: row.id.to_string() });
+    let rows = page.rows.into_iter().map(|row| StoredAuditEntry { id: row.id, entry: row.into() });
     Ok(Page { rows: rows.collect(), next: page.next })
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
-    use super::{AuditFilter, Entity, Logged, read};
+    use super::{AuditFilter, Entity, StoredAuditEntry, read};
     use sea_orm::{ConnectionTrait, EntityTrait};
 
     use crate::{Page, PageRequest, StoreError};
 
-    /// Everybody's entries that the filter picks, newest first, and the platform's own.
+    /// Lists the matching entries of all accounts and of the platform, newest first.
     ///
     /// # Errors
-    /// [`StoreError::BadCursor`], or those of a read.
+    /// [`StoreError::BadCursor`] if the cursor is invalid.
     pub async fn search(
         connection: &impl ConnectionTrait,
         filter: &AuditFilter,
         page: &PageRequest,
-    ) -> Result<Page<Logged>, StoreError> {
+    ) -> Result<Page<StoredAuditEntry>, StoreError> {
         read(connection, Entity::find(), filter, page).await
     }
 }

@@ -1,4 +1,4 @@
-//! What differs between the databases.
+//! SQL helpers that hide the differences between SQLite and PostgreSQL.
 use std::{collections::HashSet, fmt::Write as _, hash::Hash, time::Duration};
 
 use sea_orm::{
@@ -9,26 +9,26 @@ use sea_orm::{DbBackend, SqliteTransactionMode, Statement, TransactionOptions, V
 
 use crate::{StoreError, Unavailability};
 
-/// Longer than the server lets a statement take: reached only where the server, or the way to it, is
-/// silently gone.
-const READ_LIMIT: Duration = Duration::from_secs(12);
+/// Longer than the server's statement timeout, so it fires only if the server or the network fails
+/// silently.
+const READ_TIMEOUT: Duration = Duration::from_secs(12);
 
-/// Rows of one `INSERT`. SQLite takes 32,766 parameters.
+/// Rows per `INSERT`. SQLite allows 32,766 parameters.
 const INSERT_ROWS: usize = 256;
 
-/// A read that a loop goes round with: one whose answer never comes must not stop the loop. (The
-/// driver sets no keep-alive, so a connection to a machine that vanished may wait for ever.)
-pub(crate) async fn in_time<T>(
+/// Limits a read's duration, so that a lost response cannot stall a polling loop. The driver sets
+/// no keep-alive, so a connection to a vanished host may wait for ever.
+pub(crate) async fn with_read_timeout<T>(
     read: impl Future<Output = Result<T, StoreError>>,
 ) -> Result<T, StoreError> {
-    tokio::time::timeout(READ_LIMIT, read).await.unwrap_or_else(|_| {
-        let detail = format!("a read timed out after {} s", READ_LIMIT.as_secs());
+    tokio::time::timeout(READ_TIMEOUT, read).await.unwrap_or_else(|_| {
+        let detail = format!("a read timed out after {} s", READ_TIMEOUT.as_secs());
         Err(StoreError::unavailable(Unavailability::NoConnection, detail))
     })
 }
 
-/// How every write transaction begins: on SQLite IMMEDIATE, because a deferred transaction that
-/// reads before it writes fails at once when another process has written in between.
+/// Options for every write transaction. SQLite uses IMMEDIATE, because a deferred transaction that
+/// reads before it writes fails at once if another process wrote in between.
 pub(crate) fn write_transaction() -> TransactionOptions {
     TransactionOptions {
         sqlite_transaction_mode: Some(SqliteTransactionMode::Immediate),
@@ -36,8 +36,8 @@ pub(crate) fn write_transaction() -> TransactionOptions {
     }
 }
 
-/// A statement written with `?` for each parameter, which PostgreSQL numbers. The text must have
-/// no other question mark.
+/// Builds a statement from SQL with `?` placeholders, numbering them for PostgreSQL. The SQL must
+/// contain no other question mark.
 pub(crate) fn statement(backend: DbBackend, sql: &str, values: Vec<Value>) -> Statement {
     if backend != DbBackend::Postgres {
         return Statement::from_sql_and_values(backend, sql, values);
@@ -52,10 +52,11 @@ pub(crate) fn statement(backend: DbBackend, sql: &str, values: Vec<Value>) -> St
     Statement::from_sql_and_values(backend, numbered, values)
 }
 
-/// The rows of a `VALUES` list, as text and parameters. Their number is brought up to a power of four by
-/// repeating `empty`, which the statement must pass over: each length is another statement, and the
-/// connections keep a few hundred of them prepared.
-pub(crate) fn rows<const COLUMNS: usize>(
+/// Builds the text and parameters of a `VALUES` list.
+///
+/// Pads the row count to a power of four with `empty`, which the statement must ignore. Each length
+/// is a distinct statement, and a connection caches only a few hundred.
+pub(crate) fn values_list<const COLUMNS: usize>(
     rows: impl Iterator<Item = [Value; COLUMNS]>,
     empty: &[Value; COLUMNS],
 ) -> (String, Vec<Value>) {
@@ -85,7 +86,7 @@ pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: us
 ) -> Result<HashSet<K>, StoreError> {
     let Some(first) = rows.first() else { return Ok(HashSet::new()) };
     let empty = first.each_ref().map(Value::as_null);
-    let (rows, values) = self::rows(rows.into_iter(), &empty);
+    let (rows, values) = self::values_list(rows.into_iter(), &empty);
     let join = match tx.get_database_backend() {
         // An equality allows a hash join over the whole table. PostgreSQL chooses it while the table is
         // small, and keeps the plan as the table grows.
@@ -96,8 +97,8 @@ pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: us
     Ok(query(tx, &sql, values).await?.into_iter().collect())
 }
 
-/// Inserts rows with few distinct statements, as [`rows`] does. All must set the same columns, and
-/// the first of these must not be null.
+/// Inserts rows with few distinct statements, as [`values_list`] does. All rows must set the same
+/// columns, and the first of these must not be null.
 pub(crate) async fn insert_all<A: ActiveModelTrait + Send>(
     tx: &impl ConnectionTrait,
     rows: Vec<A>,
@@ -114,9 +115,9 @@ fn inserts<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) -> Vec<Sta
     let columns: Vec<_> = columns.filter(|column| !first.is_not_set(*column)).collect();
     let names: Vec<_> = columns.iter().map(|column| format!("\"{}\"", column.as_str())).collect();
     let (table, names) = (A::Entity::default().table_name(), names.join(", "));
-    let insert = |part: &mut [A]| {
-        let mut values = Vec::with_capacity(part.len() * columns.len());
-        for row in part {
+    let insert = |chunk: &mut [A]| {
+        let mut values = Vec::with_capacity(chunk.len() * columns.len());
+        for row in chunk {
             values.extend(columns.iter().filter_map(|column| row.take(*column).into_value()));
         }
         let empty: Vec<_> = values[..columns.len()].iter().map(Value::as_null).collect();
@@ -130,10 +131,10 @@ fn inserts<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) -> Vec<Sta
     rows.chunks_mut(INSERT_ROWS).map(insert).collect()
 }
 
-/// The condition that `column` is among the rows that `select` picks. On PostgreSQL the rows are
-/// picked once, before anything else: a subquery that skips locked rows may otherwise be run again
-/// and again within one statement, and pick others each time.
-pub(crate) fn among(backend: DbBackend, column: &str, select: &str) -> String {
+/// Builds the condition that `column` is among the results of `select`. On PostgreSQL the subquery
+/// skips locked rows and is evaluated once, up front: otherwise it could run repeatedly within one
+/// statement and pick different rows each time.
+pub(crate) fn in_unlocked_rows(backend: DbBackend, column: &str, select: &str) -> String {
     match backend {
         DbBackend::Postgres => {
             format!("{column} = ANY (ARRAY({select} FOR UPDATE SKIP LOCKED))")
@@ -173,10 +174,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_come_in_few_numbers() {
+    fn row_count_is_padded_to_a_power_of_four() {
         for (count, padded) in [(1, 1), (2, 4), (4, 4), (5, 16), (200, 256)] {
             let given = (0..count).map(|n| [Value::from(n), Value::from("x")]);
-            let (text, values) = rows(given, &[Value::from(-1), Value::from("")]);
+            let (text, values) = values_list(given, &[Value::from(-1), Value::from("")]);
             assert_eq!((text.matches("(?, ?)").count(), values.len()), (padded, padded * 2));
         }
     }

@@ -1,8 +1,8 @@
-//! Calls counted by quarters of an hour, so that nobody has to count call records: hours of every
-//! zone are made of whole quarters.
+//! Call counts per 15-minute bucket, so that reports need not count CDRs. An hour in any time zone
+//! consists of whole buckets.
 //!
-//! The transaction that ends a call adds a row to `call_tally`; no two calls wait for one another's row.
-//! Such rows are [added up](platform_side::add_up) into `call_count` from time to time.
+//! The transaction that ends a call appends a row to `call_tally`, so calls never contend for a
+//! row. These rows are periodically [rolled up](platform_side::roll_up) into `call_count`.
 use std::collections::BTreeMap;
 
 use sea_orm::{
@@ -13,28 +13,26 @@ use yunling_domain::{AccountId, Micros};
 
 use crate::{StoreError, TimeRange, backend, calls::Cdr, entity::call_tally::ActiveModel};
 
-/// What is counted together, microseconds.
+/// The length of a bucket, in microseconds.
 pub const QUARTER_US: i64 = 900_000_000;
 
-/// The calls that began in one quarter of an hour.
+/// Totals of the calls that started in one 15-minute bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CallCount {
-    /// When the quarter began.
+    /// The start of the bucket.
     pub at: Micros,
-    /// Call records.
+    /// The number of CDRs.
     pub calls: u64,
-    /// Those of calls that were answered.
     pub answered: u64,
-    /// From their answers to their ends, seconds.
+    /// Talk time, in seconds.
     pub talk_s: u64,
 }
 
-/// Sums over some calls.
+/// Totals over a set of calls.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// Call records.
+    /// The number of CDRs.
     pub calls: i64,
-    /// Answered calls.
     pub answered: i64,
     /// Talk time, in seconds.
     pub talk_s: i64,
@@ -51,17 +49,16 @@ impl std::ops::AddAssign for Usage {
     }
 }
 
-/// Which of an account's calls are summed.
+/// Selects the calls to sum.
 #[derive(Debug, Clone, Copy)]
 pub struct UsageFilter<'a> {
-    /// The quarters that begin in this range.
+    /// Selects the buckets that start in this range.
     pub range: TimeRange,
-    /// Only this application's.
     pub application: Option<&'a str>,
 }
 
-/// Counts records that are being written.
-pub(crate) async fn note(
+/// Adds new CDRs to the counts.
+pub(crate) async fn add_cdrs(
     tx: &impl ConnectionTrait,
     records: &[(&AccountId, &Cdr)],
 ) -> Result<(), StoreError> {
@@ -101,10 +98,7 @@ pub(crate) async fn note(
     backend::insert_all(tx, rows).await
 }
 
-/// The account's quarters with calls, oldest first.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the account's non-empty buckets, oldest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -121,10 +115,7 @@ pub async fn list(
     Ok(quarters.into_iter().map(count).collect())
 }
 
-/// Usage by quarter of an hour, oldest first.
-///
-/// # Errors
-/// Those of a read.
+/// Returns usage per 15-minute bucket, oldest first.
 pub async fn by_quarter(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -134,10 +125,7 @@ pub async fn by_quarter(
     Ok(rows.into_iter().map(|(at, usage)| (Micros(at), usage)).collect())
 }
 
-/// Usage by application ID, which is empty if unknown.
-///
-/// # Errors
-/// Those of a read.
+/// Returns usage per application ID. The ID is empty if unknown.
 pub async fn by_application(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -146,10 +134,7 @@ pub async fn by_application(
     sums(connection, account, filter, "application").await
 }
 
-/// Usage by call type, which is empty if unknown.
-///
-/// # Errors
-/// Those of a read.
+/// Returns usage per call type. The type is empty if unknown.
 pub async fn by_kind(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -158,7 +143,7 @@ pub async fn by_kind(
     sums(connection, account, filter, "kind").await
 }
 
-/// One statement reads both tables, so a row that is added up meanwhile counts once.
+/// Reads both tables in one statement, so that a row rolled up concurrently counts once.
 async fn sums<K: TryGetable>(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -170,11 +155,11 @@ async fn sums<K: TryGetable>(
     let mut values: Vec<Value> = vec![account.as_str().into(), from.into(), to.into()];
     values.extend(filter.application.map(Value::from));
     values.extend_from_within(..);
-    let only = if filter.application.is_some() { " AND application = ?" } else { "" };
+    let application_filter = if filter.application.is_some() { " AND application = ?" } else { "" };
     let rows = |table: &str| {
         format!(
             "SELECT {key}, calls, answered, talk_s, billable_min FROM {table} \
-             WHERE account = ? AND at >= ? AND at < ?{only}"
+             WHERE account = ? AND at >= ? AND at < ?{application_filter}"
         )
     };
     let sql = format!(
@@ -193,7 +178,7 @@ async fn sums<K: TryGetable>(
         .collect())
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use std::collections::BTreeMap;
 
@@ -204,7 +189,7 @@ pub mod platform_side {
     use crate::{StoreError, backend};
 
     #[derive(FromQueryResult)]
-    struct Taken {
+    struct TallyRow {
         account: String,
         at: i64,
         application: String,
@@ -215,24 +200,22 @@ pub mod platform_side {
         billable_min: i64,
     }
 
-    /// Adds at most `limit` rows up. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn add_up(tx: &impl ConnectionTrait, limit: u32) -> Result<u64, StoreError> {
+    /// Moves up to `limit` rows from `call_tally` into `call_count`. Returns the number moved.
+    pub async fn roll_up(tx: &impl ConnectionTrait, limit: u32) -> Result<u64, StoreError> {
         let database = tx.get_database_backend();
-        // Of several nodes that add up at the same time each takes rows of its own.
-        let some = backend::among(database, "id", "SELECT id FROM call_tally LIMIT ?");
+        // Concurrent nodes take disjoint rows.
+        let picked = backend::in_unlocked_rows(database, "id", "SELECT id FROM call_tally LIMIT ?");
         let sql = format!(
-            "DELETE FROM call_tally WHERE {some} \
+            "DELETE FROM call_tally WHERE {picked} \
              RETURNING account, at, application, kind, calls, answered, talk_s, billable_min"
         );
         let statement = backend::statement(database, &sql, vec![i64::from(limit).into()]);
-        let taken = Taken::find_by_statement(statement).all(tx).await?;
-        let count = taken.len() as u64;
-        // By key: two nodes that add up the same quarters must not wait for one another in a ring.
+        let tallies = TallyRow::find_by_statement(statement).all(tx).await?;
+        let count = tallies.len() as u64;
+        // Sorted by key, so that two nodes updating the same buckets cannot deadlock.
         let mut sums: BTreeMap<(String, i64, String, String), Usage> = BTreeMap::new();
-        for Taken { account, at, application, kind, calls, answered, talk_s, billable_min } in taken
+        for TallyRow { account, at, application, kind, calls, answered, talk_s, billable_min } in
+            tallies
         {
             *sums.entry((account, at, application, kind)).or_default() +=
                 Usage { calls, answered, talk_s, billable_min };
@@ -262,10 +245,7 @@ pub mod platform_side {
         Ok(count)
     }
 
-    /// Deletes counts of quarters before `before`, at most `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` buckets older than `before`. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

@@ -1,10 +1,10 @@
-//! The call history by which a pool chooses a caller ID.
+//! Call history that a pool uses to choose a caller ID.
 
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select,
 };
-use yunling_domain::campaign::{LineCall, PastCall};
+use yunling_domain::campaign::{CallerIdCall, PastCall};
 use yunling_domain::{AccountId, Micros};
 
 use crate::StoreError;
@@ -13,7 +13,7 @@ use crate::entity::call::{Column, Entity};
 /// How many of a callee's calls are searched for a caller ID of the pool.
 const RECENT_CALLS: u64 = 100;
 
-/// Ended legs that the account dialled over a trunk, newest first.
+/// Selects the ended legs that the account dialled over a trunk, newest first.
 fn dialled(account: &AccountId) -> Select<Entity> {
     Entity::find()
         .select_only()
@@ -23,10 +23,7 @@ fn dialled(account: &AccountId) -> Select<Entity> {
         .order_by_desc(Column::StartedAt)
 }
 
-/// The latest call to `to` that showed one of `numbers`.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the latest call to `to` whose caller ID was one of `numbers`.
 pub async fn last_shown(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -47,17 +44,14 @@ pub async fn last_shown(
     Ok(last.map(|(at, from)| PastCall { at: Micros(at), from: Some(from) }))
 }
 
-/// The latest calls that showed `from`, newest first. Calls to agents are left out: they say nothing
-/// about how customers answer.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the latest calls with the caller ID `from`, newest first. Excludes calls to agents,
+/// which do not reflect how customers answer.
 pub async fn latest_calls(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     from: &str,
     limit: u32,
-) -> Result<Vec<LineCall>, StoreError> {
+) -> Result<Vec<CallerIdCall>, StoreError> {
     let rows: Vec<(i64, Option<i64>)> = dialled(account)
         .columns([Column::StartedAt, Column::AnsweredAt])
         .filter(Column::FromNumber.eq(from))
@@ -68,6 +62,6 @@ pub async fn latest_calls(
         .await?;
     Ok(rows
         .into_iter()
-        .map(|(at, answer)| LineCall { at: Micros(at), answered: answer.is_some() })
+        .map(|(at, answered_at)| CallerIdCall { at: Micros(at), answered: answered_at.is_some() })
         .collect())
 }

@@ -19,63 +19,56 @@ use crate::{
 /// A call detail record.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cdr {
-    /// Its `callid`.
+    /// The published `callid`.
     pub call_id: CallId,
-    /// The conversation that it was part of.
     pub conversation_id: ConversationId,
-    /// The request that asked for it.
     pub request_id: RequestId,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// What was asked for.
     pub kind: RequestKind,
-    /// The line number shown.
+    /// The caller ID.
     pub from_number: String,
-    /// The callee, as [`NewAttempt::to_number`](crate::attempts::NewAttempt).
+    /// The callee, in the form of [`NewAttempt::to_number`](crate::attempts::NewAttempt).
     pub to_number: String,
-    /// The trunk that it was last dialled on.
+    /// The last trunk tried.
     pub trunk: Option<String>,
-    /// When it was dialled first.
+    /// When the leg was first dialled.
     pub started_at: Micros,
-    /// The first 180 or 183.
+    /// When the first 180 or 183 arrived.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Micros,
-    /// From the answer to the end as the printed stamps show it; 0 unanswered.
+    /// The difference between the answer and end timestamps as they are printed; 0 if unanswered.
     pub duration_s: u32,
     /// 0 if and only if the callee answered.
     pub result: u8,
-    /// Why it was not answered.
+    /// Why the call was not answered.
     pub reason: Option<u8>,
-    /// The `callCause`.
+    /// The published `callCause`.
     pub cause: String,
-    /// Whose fault it was.
+    /// The party at fault.
     pub fault: Option<String>,
-    /// The final SIP status, where there was one.
+    /// The final SIP status, if any.
     pub sip_code: Option<u16>,
-    /// The Q.850 cause, where there was one.
+    /// The Q.850 cause, if any.
     pub q850: Option<u8>,
-    /// The confirming key.
+    /// The DTMF key that the callee pressed to confirm.
     pub input_key: Option<String>,
-    /// Media measurements.
-    pub figures: Option<Value>,
-    /// The deciding rule of the gate.
+    pub media_stats: Option<Value>,
+    /// The outbound policy rule that decided the call.
     pub rule: Option<String>,
-    /// Its place in the conversation, the published `callSeq`.
+    /// The leg's position in the conversation, published as `callSeq`.
     pub leg: u16,
-    /// How the conversation ended, of click-to-call.
+    /// How the conversation ended, for click-to-call.
     pub bye_type: Option<ByeType>,
-    /// Additive `hangupReason`, of click-to-call.
+    /// The `hangupReason` API addition, for click-to-call.
     pub hangup_reason: Option<String>,
-    /// The number of the agent whose telephone was called.
+    /// The number of the agent whose phone was called.
     pub agent: Option<String>,
-    /// The queue that it came through.
+    /// The queue that the call came through.
     pub queue: Option<String>,
     /// The role of a contact-centre leg.
     pub role: Option<String>,
-    /// It was answered, but no media arrived.
+    /// Whether the call was answered but no media arrived.
     pub no_media: bool,
     /// The estimated audio quality.
     pub mos: Option<Mos>,
@@ -96,7 +89,7 @@ impl Cdr {
     }
 }
 
-/// The SQL condition that the leg `alias` does not have a masked caller in `from_number`.
+/// Returns an SQL condition that the leg `alias` has no masked caller in `from_number`.
 pub(crate) fn caller_is_visible(alias: &str) -> String {
     format!(
         "({alias}.kind <> 'inbound' OR {alias}.leg <> 0 OR COALESCE((SELECT click.masked FROM click \
@@ -104,31 +97,24 @@ pub(crate) fn caller_is_visible(alias: &str) -> String {
     )
 }
 
-/// Which calls a list shows. Conditions are joined by "and".
+/// A filter for listing calls. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct CallFilter {
-    /// To this number, as stored.
+    /// The callee, in stored form.
     pub to_number: Option<String>,
-    /// For a reader who sees numbers of masked conversations only in part: a search by number does
-    /// not find them then.
+    /// Whether the reader sees masked numbers only in part. If so, a search by number does not
+    /// match them.
     pub masked_numbers: bool,
-    /// With this line number shown.
+    /// The caller ID.
     pub from_number: Option<String>,
-    /// Of this application.
     pub application: Option<ApplicationId>,
-    /// Of this request.
     pub request_id: Option<RequestId>,
-    /// With this result.
     pub result: Option<u8>,
-    /// Of this kind of request.
     pub kind: Option<RequestKind>,
-    /// Of this agent.
     pub agent: Option<String>,
-    /// Through this queue.
     pub queue: Option<String>,
-    /// Of a contact-centre call, only the customer's leg.
+    /// Whether to return only the customer's leg of a contact-centre call.
     pub customers_only: bool,
-    /// Begun in this range.
     pub started: TimeRange,
 }
 
@@ -157,7 +143,7 @@ impl TryFrom<Model> for Cdr {
             sip_code: row.sip_code.map(|code| narrow(code.into(), "sip_code")).transpose()?,
             q850: row.q850.map(|cause| narrow(cause.into(), "q850")).transpose()?,
             input_key: row.input_key,
-            figures: row.figures,
+            media_stats: row.figures,
             rule: row.rule,
             leg: narrow(row.leg.into(), "leg")?,
             bye_type: row.bye_type.map(bye_type).transpose()?,
@@ -173,25 +159,25 @@ impl TryFrom<Model> for Cdr {
 
 fn bye_type(number: i16) -> Result<ByeType, StoreError> {
     let number: u8 = narrow(number.into(), "bye_type")?;
-    ByeType::try_from(number).map_err(|what| StoreError::Undecodable { table: "call", what })
+    ByeType::try_from(number).map_err(|detail| StoreError::Undecodable { table: "call", detail })
 }
 
 fn narrow<T: TryFrom<i64>>(value: i64, column: &str) -> Result<T, StoreError> {
     T::try_from(value)
-        .map_err(|_| StoreError::Undecodable { table: "call", what: format!("{column} {value}") })
+        .map_err(|_| StoreError::Undecodable { table: "call", detail: format!("{column} {value}") })
 }
 
-/// Writes call records.
+/// Inserts CDRs.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where a call has its record already.
+/// [`StoreError::Conflict`] if a call already has a CDR.
 pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
     records: &[(&AccountId, &Cdr)],
 ) -> Result<(), StoreError> {
     let rows = records.iter().map(|(account, record)| row(account, record)).collect();
     backend::insert_all(tx, rows).await?;
-    call_counts::note(tx, records).await
+    call_counts::add_cdrs(tx, records).await
 }
 
 fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
@@ -218,7 +204,7 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         sip_code: Set(record.sip_code.map(|code| i16::try_from(code).unwrap_or(i16::MAX))),
         q850: Set(record.q850.map(i16::from)),
         input_key: Set(record.input_key.clone()),
-        figures: Set(record.figures.clone()),
+        figures: Set(record.media_stats.clone()),
         rule: Set(record.rule.clone()),
         leg: Set(record.leg.cast_signed()),
         bye_type: Set(record.bye_type.map(|bye_type| bye_type.number().into())),
@@ -231,10 +217,6 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
     }
 }
 
-/// The account's call of that identifier.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -248,18 +230,15 @@ pub async fn get(
         .transpose()
 }
 
-/// The calls of the account's conversation, in the order in which they were dialled.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_conversation(
+/// Returns a conversation's calls in dialling order.
+pub async fn for_conversation(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
 ) -> Result<Vec<Cdr>, StoreError> {
     let rows = Entity::find()
         .filter(Column::ConversationId.eq(conversation.as_str()))
-        .filter(compare::besides(Column::Account, account.as_str()))
+        .filter(compare::eq_unindexed(Column::Account, account.as_str()))
         .order_by_asc(Column::StartedAt)
         .order_by_asc(Column::CallId)
         .all(connection)
@@ -267,12 +246,9 @@ pub async fn of_conversation(
     rows.into_iter().map(Cdr::try_from).collect()
 }
 
-/// The legs of these conversations from `first_leg` on, each conversation's in order, without their
-/// media measurements.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_conversations(
+/// Returns the legs of these conversations from `first_leg` on, in order within each conversation
+/// and without media statistics.
+pub async fn for_conversations(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversations: &[ConversationId],
@@ -281,7 +257,7 @@ pub async fn of_conversations(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
-    // `|| ''` as in `compare::these`.
+    // `|| ''` avoids the account index; see `compare::keys_in_account`.
     let sql = format!(
         "SELECT {} FROM \"call\" AS c WHERE c.conversation_id IN ({}) AND c.account || '' = ? \
          AND c.leg + 0 >= ? ORDER BY c.conversation_id, c.leg, c.call_id",
@@ -295,11 +271,8 @@ pub async fn of_conversations(
     columns::read(connection, statement).await
 }
 
-/// Calls of these kinds to these numbers that were dialled since an instant and are over, each with
-/// its identifier and its number.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the ended calls of these kinds to these numbers that were dialled since `since`, each
+/// with its ID and callee.
 pub async fn dialled_to(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -317,7 +290,7 @@ pub async fn dialled_to(
         .filter(Column::ToNumber.is_in(numbers.iter().copied()))
         .filter(Column::StartedAt.gte(since.0))
         .filter(Column::Kind.is_in(kinds.iter().map(|kind| kind.as_str())))
-        // What no trunk was chosen for was never dialled.
+        // A call without a trunk was never dialled.
         .filter(Column::Trunk.is_not_null())
         .into_tuple()
         .all(connection)
@@ -329,10 +302,7 @@ pub async fn dialled_to(
     Ok(rows.into_iter().map(call).collect())
 }
 
-/// The account's calls, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's calls, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -345,7 +315,7 @@ pub async fn list(
     if let Some(number) = &filter.to_number {
         find = find.filter(Column::ToNumber.eq(number.as_str()));
         if filter.masked_numbers {
-            // As long a query as there are calls to the number: "click" is found by its key.
+            // Costs one primary-key lookup in `click` per call to the number.
             find = find.filter(Expr::cust(
                 "NOT EXISTS (SELECT 1 FROM click WHERE click.conversation_id = \"call\".conversation_id \
                  AND click.masked <> 0 AND click.caller_call_id <> \"call\".call_id)",
@@ -381,5 +351,8 @@ pub async fn list(
     }
     let rows = page.select(find, Column::StartedAt, Column::CallId).all(connection).await?;
     let rows = rows.into_iter().map(Cdr::try_from).collect::<Result<Vec<_>, _>>()?;
-    Ok(Page::cut(rows, page, |row| Cursor { at: row.started_at, id: row.call_id.to_string() }))
+    Ok(Page::from_rows(rows, page, |row| Cursor {
+        at: row.started_at,
+        id: row.call_id.to_string(),
+    }))
 }

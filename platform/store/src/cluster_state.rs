@@ -7,25 +7,24 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 
-use crate::backend::{self, in_time, values};
+use crate::backend::{self, values, with_read_timeout};
 use crate::{BULK_ROWS, JobPool, Store, StoreError, open};
 
-/// How often [`ClusterState::update`] tries against concurrent changes.
-const TRIES: usize = 8;
-const CONNECTIONS: u32 = 2;
+/// How many times [`ClusterState::update`] tries when other nodes change the document.
+const MAX_TRIES: usize = 8;
+const MAX_CONNECTIONS: u32 = 2;
 
-/// A kind of shared document. One that is missing or unreadable has its default value.
-pub trait Shared: Serialize + DeserializeOwned + Default {
-    /// Its name in the table.
+/// A kind of shared document. A missing or unreadable document has the default value.
+pub trait SharedDocument: Serialize + DeserializeOwned + Default {
+    /// The value of the `kind` column.
     const KIND: &'static str;
 }
 
-/// A document as it was read.
+/// A document and the version at which it was read.
 #[derive(Debug, Clone, Default)]
 pub struct Versioned<T> {
-    /// The document.
     pub value: T,
-    /// 0 if it is not stored.
+    /// 0 if the document is not stored.
     version: i64,
 }
 
@@ -34,25 +33,22 @@ pub struct Versioned<T> {
 pub struct ClusterState(DatabaseConnection);
 
 impl ClusterState {
-    /// `None` on SQLite, which serves one node.
-    pub fn of(store: &Store) -> Option<Self> {
+    /// Returns `None` on SQLite, which serves one node.
+    pub fn from_store(store: &Store) -> Option<Self> {
         let JobPool::Postgres(pool) = store.job_pool() else { return None };
-        // A pool of its own: a call that needs a lease must not wait behind the jobs' polling.
-        let options = PgPoolOptions::clone(pool.options()).max_connections(CONNECTIONS);
+        // A separate pool, so that a call that needs a lease does not wait behind job polling.
+        let options = PgPoolOptions::clone(pool.options()).max_connections(MAX_CONNECTIONS);
         let pool = options.connect_lazy_with(PgConnectOptions::clone(&pool.connect_options()));
         Some(Self(SqlxPostgresConnector::from_sqlx_postgres_pool(pool)))
     }
 
-    /// A connection that long searches do not compete for.
+    /// Returns a connection that long searches do not compete for.
     pub fn connection(&self) -> &DatabaseConnection {
         &self.0
     }
 
-    /// Ends the sessions of nodes that have sent nothing for 2 s while another session waits for
-    /// one of their locks. Their transactions are rolled back. Returns how many were ended.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Terminates the sessions of nodes that have sent nothing for 2 s while another session waits
+    /// for one of their locks. Their transactions are rolled back. Returns the number terminated.
     pub async fn end_stalled_sessions(&self) -> Result<usize, StoreError> {
         let sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                    WHERE datname = current_database() AND usename = session_user \
@@ -61,26 +57,24 @@ impl ClusterState {
                    AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity \
                                WHERE datname = current_database() AND wait_event_type = 'Lock')";
         let ended: Vec<bool> =
-            in_time(backend::query(&self.0, sql, values![open::APPLICATION])).await?;
+            with_read_timeout(backend::query(&self.0, sql, values![open::APPLICATION_NAME]))
+                .await?;
         Ok(ended.into_iter().filter(|is_ended| *is_ended).count())
     }
 
-    /// Every document of a kind, with its name.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn all<T: Shared>(&self) -> Result<Vec<(String, T)>, StoreError> {
+    /// Returns every document of a kind, with its name.
+    pub async fn all<T: SharedDocument>(&self) -> Result<Vec<(String, T)>, StoreError> {
         let sql = "SELECT name, value FROM cluster_state WHERE kind = ?";
         let rows: Vec<(String, String)> =
-            in_time(backend::query(&self.0, sql, values![T::KIND])).await?;
+            with_read_timeout(backend::query(&self.0, sql, values![T::KIND])).await?;
         Ok(rows.into_iter().map(|(name, text)| (name, parse(&text))).collect())
     }
 
-    /// The named documents, in the same order.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn read<T: Shared>(&self, names: &[String]) -> Result<Vec<Versioned<T>>, StoreError> {
+    /// Returns the named documents, in the order of `names`.
+    pub async fn read<T: SharedDocument>(
+        &self,
+        names: &[String],
+    ) -> Result<Vec<Versioned<T>>, StoreError> {
         let mut found = Vec::with_capacity(names.len());
         for names in names.chunks(BULK_ROWS) {
             let sql = format!(
@@ -90,7 +84,7 @@ impl ClusterState {
             let mut values = values![T::KIND];
             values.extend(names.iter().map(|name| name.as_str().into()));
             let rows: Vec<(String, i64, String)> =
-                in_time(backend::query(&self.0, &sql, values)).await?;
+                with_read_timeout(backend::query(&self.0, &sql, values)).await?;
             found.extend(names.iter().map(|name| {
                 let row = rows.iter().find(|(stored, ..)| stored == name);
                 row.map(|(_, version, text)| Versioned { value: parse(text), version: *version })
@@ -101,10 +95,7 @@ impl ClusterState {
     }
 
     /// Stores a changed document. Returns false if another node has changed it since it was read.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn swap<T: Shared>(
+    pub async fn swap<T: SharedDocument>(
         &self,
         name: &str,
         changed: &Versioned<T>,
@@ -116,19 +107,19 @@ impl ClusterState {
                    SET version = excluded.version, value = excluded.value \
                    WHERE cluster_state.version = excluded.version - 1";
         let values = values![T::KIND, name, changed.version + 1, text];
-        Ok(in_time(backend::execute(&self.0, sql, values)).await? == 1)
+        Ok(with_read_timeout(backend::execute(&self.0, sql, values)).await? == 1)
     }
 
     /// Changes a document and returns the result. `change` may run several times.
     ///
     /// # Errors
-    /// Those of a write; [`StoreError::Conflict`] if other nodes keep changing it.
-    pub async fn update<T: Shared + Clone + PartialEq>(
+    /// [`StoreError::Conflict`] if other nodes keep changing the document.
+    pub async fn update<T: SharedDocument + Clone + PartialEq>(
         &self,
         name: &str,
         mut change: impl FnMut(&mut T),
     ) -> Result<T, StoreError> {
-        for _ in 0..TRIES {
+        for _ in 0..MAX_TRIES {
             let mut stored = self.read::<T>(&[name.to_owned()]).await?.pop().unwrap_or_default();
             let before = stored.value.clone();
             change(&mut stored.value);
@@ -140,10 +131,10 @@ impl ClusterState {
     }
 }
 
-impl Shared for yunling_domain::admission::Ledger {
+impl SharedDocument for yunling_domain::admission::Ledger {
     const KIND: &'static str = "limit";
 }
 
-fn parse<T: Shared>(text: &str) -> T {
+fn parse<T: SharedDocument>(text: &str) -> T {
     serde_json::from_str(text).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Conversations that are over, each with its whole story.
+//! Ended conversations and their event logs.
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use serde::{Serialize, de::DeserializeOwned};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
@@ -10,28 +10,28 @@ use crate::{
 
 /// A conversation's events, as deflated JSON.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Story(Vec<u8>);
+pub struct EventLog(Vec<u8>);
 
-impl Story {
-    /// Packs events. Costs some ten microseconds: done by the conversation's own task and not in
-    /// the writer.
+impl EventLog {
+    /// Compresses events. This takes tens of microseconds, so it runs in the conversation's task
+    /// and not in the writer.
     ///
     /// # Errors
-    /// [`StoreError::Undecodable`] where an event cannot be written as JSON.
+    /// [`StoreError::Undecodable`] if an event cannot be serialised as JSON.
     pub fn pack(events: &impl Serialize) -> Result<Self, StoreError> {
         deflated::pack("conversation", events).map(Self)
     }
 
-    /// Gives the events back.
+    /// Decompresses the events.
     ///
     /// # Errors
-    /// [`StoreError::Undecodable`] where the blob is damaged or of another shape.
+    /// [`StoreError::Undecodable`] if the blob is corrupt or holds another type.
     pub fn unpack<T: DeserializeOwned>(&self) -> Result<T, StoreError> {
         deflated::unpack("conversation", &self.0)
     }
 }
 
-impl std::fmt::Debug for Story {
+impl std::fmt::Debug for EventLog {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Story({} bytes)", self.0.len())
     }
@@ -40,25 +40,21 @@ impl std::fmt::Debug for Story {
 /// A conversation that has ended.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewConversation {
-    /// Its identifier.
     pub id: ConversationId,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// What was asked for.
     pub kind: RequestKind,
-    /// Its first event.
+    /// The time of the first event.
     pub started_at: Micros,
-    /// Its last one.
+    /// The time of the last event.
     pub ended_at: Micros,
-    /// All of them.
-    pub story: Story,
+    pub event_log: EventLog,
 }
 
 pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
-    all: &[(&AccountId, &NewConversation)],
+    conversations: &[(&AccountId, &NewConversation)],
 ) -> Result<(), StoreError> {
-    let rows = all.iter().map(|(account, new)| row(account, new)).collect();
+    let rows = conversations.iter().map(|(account, new)| row(account, new)).collect();
     backend::insert_all(tx, rows).await
 }
 
@@ -70,14 +66,11 @@ fn row(account: &AccountId, new: &NewConversation) -> ActiveModel {
         kind: Set(new.kind.as_str().to_owned()),
         started_at: Set(new.started_at.0),
         ended_at: Set(new.ended_at.0),
-        story: Set(new.story.0.clone()),
+        story: Set(new.event_log.0.clone()),
     }
 }
 
-/// The account's conversation of that identifier, once it is over.
-///
-/// # Errors
-/// Those of a read.
+/// Returns a conversation, or `None` until it has ended.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -94,7 +87,7 @@ pub async fn get(
             application: ApplicationId::new(row.application),
             started_at: Micros(row.started_at),
             ended_at: Micros(row.ended_at),
-            story: Story(row.story),
+            event_log: EventLog(row.story),
         })
     })
     .transpose()
@@ -105,19 +98,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_story_survives_and_shrinks() {
+    fn event_log_round_trips_and_compresses() {
         let events: Vec<String> = (0..200).map(|seq| format!("event {seq} ringing")).collect();
-        let story = Story::pack(&events).expect("strings are JSON");
-        assert!(story.0.len() < 1_500, "{story:?}");
-        assert_eq!(story.unpack::<Vec<String>>().expect("as packed"), events);
+        let event_log = EventLog::pack(&events).expect("strings are JSON");
+        assert!(event_log.0.len() < 1_500, "{event_log:?}");
+        assert_eq!(event_log.unpack::<Vec<String>>().expect("as packed"), events);
     }
 
     #[test]
-    fn a_damaged_story_is_an_error() {
-        let mut story = Story::pack(&vec!["x"; 100]).expect("strings are JSON");
-        story.0.truncate(4);
+    fn damaged_event_log_is_an_error() {
+        let mut event_log = EventLog::pack(&vec!["x"; 100]).expect("strings are JSON");
+        event_log.0.truncate(4);
         assert!(matches!(
-            story.unpack::<Vec<String>>(),
+            event_log.unpack::<Vec<String>>(),
             Err(StoreError::Undecodable { table: "conversation", .. })
         ));
     }

@@ -1,4 +1,4 @@
-//! Account tokens and API keys. Only keyed hashes come here; the secret is shown once and not kept.
+//! Account tokens and API keys. Only keyed hashes are stored; the secret is shown once.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, PaginatorTrait,
     QueryFilter, QueryOrder, Select, sea_query::Expr,
@@ -12,17 +12,16 @@ use crate::{
     resources,
 };
 
-/// What a credential is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum CredentialKind {
-    /// The account's token, which may do everything on the published surface.
+    /// The account's token, which has full access to the published API.
     Token,
     /// An API key with scopes.
     ApiKey,
 }
 
 impl CredentialKind {
-    /// As stored and shown.
+    /// Returns the name used in the database and the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Token => "token",
@@ -31,28 +30,21 @@ impl CredentialKind {
     }
 }
 
-/// A credential.
 #[derive(Clone, PartialEq)]
 pub struct Credential {
-    /// Its key.
     pub id: String,
-    /// Whose it is.
     pub account: AccountId,
-    /// What it is.
     pub kind: CredentialKind,
     /// The keyed hash of the secret.
     pub hash: Vec<u8>,
-    /// The tenant's name for it.
+    /// A name chosen by the tenant.
     pub label: String,
-    /// What it may do.
     pub scopes: Value,
-    /// The ranges of addresses from which it may be used; none for everywhere.
+    /// The address ranges that may use the credential; empty allows all.
     pub allowed_addresses: Vec<String>,
-    /// When it was made.
     pub created_at: Micros,
-    /// When it was revoked.
     pub revoked_at: Option<Micros>,
-    /// When it was last used, roughly.
+    /// The approximate time of last use.
     pub last_used_at: Option<Micros>,
 }
 
@@ -76,7 +68,7 @@ impl TryFrom<Model> for Credential {
             other => {
                 return Err(StoreError::Undecodable {
                     table: "credential",
-                    what: format!("the kind {other:?}"),
+                    detail: format!("the kind {other:?}"),
                 });
             }
         };
@@ -84,7 +76,7 @@ impl TryFrom<Model> for Credential {
             row.allowed_addresses.map(serde_json::from_value::<Vec<String>>).transpose();
         let allowed_addresses = addresses.map_err(|error| StoreError::Undecodable {
             table: "credential",
-            what: format!("allowed_addresses: {error}"),
+            detail: format!("allowed_addresses: {error}"),
         })?;
         Ok(Self {
             id: row.id,
@@ -101,10 +93,10 @@ impl TryFrom<Model> for Credential {
     }
 }
 
-/// Stores a credential and moves `config_version`.
+/// Stores a credential and bumps `config_version`.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the hash or the key is taken.
+/// [`StoreError::Conflict`] if the hash or the ID exists.
 pub async fn insert(tx: &impl ConnectionTrait, new: &Credential) -> Result<(), StoreError> {
     let addresses = &new.allowed_addresses;
     let row = ActiveModel {
@@ -120,13 +112,13 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &Credential) -> Result<(), S
         last_used_at: Set(new.last_used_at.map(|at| at.0)),
     };
     Entity::insert(row).exec_without_returning(tx).await?;
-    resources::moved(tx).await
+    resources::bump_config_version(tx).await
 }
 
-/// Revokes a credential and moves `config_version`. A second time changes nothing.
+/// Revokes a credential and bumps `config_version`. Revoking again leaves `revoked_at` unchanged.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the account has no such credential.
+/// [`StoreError::NotFound`] if the account has no such credential.
 pub async fn revoke(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -142,13 +134,10 @@ pub async fn revoke(
     if changed.rows_affected == 0 {
         return Err(StoreError::NotFound("credential"));
     }
-    resources::moved(tx).await
+    resources::bump_config_version(tx).await
 }
 
-/// Revokes the account's tokens and moves `config_version`. Its API keys stay.
-///
-/// # Errors
-/// Those of a write.
+/// Revokes the account's tokens, but not its API keys, and bumps `config_version`.
 pub async fn revoke_tokens(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -161,13 +150,10 @@ pub async fn revoke_tokens(
         .filter(Column::RevokedAt.is_null())
         .exec(tx)
         .await?;
-    resources::moved(tx).await
+    resources::bump_config_version(tx).await
 }
 
-/// Notes that a credential was used. Callers note it at most once a minute or so.
-///
-/// # Errors
-/// Those of a write.
+/// Updates `last_used_at`. Callers do this at most about once a minute.
 pub async fn touch(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -183,10 +169,7 @@ pub async fn touch(
     Ok(())
 }
 
-/// The account's credentials, revoked ones too, oldest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's credentials, including revoked ones, oldest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -200,66 +183,54 @@ pub async fn list(
     rows.into_iter().map(Credential::try_from).collect()
 }
 
-fn keys_of(account: &AccountId) -> Select<Entity> {
+fn select_keys(account: &AccountId) -> Select<Entity> {
     Entity::find()
         .filter(Column::AccountSid.eq(account.as_str()))
         .filter(Column::Kind.eq(CredentialKind::ApiKey.as_str()))
 }
 
-/// Whether the account has an API key of this id, revoked or not.
-///
-/// # Errors
-/// Those of a read.
+/// Whether the account has an API key with this ID, revoked or not.
 pub async fn has_key(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &str,
 ) -> Result<bool, StoreError> {
-    Ok(keys_of(account).filter(Column::Id.eq(id)).count(connection).await? > 0)
+    Ok(select_keys(account).filter(Column::Id.eq(id)).count(connection).await? > 0)
 }
 
-/// How many API keys the account has that are not revoked.
-///
-/// # Errors
-/// Those of a read.
+/// Counts the account's unrevoked API keys.
 pub async fn count_valid_keys(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<u64, StoreError> {
-    Ok(keys_of(account).filter(Column::RevokedAt.is_null()).count(connection).await?)
+    Ok(select_keys(account).filter(Column::RevokedAt.is_null()).count(connection).await?)
 }
 
-/// The account's API keys, revoked ones too, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's API keys, including revoked ones, newest first.
 pub async fn list_keys(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     page: &PageRequest,
 ) -> Result<Page<Credential>, StoreError> {
-    let find = keys_of(account);
+    let find = select_keys(account);
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let keys = rows.into_iter().map(Credential::try_from).collect::<Result<Vec<_>, _>>()?;
-    let place = |key: &Credential| Cursor { at: key.created_at, id: key.id.clone() };
-    Ok(Page::cut(keys, page, place))
+    let cursor = |key: &Credential| Cursor { at: key.created_at, id: key.id.clone() };
+    Ok(Page::from_rows(keys, page, cursor))
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{AccountId, Column, ConnectionTrait, Credential, Entity, Micros, StoreError};
     use crate::backend;
     use sea_orm::{ColumnTrait, EntityTrait, FromQueryResult, QueryFilter};
 
     #[derive(FromQueryResult)]
-    struct Deleted {
+    struct DeletedAccountRow {
         account_sid: String,
     }
 
-    /// Every credential that is not revoked: what the Directory is built from.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Loads all unrevoked credentials, from which the Directory is built.
     pub async fn load_valid(
         connection: &impl ConnectionTrait,
     ) -> Result<Vec<Credential>, StoreError> {
@@ -267,11 +238,9 @@ pub mod platform_side {
         rows.into_iter().map(Credential::try_from).collect()
     }
 
-    /// Every account that was deleted at `before` or earlier: its credentials stay, revoked. One whose
-    /// document this release cannot read is none of them.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the accounts deleted at or before `before`, identified by the revoked credentials
+    /// that they leave behind. An account whose document this release cannot parse does not count
+    /// as deleted.
     pub async fn deleted_accounts(
         connection: &impl ConnectionTrait,
         before: Micros,
@@ -282,7 +251,7 @@ pub mod platform_side {
                    GROUP BY c.account_sid HAVING MAX(COALESCE(c.revoked_at, ?)) <= ?";
         let values = vec![i64::MAX.into(), before.0.into()];
         let statement = backend::statement(connection.get_database_backend(), sql, values);
-        let rows = Deleted::find_by_statement(statement).all(connection).await?;
+        let rows = DeletedAccountRow::find_by_statement(statement).all(connection).await?;
         Ok(rows.into_iter().map(|row| AccountId::new(row.account_sid)).collect())
     }
 }

@@ -1,4 +1,4 @@
-//! Values that are kept whole, as deflated JSON.
+//! Values stored as deflated JSON.
 use std::io::{Read, Write};
 
 use flate2::{Compression, read::DeflateDecoder, write::DeflateEncoder};
@@ -6,15 +6,14 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use crate::StoreError;
 
-/// A blob is not read beyond this size: far more than anything that we write, so that a damaged one
-/// cannot fill the memory.
-const MOST_BYTES: u64 = 64 * 1024 * 1024;
+/// Stops a corrupt blob from exhausting memory. Real values are far smaller.
+const MAX_UNPACKED_BYTES: u64 = 64 * 1024 * 1024;
 
-/// Packs a value. Costs some ten microseconds for ten kilobytes: done by its owner's task and not in
-/// the writer.
+/// Serialises and compresses a value. This takes tens of microseconds per 10 kB, so it runs in the
+/// caller's task and not in the writer.
 ///
 /// # Errors
-/// [`StoreError::Undecodable`] where it cannot be written as JSON.
+/// [`StoreError::Undecodable`] if the value cannot be serialised as JSON.
 pub(crate) fn pack(table: &'static str, value: &impl Serialize) -> Result<Vec<u8>, StoreError> {
     let mut packed = DeflateEncoder::new(Vec::new(), Compression::fast());
     serde_json::to_writer(&mut packed, value).map_err(|error| undecodable(table, error))?;
@@ -22,22 +21,22 @@ pub(crate) fn pack(table: &'static str, value: &impl Serialize) -> Result<Vec<u8
     packed.map_err(|error| undecodable(table, error))
 }
 
-/// Gives the value back.
+/// Decompresses and deserialises a value.
 ///
 /// # Errors
-/// [`StoreError::Undecodable`] where the blob is damaged or of another shape.
+/// [`StoreError::Undecodable`] if the blob is corrupt or holds another type.
 pub(crate) fn unpack<T: DeserializeOwned>(
     table: &'static str,
     packed: &[u8],
 ) -> Result<T, StoreError> {
-    let mut plain = Vec::new();
+    let mut json = Vec::new();
     DeflateDecoder::new(packed)
-        .take(MOST_BYTES)
-        .read_to_end(&mut plain)
+        .take(MAX_UNPACKED_BYTES)
+        .read_to_end(&mut json)
         .map_err(|error| undecodable(table, error))?;
-    serde_json::from_slice(&plain).map_err(|error| undecodable(table, error))
+    serde_json::from_slice(&json).map_err(|error| undecodable(table, error))
 }
 
 fn undecodable(table: &'static str, error: impl ToString) -> StoreError {
-    StoreError::Undecodable { table, what: format!("a packed value: {}", error.to_string()) }
+    StoreError::Undecodable { table, detail: format!("a packed value: {}", error.to_string()) }
 }

@@ -1,4 +1,4 @@
-//! Numbers that an account does not call unless their owners ask for it.
+//! Do-not-call lists: numbers that an account calls only at their owners' request.
 
 use std::collections::HashSet;
 
@@ -13,20 +13,17 @@ use crate::{
     entity::do_not_call::{ActiveModel, Column, Entity, Model},
 };
 
-/// A number of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Listed {
-    /// As attempts store it.
+pub struct DoNotCallEntry {
+    /// In the form that attempts store.
     pub number: String,
-    /// Why, for people; may be empty.
+    /// A free-text reason; may be empty.
     pub note: String,
-    /// Who put it there.
     pub added_by: String,
-    /// When.
     pub added_at: Micros,
 }
 
-impl From<Model> for Listed {
+impl From<Model> for DoNotCallEntry {
     fn from(row: Model) -> Self {
         Self {
             number: row.number,
@@ -37,48 +34,46 @@ impl From<Model> for Listed {
     }
 }
 
-/// Puts numbers on the list, at most [`BULK_ROWS`](crate::BULK_ROWS) at a time; one that is there
-/// stays as it is. Campaigns' calls to them that no dispatcher has taken yet are withdrawn; others
-/// are asked about when their turn comes. Gives how many are new.
+/// Adds up to [`BULK_ROWS`](crate::BULK_ROWS) numbers, leaving existing entries unchanged. Returns
+/// the number of new entries.
 ///
-/// # Errors
-/// Those of a write.
+/// Unclaimed campaign attempts to these numbers are withdrawn. Other calls are checked before they
+/// are dialled.
 pub async fn add(
     tx: &impl ConnectionTrait,
     account: &AccountId,
-    listed: &[Listed],
+    entries: &[DoNotCallEntry],
     now: Micros,
 ) -> Result<u64, StoreError> {
-    if listed.is_empty() {
+    if entries.is_empty() {
         return Ok(0);
     }
-    let rows = listed.iter().map(|one| ActiveModel {
+    let rows = entries.iter().map(|entry| ActiveModel {
         account: Set(account.to_string()),
-        number: Set(one.number.clone()),
-        note: Set(one.note.clone()),
-        added_by: Set(one.added_by.clone()),
-        added_at: Set(one.added_at.0),
+        number: Set(entry.number.clone()),
+        note: Set(entry.note.clone()),
+        added_by: Set(entry.added_by.clone()),
+        added_at: Set(entry.added_at.0),
     });
-    let there = OnConflict::columns([Column::Account, Column::Number]).do_nothing().to_owned();
-    let added = Entity::insert_many(rows).on_conflict(there).exec_without_returning(tx).await?;
-    let marks = vec!["?"; listed.len()].join(", ");
+    let skip_existing =
+        OnConflict::columns([Column::Account, Column::Number]).do_nothing().to_owned();
+    let added =
+        Entity::insert_many(rows).on_conflict(skip_existing).exec_without_returning(tx).await?;
+    let placeholders = vec!["?"; entries.len()].join(", ");
     let sql = format!(
         "UPDATE attempt SET deadline_at = ?, rule = ? WHERE account = ? AND state = 0 AND lane = 2 \
-         AND to_number IN ({marks}) AND request_id IN (\
+         AND to_number IN ({placeholders}) AND request_id IN (\
          SELECT request_id FROM campaign WHERE finished_at IS NULL AND account = ?)"
     );
     let mut values: Vec<sea_orm::Value> =
         vec![now.0.into(), Rule::DoNotCall.name().into(), account.as_str().into()];
-    values.extend(listed.iter().map(|one| one.number.as_str().into()));
+    values.extend(entries.iter().map(|entry| entry.number.as_str().into()));
     values.push(account.as_str().into());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     Ok(added)
 }
 
-/// Takes a number off the list. False where it was not there.
-///
-/// # Errors
-/// Those of a write.
+/// Removes a number. Returns false if it was not listed.
 pub async fn remove(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -92,11 +87,8 @@ pub async fn remove(
     Ok(removed.rows_affected > 0)
 }
 
-/// Which of these numbers are on the list.
-///
-/// # Errors
-/// Those of a read.
-pub async fn among(
+/// Returns those of `numbers` that are on the list.
+pub async fn find_listed(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     numbers: &[&str],
@@ -105,7 +97,7 @@ pub async fn among(
         return Ok(HashSet::new());
     }
     let rows = numbers.iter().map(|number| [sea_orm::Value::from(*number)]);
-    let (rows, mut values) = backend::rows(rows, &[None::<String>.into()]);
+    let (rows, mut values) = backend::values_list(rows, &[None::<String>.into()]);
     values.push(account.as_str().into());
     let sql =
         format!("SELECT number FROM do_not_call WHERE number IN (VALUES {rows}) AND account = ?");
@@ -113,21 +105,21 @@ pub async fn among(
     Ok(found.into_iter().collect())
 }
 
-/// The account's list, newest first; with `number` only that one.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's entries, newest first, or only the entry for `number`.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     number: Option<&str>,
     page: &PageRequest,
-) -> Result<Page<Listed>, StoreError> {
+) -> Result<Page<DoNotCallEntry>, StoreError> {
     let mut find = Entity::find().filter(Column::Account.eq(account.as_str()));
     if let Some(number) = number {
         find = find.filter(Column::Number.eq(number));
     }
     let rows = page.select(find, Column::AddedAt, Column::Number).all(connection).await?;
-    let rows = rows.into_iter().map(Listed::from).collect();
-    Ok(Page::cut(rows, page, |row: &Listed| Cursor { at: row.added_at, id: row.number.clone() }))
+    let rows = rows.into_iter().map(DoNotCallEntry::from).collect();
+    Ok(Page::from_rows(rows, page, |row: &DoNotCallEntry| Cursor {
+        at: row.added_at,
+        id: row.number.clone(),
+    }))
 }

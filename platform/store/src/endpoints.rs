@@ -1,6 +1,6 @@
-//! Who callbacks go to, with their health. A receiver is a scheme, host and port of an account: an
-//! account may put something new into the path each time, and all of it is answered by one server.
-//! Single addresses have rows only where they were disabled.
+//! Callback endpoints and their health. A *receiver* is one scheme, host and port of an account.
+//! The path is ignored because it may differ for each callback while one server handles them all.
+//! An individual URL has a row only if it has been disabled.
 use aws_lc_rs::digest::{SHA256, digest};
 use sea_orm::{
     ActiveValue::{NotSet, Set},
@@ -14,26 +14,24 @@ use crate::{
     entity::endpoint::{ActiveModel, Column, Entity, Model},
 };
 
-/// A receiver or an address of an account.
+/// A receiver or an individual URL of an account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Endpoint {
-    /// Its key.
     pub id: i64,
-    /// Whose it is.
     pub account: AccountId,
-    /// Scheme, host and port of a receiver, or the whole address.
+    /// A receiver's scheme, host and port, or the full URL.
     pub url: String,
-    /// When it was disabled; absent while it is in use.
+    /// `None` while the endpoint is enabled.
     pub disabled_at: Option<Micros>,
-    /// Why it was disabled.
+    /// Why the endpoint was disabled.
     pub reason: Option<String>,
     /// Attempts that failed since the last success.
     pub consecutive_failures: u32,
-    /// When it was first used.
+    /// When the endpoint was first used.
     pub created_at: Micros,
-    /// When the first of those failures was, of a receiver.
+    /// The time of the first consecutive failure. Receivers only.
     pub failing_since: Option<Micros>,
-    /// What was wrong last, of a receiver that fails.
+    /// The latest error of a failing receiver.
     pub last_error: Option<String>,
 }
 
@@ -84,13 +82,13 @@ async fn ensure_row(
     by_hash(tx, account, url_hash).await?.ok_or(StoreError::NotFound("endpoint"))
 }
 
-fn hash_of(text: &str) -> String {
+fn sha256_hex(text: &str) -> String {
     hex::encode(digest(&SHA256, text.as_bytes()))
 }
 
-/// Scheme, host and port of an address, in one spelling. What is no address is all one receiver's:
-/// nothing is ever sent there.
-fn receiver_of(url: &str) -> String {
+/// Returns the normalised scheme, host and port of a URL. All invalid URLs share one receiver, to
+/// which nothing is ever sent.
+fn receiver_origin(url: &str) -> String {
     let Some((scheme, rest)) = url.split_once("://") else { return "no address".to_owned() };
     let end = rest.find(['/', '\\', '?', '#']).unwrap_or(rest.len());
     let host = rest[..end].rsplit('@').next().unwrap_or_default().to_ascii_lowercase();
@@ -106,31 +104,28 @@ fn receiver_of(url: &str) -> String {
     }
 }
 
-/// Where a callback to an address waits: the key of its receiver, made where it is missing, and whether
-/// both are in use.
-///
-/// # Errors
-/// Those of a write.
-pub(crate) async fn place(
+/// Returns the ID of the URL's receiver, creating it if needed, and whether both the receiver and
+/// the URL are enabled.
+pub(crate) async fn resolve_receiver(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     url: &str,
     now: Micros,
 ) -> Result<(i64, bool), StoreError> {
-    let receiver = receiver_of(url);
-    // Unlike an address's: an address may be just a scheme, host and port.
-    let receiver_hash = hash_of(&format!("receiver {receiver}"));
+    let receiver = receiver_origin(url);
+    // The prefix distinguishes this hash from that of a URL without a path.
+    let receiver_hash = sha256_hex(&format!("receiver {receiver}"));
     let known = Entity::find()
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::UrlHash.is_in([receiver_hash.as_str(), &hash_of(url)]))
+        .filter(Column::UrlHash.is_in([receiver_hash.as_str(), &sha256_hex(url)]))
         .all(tx)
         .await?;
-    let in_use = known.iter().all(|row| row.disabled_at.is_none());
+    let is_enabled = known.iter().all(|row| row.disabled_at.is_none());
     if let Some(row) = known.iter().find(|row| row.url_hash == receiver_hash) {
-        return Ok((row.id, in_use));
+        return Ok((row.id, is_enabled));
     }
-    let made = ensure_row(tx, account, &receiver_hash, &receiver, now).await?;
-    Ok((made.id, in_use && made.disabled_at.is_none()))
+    let created = ensure_row(tx, account, &receiver_hash, &receiver, now).await?;
+    Ok((created.id, is_enabled && created.disabled_at.is_none()))
 }
 
 async fn by_hash(
@@ -146,10 +141,7 @@ async fn by_hash(
         .map(Endpoint::from))
 }
 
-/// The account's receivers and disabled addresses, in the order of their first use.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's receivers and disabled URLs, in order of first use.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -162,10 +154,10 @@ pub async fn list(
     Ok(rows.into_iter().map(Endpoint::from).collect())
 }
 
-/// Puts a disabled receiver or address back into use; what was held back for it can be re-sent.
+/// Re-enables a receiver or URL, so that its held-back deliveries can be resent.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the account has no such address.
+/// [`StoreError::NotFound`] if the account has no such endpoint.
 pub async fn enable(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -184,16 +176,14 @@ pub async fn enable(
     if changed.rows_affected == 0 { Err(StoreError::NotFound("endpoint")) } else { Ok(()) }
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{AccountId, Column, ConnectionTrait, Endpoint, Entity, Expr, Micros, StoreError};
     use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder};
 
-    /// Disables a receiver that was given up, or an address by its row. What waits for it is held
-    /// back by [`hold_back`](crate::deliveries::platform_side::hold_back).
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Disables a receiver or URL by row ID.
+    /// [`hold_back`](crate::deliveries::platform_side::hold_back) then holds back its pending
+    /// deliveries.
     pub async fn disable(
         tx: &impl ConnectionTrait,
         id: i64,
@@ -210,19 +200,16 @@ pub mod platform_side {
         Ok(())
     }
 
-    /// Disables one address of a receiver: it answered 410. Gives the address's key, or none where
-    /// it was disabled before.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn disable_address(
+    /// Disables one URL after a 410 response. Returns its row ID, or `None` if it was already
+    /// disabled.
+    pub async fn disable_url(
         tx: &impl ConnectionTrait,
         account: &AccountId,
         url: &str,
         reason: &str,
         now: Micros,
     ) -> Result<Option<i64>, StoreError> {
-        let row = super::ensure_row(tx, account, &super::hash_of(url), url, now).await?;
+        let row = super::ensure_row(tx, account, &super::sha256_hex(url), url, now).await?;
         if row.disabled_at.is_some() {
             return Ok(None);
         }
@@ -230,34 +217,27 @@ pub mod platform_side {
         Ok(Some(row.id))
     }
 
-    /// Whether the account has a disabled receiver or address.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Whether the account has a disabled receiver or URL.
     pub async fn is_any_disabled(
         connection: &impl ConnectionTrait,
         account: &AccountId,
     ) -> Result<bool, StoreError> {
-        let own = Entity::find().filter(Column::Account.eq(account.as_str()));
-        Ok(own.filter(Column::DisabledAt.is_not_null()).one(connection).await?.is_some())
+        let query = Entity::find().filter(Column::Account.eq(account.as_str()));
+        Ok(query.filter(Column::DisabledAt.is_not_null()).one(connection).await?.is_some())
     }
 
-    /// Puts a receiver and its address back into use, where they were disabled. Gives those that
-    /// were.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn enable_both(
+    /// Re-enables a receiver and one of its URLs. Returns the endpoints that had been disabled.
+    pub async fn enable_receiver_and_url(
         tx: &impl ConnectionTrait,
         account: &AccountId,
         receiver: i64,
         url: &str,
     ) -> Result<Vec<Endpoint>, StoreError> {
         let receiver = Entity::find_by_id(receiver).one(tx).await?.map(Endpoint::from);
-        let address = super::by_hash(tx, account, &super::hash_of(url)).await?;
+        let address = super::by_hash(tx, account, &super::sha256_hex(url)).await?;
         let mut enabled = Vec::new();
         for endpoint in receiver.into_iter().chain(address) {
-            let known = enabled.iter().any(|one: &Endpoint| one.id == endpoint.id);
+            let known = enabled.iter().any(|other: &Endpoint| other.id == endpoint.id);
             if endpoint.disabled_at.is_some() && !known {
                 super::enable(tx, account, endpoint.id).await?;
                 enabled.push(endpoint);
@@ -266,11 +246,8 @@ pub mod platform_side {
         Ok(enabled)
     }
 
-    /// Deletes rows from before `before` that are in use and that no delivery refers to, at most
-    /// `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` enabled endpoints older than `before` that no delivery refers to.
+    /// Returns the number deleted.
     pub async fn purge_idle(
         tx: &impl ConnectionTrait,
         before: Micros,
@@ -286,11 +263,10 @@ pub mod platform_side {
         Ok(tx.execute_raw(statement).await?.rows_affected())
     }
 
-    /// Disabled receivers and addresses, for the alarm.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn disabled(connection: &impl ConnectionTrait) -> Result<Vec<Endpoint>, StoreError> {
+    /// Lists all disabled receivers and URLs, for alerting.
+    pub async fn list_disabled(
+        connection: &impl ConnectionTrait,
+    ) -> Result<Vec<Endpoint>, StoreError> {
         let rows = Entity::find()
             .filter(Column::DisabledAt.is_not_null())
             .order_by_asc(Column::Id)
@@ -305,7 +281,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_of_one_server_are_one_receivers() {
+    fn urls_of_one_server_share_a_receiver() {
         let cases = [
             ("http://a.example/x?order=1", "http://a.example:80"),
             ("HTTP://A.example:80/y", "http://a.example:80"),
@@ -317,7 +293,7 @@ mod tests {
             ("nonsense", "no address"),
         ];
         for (url, receiver) in cases {
-            assert_eq!(receiver_of(url), receiver, "{url}");
+            assert_eq!(receiver_origin(url), receiver, "{url}");
         }
     }
 }

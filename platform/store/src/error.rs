@@ -3,89 +3,70 @@ use yunling_domain::Fault;
 
 use crate::Lane;
 
-/// Why the store did not do what it was asked.
+/// A failed store operation.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum StoreError {
-    /// The disk, or the database's allowed size, is full. Nothing of the operation was kept.
+    /// The disk is full or the database has reached its size limit. The operation stored nothing.
     #[error("the database is full: {0}")]
     Full(String),
-    /// The database cannot be reached, read or written at the moment. Nothing of the operation was
-    /// kept, except perhaps where the reason is [`Unavailability::Unsettled`].
+    /// The database cannot currently be reached, read or written. The operation stored nothing,
+    /// unless the reason is [`Unavailability::CommitUnknown`].
     #[error("the database is unavailable ({reason}): {detail}")]
     Unavailable {
-        /// What stands in the way.
         reason: Unavailability,
-        /// The database's own words.
+        /// The database's error message.
         detail: String,
     },
-    /// So many operations wait already that this one was not taken. Nothing of it was done.
+    /// The writer's queue is full, so the operation was rejected without running.
     #[error("{capacity} {lane} operations are already waiting for the database")]
-    Overloaded {
-        /// Whose queue is full.
-        lane: Lane,
-        /// How many it holds.
-        capacity: usize,
-    },
-    /// The row is there already, or is not in the state that the operation needs.
+    Overloaded { lane: Lane, capacity: usize },
+    /// The row already exists, or is not in the required state.
     #[error("conflict: {0}")]
     Conflict(String),
     /// The account has no such row.
     #[error("no such {0}")]
     NotFound(&'static str),
-    /// A page's cursor is none of ours: the caller's fault.
+    /// The client sent an invalid page cursor.
     #[error("cursor: expected the `nextCursor` of an earlier page, unchanged")]
     BadCursor,
     /// The schema cannot be used by this release.
     #[error("schema: {0}")]
     Schema(String),
-    /// A setting cannot be used.
-    #[error("database: {what}: expected {expected}")]
+    /// A setting is invalid.
+    #[error("database: {detail}: expected {expected}")]
     Configuration {
         /// The setting and its value.
-        what: String,
-        /// What would do.
+        detail: String,
+        /// A description of the valid values.
         expected: &'static str,
     },
     /// Another process runs under this node number.
     #[error(
         "node {node} is in use: {detail}; give this process another `node`, or stop the other process"
     )]
-    NodeTaken {
-        /// The number.
-        node: String,
-        /// By whom.
-        detail: String,
-    },
-    /// A stored row cannot be understood: a defect, or an outside hand.
-    #[error("{table}: cannot parse {what}")]
-    Undecodable {
-        /// Where it is.
-        table: &'static str,
-        /// What is wrong with it.
-        what: String,
-    },
-    /// An operation panicked; nothing of it was kept, others were not touched.
+    NodeTaken { node: String, detail: String },
+    /// A stored row cannot be decoded, because of a bug or an external change.
+    #[error("{table}: cannot parse {detail}")]
+    Undecodable { table: &'static str, detail: String },
+    /// The operation panicked and was rolled back. Other operations are unaffected.
     #[error("a database operation panicked: {0}")]
     Panicked(String),
-    /// An operation took longer than [`OpenOptions::operation_limit_ms`](crate::OpenOptions);
-    /// nothing of it was kept.
+    /// The operation exceeded [`OpenOptions::operation_limit_ms`](crate::OpenOptions) and was
+    /// rolled back.
     #[error("a database operation timed out after {limit_ms} ms")]
-    TooSlow {
-        /// The limit.
-        limit_ms: u64,
-    },
-    /// The store is closing; the operation was not taken.
+    TooSlow { limit_ms: u64 },
+    /// The store is closing and rejected the operation.
     #[error("the store is closed")]
     Closed,
-    /// A statement that the database refuses: a defect of ours.
+    /// The database rejected a statement, which indicates a bug.
     #[error("the database refused a statement: {0}")]
     Statement(String),
 }
 
-/// What stands between us and the database.
+/// The reason why the database is unavailable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum Unavailability {
-    /// Another process holds the write lock longer than we wait.
+    /// Timed out waiting for another process's write lock.
     #[error("locked by another process")]
     Locked,
     /// The file, the file system or the server's session is read-only.
@@ -97,24 +78,24 @@ pub enum Unavailability {
     /// The file cannot be opened.
     #[error("cannot be opened")]
     CannotOpen,
-    /// The file is no database, or a damaged one.
+    /// The file is corrupt or is not a database.
     #[error("damaged")]
     Damaged,
-    /// The connection was refused, lost, or not given in time.
+    /// The connection was refused, was lost or timed out.
     #[error("no connection")]
     NoConnection,
-    /// A transaction was undone by its own earlier failure, or in favour of another one.
+    /// The transaction was rolled back after an earlier failure, or in favour of another
+    /// transaction.
     #[error("transaction rolled back")]
-    Undone,
-    /// The connection was lost during a commit, and the server was away for too long to be asked
-    /// what became of it. Whoever wrote looks it up by its key, or writes again.
+    RolledBack,
+    /// The connection was lost during a commit, and the server did not return in time to confirm
+    /// the outcome. The caller must check by key, or write again.
     #[error("commit outcome unknown")]
-    Unsettled,
+    CommitUnknown,
 }
 
 impl StoreError {
-    /// Whose fault it is: the caller's where what it named is not there or stands in the way,
-    /// else the platform's.
+    /// Blames the client for a missing row, a conflict or a bad cursor, and the platform otherwise.
     pub fn fault(&self) -> Fault {
         match self {
             Self::Conflict(_) | Self::NotFound(_) | Self::BadCursor => Fault::Client,
@@ -132,7 +113,7 @@ impl StoreError {
         }
     }
 
-    /// Whether the same operation may succeed later with nothing else changed.
+    /// Whether retrying the same operation later may succeed.
     pub fn is_transient(&self) -> bool {
         matches!(
             self,
@@ -147,15 +128,15 @@ impl StoreError {
         Self::Unavailable { reason, detail: detail.to_string() }
     }
 
-    /// Reads a driver's failure.
+    /// Converts a driver error.
     pub(crate) fn from_sqlx(error: &sqlx::Error) -> Self {
         match error {
             sqlx::Error::Database(database) => {
                 let code = database.code().unwrap_or_default();
                 if database.try_downcast_ref::<sqlx::sqlite::SqliteError>().is_some() {
-                    of_sqlite(code.parse().unwrap_or_default(), database.message())
+                    from_sqlite_code(code.parse().unwrap_or_default(), database.message())
                 } else {
-                    of_postgres(&code, database.message())
+                    from_postgres_code(&code, database.message())
                 }
             }
             sqlx::Error::RowNotFound => Self::NotFound("row"),
@@ -165,7 +146,7 @@ impl StoreError {
             | sqlx::Error::PoolTimedOut
             | sqlx::Error::PoolClosed
             | sqlx::Error::WorkerCrashed => Self::unavailable(Unavailability::NoConnection, error),
-            sqlx::Error::BeginFailed => Self::unavailable(Unavailability::Undone, error),
+            sqlx::Error::BeginFailed => Self::unavailable(Unavailability::RolledBack, error),
             _ => Self::Statement(error.to_string()),
         }
     }
@@ -174,10 +155,11 @@ impl StoreError {
 impl From<DbErr> for StoreError {
     fn from(error: DbErr) -> Self {
         if let Some(
-            SqlErr::UniqueConstraintViolation(what) | SqlErr::ForeignKeyConstraintViolation(what),
+            SqlErr::UniqueConstraintViolation(detail)
+            | SqlErr::ForeignKeyConstraintViolation(detail),
         ) = error.sql_err()
         {
-            return Self::Conflict(what);
+            return Self::Conflict(detail);
         }
         match &error {
             DbErr::Conn(RuntimeErr::SqlxError(cause))
@@ -188,14 +170,14 @@ impl From<DbErr> for StoreError {
             }
             DbErr::RecordNotFound(_) | DbErr::RecordNotUpdated => Self::NotFound("row"),
             DbErr::RecordNotInserted => Self::Conflict("the row already exists".to_owned()),
-            DbErr::Migration(what) | DbErr::Custom(what) => Self::Schema(what.clone()),
+            DbErr::Migration(detail) | DbErr::Custom(detail) => Self::Schema(detail.clone()),
             _ => Self::Statement(error.to_string()),
         }
     }
 }
 
-/// SQLite's extended result codes (sqlite.org/rescode.html); the low byte is the family.
-fn of_sqlite(code: u32, message: &str) -> StoreError {
+/// Maps an SQLite extended result code (sqlite.org/rescode.html). The low byte is the primary code.
+fn from_sqlite_code(code: u32, message: &str) -> StoreError {
     let reason = match code & 0xFF {
         13 => return StoreError::Full(message.to_owned()),
         5 | 6 => Unavailability::Locked,
@@ -203,24 +185,24 @@ fn of_sqlite(code: u32, message: &str) -> StoreError {
         7 | 10 => Unavailability::Io,
         14 => Unavailability::CannotOpen,
         11 | 26 => Unavailability::Damaged,
-        4 | 9 => Unavailability::Undone,
+        4 | 9 => Unavailability::RolledBack,
         19 => return StoreError::Conflict(message.to_owned()),
         _ => return StoreError::Statement(message.to_owned()),
     };
     StoreError::unavailable(reason, message)
 }
 
-/// PostgreSQL's SQLSTATE classes (its manual, appendix A).
-fn of_postgres(code: &str, message: &str) -> StoreError {
+/// Maps an SQLSTATE (PostgreSQL manual, appendix A).
+fn from_postgres_code(code: &str, message: &str) -> StoreError {
     let reason = match code {
         "53100" => return StoreError::Full(message.to_owned()),
         "25006" => Unavailability::ReadOnly,
         "55P03" => Unavailability::Locked,
-        // Ours took longer than it may, or an operator cancelled it: the connection is whole.
-        "57014" => Unavailability::Undone,
+        // The statement timed out or an operator cancelled it. The connection is still usable.
+        "57014" => Unavailability::RolledBack,
         _ => match code.get(..2).unwrap_or_default() {
             "08" | "57" | "53" | "28" => Unavailability::NoConnection,
-            "40" | "25" => Unavailability::Undone,
+            "40" | "25" => Unavailability::RolledBack,
             "58" => Unavailability::Io,
             "XX" => Unavailability::Damaged,
             "23" => return StoreError::Conflict(message.to_owned()),
@@ -235,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_databases_codes_are_understood() {
+    fn maps_database_error_codes() {
         let sqlite: &[(u32, Option<Unavailability>)] = &[
             (5, Some(Unavailability::Locked)),
             (261, Some(Unavailability::Locked)), // BUSY_RECOVERY
@@ -246,22 +228,22 @@ mod tests {
             (1, None),
         ];
         for (code, expected) in sqlite {
-            let found = match of_sqlite(*code, "m") {
+            let actual = match from_sqlite_code(*code, "m") {
                 StoreError::Unavailable { reason, .. } => Some(reason),
                 _ => None,
             };
-            assert_eq!(found, *expected, "{code}");
+            assert_eq!(actual, *expected, "{code}");
         }
-        assert!(matches!(of_sqlite(13, "m"), StoreError::Full(_)));
-        assert!(matches!(of_postgres("53100", "m"), StoreError::Full(_)));
+        assert!(matches!(from_sqlite_code(13, "m"), StoreError::Full(_)));
+        assert!(matches!(from_postgres_code("53100", "m"), StoreError::Full(_)));
         assert!(matches!(
-            of_postgres("57P01", "m"),
+            from_postgres_code("57P01", "m"),
             StoreError::Unavailable { reason: Unavailability::NoConnection, .. }
         ));
         assert!(matches!(
-            of_postgres("40P01", "m"),
-            StoreError::Unavailable { reason: Unavailability::Undone, .. }
+            from_postgres_code("40P01", "m"),
+            StoreError::Unavailable { reason: Unavailability::RolledBack, .. }
         ));
-        assert!(matches!(of_postgres("42601", "m"), StoreError::Statement(_)));
+        assert!(matches!(from_postgres_code("42601", "m"), StoreError::Statement(_)));
     }
 }

@@ -1,7 +1,8 @@
-//! Exports of call records, and ranges of them that are pushed again: rows that a worker takes, goes
-//! on with from its last checkpoint whatever died in between, and ends.
+//! CDR exports, including ranges that are pushed again as callbacks. A worker claims a row, resumes
+//! from its last checkpoint after any crash, and ends it.
 //!
-//! Long because who may hold an export, and until when, is one condition in every statement here.
+//! Long because every statement here shares one condition: who holds the export's lease, and until
+//! when.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
     sea_query::Expr,
@@ -15,7 +16,7 @@ use crate::{
     entity::cdr_export::{ActiveModel, Column, Entity, Model},
 };
 
-macro_rules! words {
+macro_rules! string_enums {
     ($($(#[$doc:meta])* $name:ident { $($(#[$of:meta])* $variant:ident $text:literal)+ })+) => {$(
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -26,73 +27,70 @@ macro_rules! words {
         impl $name {
             const ALL: &[Self] = &[$(Self::$variant),+];
 
-            /// As stored and shown.
+            /// Returns the name used in the database and the API.
             pub const fn as_str(self) -> &'static str {
                 match self { $(Self::$variant => $text,)+ }
             }
 
             pub(crate) fn parse(text: &str, table: &'static str) -> Result<Self, StoreError> {
                 Self::ALL.iter().copied().find(|one| one.as_str() == text).ok_or_else(|| {
-                    StoreError::Undecodable { table, what: format!("{text:?}") }
+                    StoreError::Undecodable { table, detail: format!("{text:?}") }
                 })
             }
         }
     )+};
 }
 
-words! {
-    /// What becomes of the records.
+string_enums! {
+    /// The output format of an export.
     ExportFormat {
-        /// A table of legs, RFC 4180.
+        /// CSV with one row per leg (RFC 4180).
         Csv "csv"
-        /// An object a line.
+        /// JSON Lines.
         Lines "jsonl"
-        /// A workbook.
+        /// XLSX.
         Workbook "xlsx"
-        /// A workbook whose times are date cells.
+        /// XLSX with times as date cells.
         DatedWorkbook "xlsx_dates"
-        /// A table in Chinese.
+        /// CSV in Chinese.
         CsvZh "csv_zh"
-        /// A table in English.
+        /// CSV in English.
         CsvEn "csv_en"
-        /// A workbook in Chinese, with date cells.
+        /// XLSX in Chinese, with date cells.
         WorkbookZh "xlsx_zh"
-        /// A workbook in English, with date cells.
+        /// XLSX in English, with date cells.
         WorkbookEn "xlsx_en"
         /// No file: callbacks of up to 500 records each.
         Push "push"
     }
-    /// How far an export is: waiting → running → ready → expired, or failed, or cancelled.
+    /// The state of an export: waiting → running → ready → expired, or failed, or cancelled.
     ExportState {
-        /// Nobody has begun.
         Waiting "waiting"
-        /// It is being written.
         Running "running"
-        /// Its file can be had; of a push: every callback is in the outbox.
+        /// The file can be downloaded. For a push, every callback is in the outbox.
         Ready "ready"
-        /// It came to nothing.
         Failed "failed"
-        /// The tenant wants it no more.
+        /// Cancelled by the tenant.
         Cancelled "cancelled"
-        /// Its file was deleted when its time was over.
+        /// The file was deleted after its retention period.
         Expired "expired"
     }
 }
 
 impl ExportFormat {
-    /// The format without its options.
-    pub const fn plain(self) -> PlainFormat {
+    /// Returns the format without its options.
+    pub const fn base_format(self) -> BaseFormat {
         match self {
-            Self::Csv | Self::CsvZh | Self::CsvEn => PlainFormat::Csv,
-            Self::Lines => PlainFormat::Lines,
+            Self::Csv | Self::CsvZh | Self::CsvEn => BaseFormat::Csv,
+            Self::Lines => BaseFormat::Lines,
             Self::Workbook | Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn => {
-                PlainFormat::Workbook
+                BaseFormat::Workbook
             }
-            Self::Push => PlainFormat::Push,
+            Self::Push => BaseFormat::Push,
         }
     }
 
-    /// The language of a localised table.
+    /// Returns the language of a localised format.
     pub const fn language(self) -> Option<Lang> {
         match self {
             Self::CsvZh | Self::WorkbookZh => Some(Lang::Zh),
@@ -106,103 +104,93 @@ impl ExportFormat {
         matches!(self, Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn)
     }
 
-    /// The name in the API and in callbacks.
+    /// Returns the name used in the API and in callbacks.
     pub const fn public_name(self) -> &'static str {
-        match self.plain() {
-            PlainFormat::Csv => Self::Csv.as_str(),
-            PlainFormat::Lines => Self::Lines.as_str(),
-            PlainFormat::Workbook => Self::Workbook.as_str(),
-            PlainFormat::Push => Self::Push.as_str(),
+        match self.base_format() {
+            BaseFormat::Csv => Self::Csv.as_str(),
+            BaseFormat::Lines => Self::Lines.as_str(),
+            BaseFormat::Workbook => Self::Workbook.as_str(),
+            BaseFormat::Push => Self::Push.as_str(),
         }
     }
 }
 
 /// An [`ExportFormat`] without its options.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PlainFormat {
-    /// CSV.
+pub enum BaseFormat {
     Csv,
-    /// JSON Lines.
     Lines,
-    /// XLSX.
     Workbook,
-    /// Callbacks.
     Push,
 }
 
-/// An export as it is ordered.
+/// A requested export.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewExport {
-    /// Its identifier.
     pub id: String,
-    /// Whose it is.
     pub account: AccountId,
-    /// Who ordered it, as audit rows name it.
-    pub who: String,
-    /// What becomes of the records.
+    /// The requester, as named in the audit log.
+    pub actor: String,
     pub format: ExportFormat,
-    /// Which records.
     pub filter: CdrFilter,
-    /// Whether whoever ordered it sees masked numbers.
+    /// Whether the requester may see masked numbers in full.
     pub sees_numbers: bool,
-    /// Whether whoever ordered it may listen to recordings.
+    /// Whether the requester may listen to recordings.
     pub sees_recordings: bool,
-    /// The schedule that it comes from.
+    /// The ID of the schedule that created the export.
     pub schedule: Option<String>,
-    /// The application whose address is told how it ended.
-    pub tells: Option<ApplicationId>,
-    /// When it was ordered.
+    /// The application that receives a callback when the export ends.
+    pub notify_application: Option<ApplicationId>,
     pub created_at: Micros,
-    /// When it may begin.
+    /// The earliest start time.
     pub due_at: Micros,
 }
 
-/// How much of an export is done.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Progress {
-    /// Records.
+    /// The number of records written.
     pub records: u64,
-    /// The file's length.
-    pub octets: u64,
-    /// The start of the last record: newest first, so what is older is still to come.
+    pub bytes: u64,
+    /// The start time of the last record written. Records are written newest first, so only older
+    /// ones are left.
     pub reached_at: Option<Micros>,
-    /// What the writer goes on from; its own words.
+    /// The file writer's resume state, opaque to the store.
     pub checkpoint: Option<Value>,
 }
 
-/// A stored export.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Export {
-    /// As it was ordered.
-    pub ordered: NewExport,
-    /// How far it is.
+    pub request: NewExport,
     pub state: ExportState,
-    /// How much is done.
     pub progress: Progress,
-    /// The node on whose disk the file lies; none: it lies in the object store, or is not begun.
+    /// The node whose disk has the file; `None` if the file is in the object store or the export
+    /// has not started.
     pub node: Option<String>,
-    /// When it ended.
     pub finished_at: Option<Micros>,
-    /// When the file is deleted.
+    /// When the file is due for deletion.
     pub expires_at: Option<Micros>,
-    /// Why it came to nothing.
+    /// Why the export failed.
     pub failure: Option<String>,
 }
 
 impl Export {
-    /// Its state for whoever asks: the node that is to delete the file may not have come yet, or work no more.
+    /// Returns the state to report at `now`. A file past its expiry counts as expired, because the
+    /// node that must delete it may be late or gone.
     pub fn state_at(&self, now: Micros) -> ExportState {
-        let is_over = self.expires_at.is_some_and(|at| at <= now);
-        if self.state == ExportState::Ready && is_over { ExportState::Expired } else { self.state }
+        let is_expired = self.expires_at.is_some_and(|at| at <= now);
+        if self.state == ExportState::Ready && is_expired {
+            ExportState::Expired
+        } else {
+            self.state
+        }
     }
 }
 
-/// Who writes an export, and until when nobody else may.
+/// The worker that has an exclusive lease on an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Holder {
-    /// The node.
+pub struct LeaseHolder {
     pub node: String,
-    /// A name of its own for each time that an export is taken.
+    /// A name that is unique to this claim.
     pub name: String,
     /// The end of the lease.
     pub until: Micros,
@@ -213,13 +201,13 @@ impl TryFrom<Model> for Export {
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
         let filter = serde_json::from_value(row.filter).map_err(|error| {
-            StoreError::Undecodable { table: "cdr_export", what: error.to_string() }
+            StoreError::Undecodable { table: "cdr_export", detail: error.to_string() }
         })?;
         Ok(Self {
             state: ExportState::parse(&row.state, "cdr_export")?,
             progress: Progress {
                 records: row.records.unsigned_abs(),
-                octets: row.octets.unsigned_abs(),
+                bytes: row.octets.unsigned_abs(),
                 reached_at: row.reached_at.map(Micros),
                 checkpoint: row.checkpoint,
             },
@@ -227,16 +215,16 @@ impl TryFrom<Model> for Export {
             finished_at: row.finished_at.map(Micros),
             expires_at: row.expires_at.map(Micros),
             failure: row.failure,
-            ordered: NewExport {
+            request: NewExport {
                 format: ExportFormat::parse(&row.format, "cdr_export")?,
                 id: row.id,
                 account: AccountId::new(row.account),
-                who: row.who,
+                actor: row.who,
                 filter,
                 sees_numbers: row.sees_numbers != 0,
                 sees_recordings: row.sees_recordings != 0,
                 schedule: row.schedule_id,
-                tells: row.tells.map(ApplicationId::new),
+                notify_application: row.tells.map(ApplicationId::new),
                 created_at: Micros(row.created_at),
                 due_at: Micros(row.due_at),
             },
@@ -244,28 +232,27 @@ impl TryFrom<Model> for Export {
     }
 }
 
-/// The filter as it is stored.
-pub(crate) fn filter_of(filter: &CdrFilter) -> Result<Value, StoreError> {
+pub(crate) fn filter_to_json(filter: &CdrFilter) -> Result<Value, StoreError> {
     serde_json::to_value(filter)
         .map_err(|error| StoreError::Statement(format!("a filter is not valid JSON: {error}")))
 }
 
-/// Stores an order.
+/// Stores an export request.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn insert(tx: &impl ConnectionTrait, new: &NewExport) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: Set(new.id.clone()),
         account: Set(new.account.to_string()),
-        who: Set(new.who.clone()),
+        who: Set(new.actor.clone()),
         format: Set(new.format.as_str().to_owned()),
         state: Set(ExportState::Waiting.as_str().to_owned()),
-        filter: Set(filter_of(&new.filter)?),
+        filter: Set(filter_to_json(&new.filter)?),
         sees_numbers: Set(new.sees_numbers.into()),
         sees_recordings: Set(new.sees_recordings.into()),
         schedule_id: Set(new.schedule.clone()),
-        tells: Set(new.tells.as_ref().map(ToString::to_string)),
+        tells: Set(new.notify_application.as_ref().map(ToString::to_string)),
         created_at: Set(new.created_at.0),
         due_at: Set(new.due_at.0),
         node: Set(None),
@@ -283,10 +270,6 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewExport) -> Result<(), St
     Ok(())
 }
 
-/// The account's export of that identifier.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -297,10 +280,7 @@ pub async fn get(
     row.map(Export::try_from).transpose()
 }
 
-/// The account's exports, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's exports, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -309,15 +289,11 @@ pub async fn list(
     let find = Entity::find().filter(Column::Account.eq(account.as_str()));
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Export::try_from).collect::<Result<Vec<_>, _>>()?;
-    let key = |row: &Export| Cursor { at: row.ordered.created_at, id: row.ordered.id.clone() };
-    Ok(Page::cut(rows, page, key))
+    let key = |row: &Export| Cursor { at: row.request.created_at, id: row.request.id.clone() };
+    Ok(Page::from_rows(rows, page, key))
 }
 
-/// How many of the account's exports are not over.
-///
-/// # Errors
-/// Those of a read.
-pub async fn open(
+pub async fn count_unfinished(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<u64, StoreError> {
@@ -328,19 +304,15 @@ pub async fn open(
         .await?)
 }
 
-/// Ends an export that the tenant wants no more; a worker that writes it finds out at its next
-/// checkpoint. Of one that is ready the file is deleted soon. Gives false where there was nothing to
-/// end.
-///
-/// # Errors
-/// Those of a write.
+/// Cancels an export. A worker that is writing it notices at its next checkpoint, and a finished
+/// file is deleted soon. Returns false if there was nothing to cancel.
 pub async fn cancel(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &str,
     now: Micros,
 ) -> Result<bool, StoreError> {
-    let endable =
+    let cancellable =
         [ExportState::Waiting, ExportState::Running, ExportState::Ready].map(ExportState::as_str);
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(ExportState::Cancelled.as_str()))
@@ -350,26 +322,22 @@ pub async fn cancel(
         .col_expr(Column::ExpiresAt, Expr::value(now.0))
         .filter(Column::Id.eq(id))
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::State.is_in(endable))
+        .filter(Column::State.is_in(cancellable))
         .exec(tx)
         .await?;
     Ok(changed.rows_affected == 1)
 }
 
-/// What the platform needs across tenants: the worker's side.
+/// Cross-tenant operations for the export worker.
 pub mod platform_side {
     use super::{
-        AccountId, Column, ConnectionTrait, Entity, Export, ExportState, Expr, Holder, Micros,
+        AccountId, Column, ConnectionTrait, Entity, Export, ExportState, Expr, LeaseHolder, Micros,
         Progress, StoreError, backend,
     };
     use sea_orm::{
         ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,
     };
 
-    /// The export of that identifier.
-    ///
-    /// # Errors
-    /// Those of a read.
     pub async fn get(
         connection: &impl ConnectionTrait,
         id: &str,
@@ -377,19 +345,15 @@ pub mod platform_side {
         Entity::find_by_id(id).one(connection).await?.map(Export::try_from).transpose()
     }
 
-    /// Takes the export that has been due longest, of an account none of whose exports is being
-    /// written by another node.
+    /// Claims the longest-due export of an account that has no export running on another node.
     ///
-    /// What lies on this node is this node's at once: a node writes one export at a time, so whoever
-    /// held it was a process that has died. What lies on another node is left to it while it lives and
-    /// has the role `workers`, and then begun anew; a push, which has no file, is gone on with by any node
-    /// when the lease has run out.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn take(
+    /// An export on this node can be claimed at once: a node writes one export at a time, so the
+    /// previous holder has died. An export on another node stays there while that node is alive and
+    /// has the `workers` role, and is restarted otherwise. A push has no file, so any node resumes
+    /// it once the lease expires.
+    pub async fn claim(
         tx: &impl ConnectionTrait,
-        holder: &Holder,
+        holder: &LeaseHolder,
         now: Micros,
     ) -> Result<Option<Export>, StoreError> {
         let sql = "SELECT id FROM cdr_export WHERE finished_at IS NULL AND due_at <= ? \
@@ -427,27 +391,24 @@ pub mod platform_side {
             node(),
             now.0.into(),
         ];
-        let taken = tx.execute_raw(backend::statement(backend, sql, values)).await?;
-        if taken.rows_affected() == 0 {
+        let claimed = tx.execute_raw(backend::statement(backend, sql, values)).await?;
+        if claimed.rows_affected() == 0 {
             return Ok(None);
         }
         get(tx, &id).await
     }
 
-    /// Keeps how much is done, and the lease. Gives false where the export is this holder's no more:
-    /// it was cancelled, or another took it over.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn keep(
+    /// Saves progress and renews the lease. Returns false if the export was cancelled or taken
+    /// over.
+    pub async fn save_progress(
         tx: &impl ConnectionTrait,
         id: &str,
-        holder: &Holder,
+        holder: &LeaseHolder,
         progress: &Progress,
     ) -> Result<bool, StoreError> {
         let changed = Entity::update_many()
             .col_expr(Column::Records, Expr::value(progress.records.cast_signed()))
-            .col_expr(Column::Octets, Expr::value(progress.octets.cast_signed()))
+            .col_expr(Column::Octets, Expr::value(progress.bytes.cast_signed()))
             .col_expr(Column::ReachedAt, Expr::value(progress.reached_at.map(|at| at.0)))
             .col_expr(Column::Checkpoint, Expr::value(progress.checkpoint.clone()))
             .col_expr(Column::LeaseUntil, Expr::value(holder.until.0))
@@ -459,14 +420,11 @@ pub mod platform_side {
         Ok(changed.rows_affected == 1)
     }
 
-    /// Gives an export back until `due_at`.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn give_back(
+    /// Releases the lease and postpones the export until `due_at`.
+    pub async fn release(
         tx: &impl ConnectionTrait,
         id: &str,
-        holder: &Holder,
+        holder: &LeaseHolder,
         due_at: Micros,
     ) -> Result<(), StoreError> {
         Entity::update_many()
@@ -480,27 +438,22 @@ pub mod platform_side {
         Ok(())
     }
 
-    /// How an export ended.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub struct ExportEnd {
-        /// When.
         pub at: Micros,
-        /// When its file is deleted.
+        /// When the file is due for deletion.
         pub expires_at: Option<Micros>,
-        /// Whether its file lies in the object store, and on no node's disk.
-        pub in_objects: bool,
-        /// Why it came to nothing; absent: it is ready.
+        /// Whether the file is in the object store instead of on a node's disk.
+        pub in_object_store: bool,
+        /// Why the export failed; `None` if it is ready.
         pub failure: Option<String>,
     }
 
-    /// Ends an export. Gives false where it is this holder's no more.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Marks an export as ready or failed. Returns false if `holder` has lost the lease.
     pub async fn end(
         tx: &impl ConnectionTrait,
         id: &str,
-        holder: &Holder,
+        holder: &LeaseHolder,
         end: &ExportEnd,
     ) -> Result<bool, StoreError> {
         let state = match end.failure {
@@ -508,7 +461,7 @@ pub mod platform_side {
             Some(_) => ExportState::Failed,
         };
         let mut update = Entity::update_many();
-        if end.in_objects {
+        if end.in_object_store {
             update = update.col_expr(Column::Node, Expr::value(Option::<String>::None));
         }
         let changed = update
@@ -526,16 +479,13 @@ pub mod platform_side {
         Ok(changed.rows_affected == 1)
     }
 
-    /// Makes an export due that has failed, or that is held, unless its tenant wants it no more.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Makes a failed or postponed export due now, unless it was cancelled.
     pub async fn reopen(
         tx: &impl ConnectionTrait,
         id: &str,
         now: Micros,
     ) -> Result<(), StoreError> {
-        // The file of one that has failed is gone: it is begun anew, wherever that is.
+        // A failed export has no file, so any node may restart it.
         let sql = "UPDATE cdr_export SET \
              node = CASE WHEN state = 'failed' AND format <> 'push' THEN NULL ELSE node END, \
              state = 'waiting', due_at = ?, finished_at = NULL, expires_at = NULL, failure = NULL \
@@ -545,11 +495,8 @@ pub mod platform_side {
         Ok(())
     }
 
-    /// How many exports are due and not being written, and since when the first of them is.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn waiting(
+    /// Returns the number of due, unclaimed exports and the earliest of their due times.
+    pub async fn backlog(
         connection: &impl ConnectionTrait,
         now: Micros,
     ) -> Result<(u64, Option<Micros>), StoreError> {
@@ -561,11 +508,8 @@ pub mod platform_side {
         Ok((due.count(connection).await?, first.map(|row| Micros(row.due_at))))
     }
 
-    /// At most `limit` exports whose files, on this node or in the object store, have served their
-    /// time.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns up to `limit` exports whose files, on this node or in the object store, have
+    /// expired.
     pub async fn expired(
         connection: &impl ConnectionTrait,
         node: &str,
@@ -582,10 +526,8 @@ pub mod platform_side {
         rows.into_iter().map(Export::try_from).collect()
     }
 
-    /// Notes that an export's file is deleted. One that was cancelled or failed stays so.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Records that an export's file was deleted. A cancelled or failed export does not change
+    /// state.
     pub async fn mark_expired(tx: &impl ConnectionTrait, id: &str) -> Result<(), StoreError> {
         let sql = "UPDATE cdr_export SET expires_at = NULL, \
                    state = CASE WHEN state = 'ready' THEN 'expired' ELSE state END WHERE id = ?";
@@ -594,26 +536,25 @@ pub mod platform_side {
         Ok(())
     }
 
-    /// Deletes what was ordered and over before `before`, of one account or of all, at most `limit`; but
-    /// not while there is a file of it. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` exports that finished before `before` and have no file, in one account
+    /// or in all. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         account: Option<&AccountId>,
         before: Micros,
         limit: u64,
     ) -> Result<u64, StoreError> {
-        let whose = account.map(|account| Column::Account.eq(account.as_str()));
-        // Whoever had the file did not come back to delete it, or works no more.
-        let is_left =
+        let account_filter = account.map(|account| Column::Account.eq(account.as_str()));
+        // The node with the file never came back to delete it, or has stopped running workers.
+        let is_abandoned =
             Condition::all().add(Column::Node.is_not_null()).add(Column::ExpiresAt.lt(before.0));
         let old: Vec<String> = Entity::find()
             .select_only()
             .column(Column::Id)
-            .filter(Condition::all().add(Column::FinishedAt.lt(before.0)).add_option(whose))
-            .filter(Condition::any().add(Column::ExpiresAt.is_null()).add(is_left))
+            .filter(
+                Condition::all().add(Column::FinishedAt.lt(before.0)).add_option(account_filter),
+            )
+            .filter(Condition::any().add(Column::ExpiresAt.is_null()).add(is_abandoned))
             .limit(limit)
             .into_tuple()
             .all(tx)

@@ -1,4 +1,5 @@
-//! Answers that are replayed to a repeated `Idempotency-Key` (at most 255 characters, kept 24 h).
+//! Responses that are replayed for a repeated `Idempotency-Key` (at most 255 characters, retained
+//! for 24 h).
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
 use yunling_domain::{AccountId, Micros};
 
@@ -8,45 +9,40 @@ use crate::{
     entity::idempotency::{Column, Entity, Model},
 };
 
-/// A key as it came with a request.
+/// An idempotency key, scoped to an account and a route.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct IdempotencyKey {
-    /// Whose it is.
     pub account: AccountId,
     /// The header's value.
     pub key: String,
-    /// The operation that it was sent to.
+    /// The API operation that the key was sent to.
     pub route: String,
 }
 
-/// What is known of a key.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Known {
-    /// Nothing: the request is new. [`reserve`] has taken the key for it.
+pub enum KeyState {
+    /// The key is unused. If [`reserve`] returned this, the key now belongs to this request.
     New,
-    /// The first request is still under way.
-    UnderWay,
-    /// The first request was answered so.
-    Answered {
+    /// The first request is still in progress.
+    InProgress,
+    /// The first request got this response.
+    Completed {
         /// HTTP status.
         status: u16,
-        /// Body.
         response: String,
     },
-    /// It was used with another body.
-    OtherBody,
+    /// The key was used with a different request body.
+    BodyMismatch,
 }
 
-/// An answer, and the key that it is to stand for.
+/// A response to store under a key.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct KeptAnswer {
-    /// The key.
+pub struct StoredResponse {
     pub key: IdempotencyKey,
     /// The digest of the request's body.
     pub body_sha: String,
     /// HTTP status.
     pub status: u16,
-    /// Body.
     pub response: String,
 }
 
@@ -54,55 +50,51 @@ fn find(key: &IdempotencyKey) -> sea_orm::Select<Entity> {
     Entity::find_by_id((key.account.to_string(), key.key.clone(), key.route.clone()))
 }
 
-fn known(row: Option<Model>, body_sha: &str) -> Known {
+fn key_state(row: Option<Model>, body_sha: &str) -> KeyState {
     match row {
-        None => Known::New,
-        Some(row) if row.body_sha != body_sha => Known::OtherBody,
-        Some(Model { status: Some(status), response, .. }) => Known::Answered {
+        None => KeyState::New,
+        Some(row) if row.body_sha != body_sha => KeyState::BodyMismatch,
+        Some(Model { status: Some(status), response, .. }) => KeyState::Completed {
             status: status.unsigned_abs(),
             response: response.unwrap_or_default(),
         },
-        Some(_) => Known::UnderWay,
+        Some(_) => KeyState::InProgress,
     }
 }
 
-/// What is known of a key, without taking it.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the state of a key without reserving it.
 pub async fn lookup(
     connection: &impl ConnectionTrait,
     key: &IdempotencyKey,
     body_sha: &str,
-) -> Result<Known, StoreError> {
-    Ok(known(find(key).one(connection).await?, body_sha))
+) -> Result<KeyState, StoreError> {
+    Ok(key_state(find(key).one(connection).await?, body_sha))
 }
 
-/// Takes a key, in the transaction that stores the request; or tells what it stands for already.
-///
-/// # Errors
-/// Those of a write.
+/// Reserves a key, or returns its state if it is already in use. Call this in the transaction that
+/// stores the request.
 pub async fn reserve(
     tx: &impl ConnectionTrait,
     key: &IdempotencyKey,
     body_sha: &str,
     now: Micros,
-) -> Result<Known, StoreError> {
-    // If another node is taking the same key, this waits for its commit, and then reads its answer.
+) -> Result<KeyState, StoreError> {
+    // If another node is reserving the same key, this waits for its commit and then reads its
+    // response.
     let sql = "INSERT INTO idempotency (account, key, route, body_sha, created_at) \
                VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING";
     let row = values![key.account.as_str(), key.key.as_str(), key.route.as_str(), body_sha, now.0];
     if backend::execute(tx, sql, row).await? == 1 {
-        return Ok(Known::New);
+        return Ok(KeyState::New);
     }
     lookup(tx, key, body_sha).await
 }
 
-/// Stores the answer: in the same transaction where it is known then, so that a crash leaves no key
-/// without an answer.
+/// Stores the response. If possible, call this in the transaction that reserved the key, so that a
+/// crash leaves no key without a response.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the key was not reserved.
+/// [`StoreError::NotFound`] if the key was not reserved.
 pub async fn complete(
     tx: &impl ConnectionTrait,
     key: &IdempotencyKey,
@@ -120,35 +112,30 @@ pub async fn complete(
     if changed.rows_affected == 0 { Err(StoreError::NotFound("idempotency key")) } else { Ok(()) }
 }
 
-/// Takes a key and stores its answer, in the transaction that stores what is answered. Anything but
-/// [`Known::New`] is an earlier request's: then nothing was written, and nothing is to be. A request
-/// without a key is new.
+/// Reserves a key and stores its response, in the transaction that stores the request.
 ///
-/// # Errors
-/// As [`reserve`].
-pub async fn keep(
+/// Any result other than [`KeyState::New`] belongs to an earlier request: nothing was written, and
+/// the caller must write nothing. A request without a key is always new.
+pub async fn store_response(
     tx: &impl ConnectionTrait,
-    answer: Option<&KeptAnswer>,
+    stored: Option<&StoredResponse>,
     now: Micros,
-) -> Result<Known, StoreError> {
-    let Some(KeptAnswer { key, body_sha, status, response }) = answer else {
-        return Ok(Known::New);
+) -> Result<KeyState, StoreError> {
+    let Some(StoredResponse { key, body_sha, status, response }) = stored else {
+        return Ok(KeyState::New);
     };
-    let known = reserve(tx, key, body_sha, now).await?;
-    if known == Known::New {
+    let state = reserve(tx, key, body_sha, now).await?;
+    if state == KeyState::New {
         complete(tx, key, *status, response).await?;
     }
-    Ok(known)
+    Ok(state)
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{ConnectionTrait, Micros, StoreError};
 
-    /// Deletes keys from before `before`, at most `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` keys older than `before`. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

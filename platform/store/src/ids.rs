@@ -1,8 +1,8 @@
-//! Minting identifiers that never come twice, whatever happens to the clock or the process.
+//! Generates IDs that stay unique across clock changes and restarts.
 //!
-//! Before an identifier is given out, its stamp lies below a mark that is stored: after a crash,
-//! minting goes on at that mark, even if the clock now says less. Blocks of ten seconds are reserved
-//! ahead, so that minting itself never waits for the database.
+//! Every ID's timestamp is below a stored high-water mark. After a crash, generation resumes at
+//! that mark, even if the clock has gone back. Ten-second blocks are reserved ahead, so generating
+//! an ID never waits for the database.
 use std::sync::atomic::{AtomicI64, Ordering};
 
 use chrono::{LocalResult, Offset, TimeZone};
@@ -18,42 +18,42 @@ use crate::{
 
 /// How far ahead a block is reserved.
 const BLOCK_MS: i64 = 10_000;
-/// Sequence numbers of one stamp, one era and one fold.
-const SEQUENCES: u32 = 1_000_000;
-/// A local hour that comes twice (the end of summer time) prints the same stamps twice; the second
-/// time takes the upper half of an era's sequence numbers.
+/// The number of sequence numbers per timestamp, era and fold.
+const SEQUENCES_PER_STAMP: u32 = 1_000_000;
+/// The local hour that repeats at the end of summer time prints the same timestamps twice. Its
+/// second occurrence (fold 1) uses the upper half of the era's sequence numbers.
 const FOLDS: u32 = 2;
-/// A node whose zone is changed prints stamps that it has printed before: each change begins an
-/// era, with sequence numbers of its own. 5 × 2 × 1,000,000 fill the seven digits.
+/// Changing a node's time zone can repeat printed timestamps, so each change starts an era with its
+/// own sequence numbers. 5 × 2 × 1,000,000 fills the seven digits.
 const ERAS: u32 = 5;
 
-/// Mints the identifiers of one node. The node number must be [leased](crate::lease).
+/// The ID generator of one node. The node number must be [leased](crate::lease).
 #[derive(Debug)]
 pub struct IdMint {
     store: Store,
     node: NodeNumber,
     zone: Tz,
     era: u32,
-    last: Mutex<Last>,
-    /// Stamps below this are reserved in the database.
+    last: Mutex<Position>,
+    /// Timestamps below this value are reserved in the database.
     reserved: AtomicI64,
 }
 
-/// The newest identifier's place.
+/// The timestamp and sequence number of an ID.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Last {
+struct Position {
     stamp: Micros,
     sequence: u32,
 }
 
-impl Last {
-    /// The next place: `now`, or just after the newest where the clock has stood still or gone
-    /// back, but below `reserved` as long as sequence numbers last.
+impl Position {
+    /// Returns the next position: `now`, or just after `self` if the clock has stalled or gone
+    /// back. It stays below `reserved` until the sequence numbers run out.
     fn next(self, now: Micros, reserved: Micros) -> Self {
         let stamp = now.min(Micros(reserved.0 - 1));
         if stamp > self.stamp {
             Self { stamp, sequence: 0 }
-        } else if self.sequence + 1 < SEQUENCES {
+        } else if self.sequence + 1 < SEQUENCES_PER_STAMP {
             Self { stamp: self.stamp, sequence: self.sequence + 1 }
         } else {
             Self { stamp: Micros(self.stamp.0 + 1), sequence: 0 }
@@ -62,11 +62,8 @@ impl Last {
 }
 
 impl IdMint {
-    /// Begins to mint, at `now` or at the stored mark where that is later, and reserves the first
-    /// block. A node keeps its zone: a change is remembered and costs one of five eras.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Starts at `now` or at the stored mark, whichever is later, and reserves the first block. A
+    /// change of time zone is recorded and uses up one of the five eras.
     pub async fn open(
         store: &Store,
         node: NodeNumber,
@@ -95,30 +92,32 @@ impl IdMint {
             node,
             zone,
             era: era.unsigned_abs() % ERAS,
-            last: Mutex::new(Last { stamp: Micros(start.0 - 1), sequence: SEQUENCES }),
+            last: Mutex::new(Position {
+                stamp: Micros(start.0 - 1),
+                sequence: SEQUENCES_PER_STAMP,
+            }),
             reserved: AtomicI64::new(start.plus_ms(BLOCK_MS).0),
         })
     }
 
-    /// An identifier (RESOLUTIONS, identifiers: 34 characters). Never waits.
+    /// Generates a 34-character ID (RESOLUTIONS, identifiers). Never waits.
     pub fn mint(&self, kind: IdKind, now: Micros) -> String {
         let reserved = Micros(self.reserved.load(Ordering::Acquire));
-        let place = {
+        let position = {
             let mut last = self.last.lock();
             *last = last.next(now, reserved);
             *last
         };
-        let sequence =
-            (self.era * FOLDS + fold(self.zone, place.stamp)) * SEQUENCES + place.sequence;
-        format_id(kind, self.node, place.stamp, self.zone, sequence)
+        let sequence = (self.era * FOLDS + fold(self.zone, position.stamp)) * SEQUENCES_PER_STAMP
+            + position.sequence;
+        format_id(kind, self.node, position.stamp, self.zone, sequence)
     }
 
-    /// Reserves the next block where half of the present one is used up. To be called every second
-    /// or so; gives whether it had to. Until a block is reserved again, for as long as the database
-    /// is away, identifiers keep the last reserved stamp: a million of them.
+    /// Reserves the next block once half of the current one is used, and returns whether it did.
+    /// Call this about once a second.
     ///
-    /// # Errors
-    /// Those of a write.
+    /// While the database is unavailable, IDs reuse the last reserved timestamp, which has a
+    /// million sequence numbers.
     pub async fn reserve_ahead(&self, now: Micros) -> Result<bool, StoreError> {
         let reserved = Micros(self.reserved.load(Ordering::Acquire));
         if reserved.ms_since(now) > BLOCK_MS / 2 {
@@ -128,7 +127,7 @@ impl IdMint {
         let (node, zone, era) = (self.node, self.zone, self.era);
         self.store
             .writer()
-            .write_patiently(Lane::Live, move |tx| {
+            .write_with_backpressure(Lane::Live, move |tx| {
                 Box::pin(async move {
                     store_mark(tx, node, mark, zone, era.try_into().unwrap_or_default()).await
                 })
@@ -159,7 +158,7 @@ async fn store_mark(
     Ok(())
 }
 
-/// 1 where the zone's clocks showed the same local time once before, else 0.
+/// Returns 1 in the second occurrence of a repeated local time, and 0 otherwise.
 fn fold(zone: Tz, at: Micros) -> u32 {
     let Some(utc) = chrono::DateTime::from_timestamp_micros(at.0) else { return 0 };
     let local = zone.from_utc_datetime(&utc.naive_utc());
@@ -177,17 +176,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_only_go_up() {
+    fn positions_only_increase() {
         let reserved = Micros(1_000);
-        let place = |stamp, sequence| Last { stamp: Micros(stamp), sequence };
+        let position = |stamp, sequence| Position { stamp: Micros(stamp), sequence };
         // (newest, now, next)
         let cases = [
-            (place(10, 5), 11, place(11, 0)),
-            (place(10, 5), 10, place(10, 6)),
-            (place(10, 5), 3, place(10, 6)),
-            (place(10, SEQUENCES - 1), 10, place(11, 0)),
-            (place(10, 5), 5_000, place(999, 0)),
-            (place(999, 0), 5_000, place(999, 1)),
+            (position(10, 5), 11, position(11, 0)),
+            (position(10, 5), 10, position(10, 6)),
+            (position(10, 5), 3, position(10, 6)),
+            (position(10, SEQUENCES_PER_STAMP - 1), 10, position(11, 0)),
+            (position(10, 5), 5_000, position(999, 0)),
+            (position(999, 0), 5_000, position(999, 1)),
         ];
         for (newest, now, next) in cases {
             assert_eq!(newest.next(Micros(now), reserved), next, "{newest:?} at {now}");
@@ -195,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn the_second_time_of_a_local_hour_is_told_from_the_first() {
+    fn repeated_local_hour_has_its_own_fold() {
         // Berlin, 2026-10-25: 00:30Z is 02:30, 01:30Z is 02:30 again, 02:30Z is 03:30.
         let half_past_midnight = Micros(1_792_888_200_000_000);
         for (hours, expected) in [(-1, 0), (0, 0), (1, 1), (2, 0)] {
@@ -207,6 +206,6 @@ mod tests {
 
     #[test]
     fn eras_and_folds_fill_the_seven_digits() {
-        assert_eq!(ERAS * FOLDS * SEQUENCES, 10_000_000);
+        assert_eq!(ERAS * FOLDS * SEQUENCES_PER_STAMP, 10_000_000);
     }
 }

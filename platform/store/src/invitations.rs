@@ -1,5 +1,4 @@
-//! Links by which somebody becomes a user of an account, or sets another password. Their tokens come
-//! here as keyed hashes only.
+//! Invitation and password-reset links. Only keyed hashes of their tokens are stored.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
     QueryOrder,
@@ -11,17 +10,14 @@ use crate::{
     entity::invitation::{ActiveModel, Column, Entity, Model},
 };
 
-/// What a link is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Purpose {
-    /// To become a user.
+pub enum InvitationPurpose {
     Invitation,
-    /// To set another password.
     PasswordReset,
 }
 
-impl Purpose {
-    /// As stored and shown.
+impl InvitationPurpose {
+    /// Returns the name used in the database and the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Invitation => "invitation",
@@ -30,28 +26,21 @@ impl Purpose {
     }
 }
 
-/// A link that was not used.
+/// An unused link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invitation {
-    /// Its key.
     pub id: String,
-    /// For which account; empty for the platform's operators.
+    /// Empty for platform operators.
     pub account: AccountId,
-    /// For whom.
     pub email: String,
-    /// What for.
-    pub purpose: Purpose,
-    /// Which role they get; that of today's user where a password is to be set.
+    pub purpose: InvitationPurpose,
+    /// The role to grant, or the user's current role for a password reset.
     pub role: String,
-    /// How they are called.
+    /// The recipient's name.
     pub name: Option<String>,
-    /// The hash of the link's token.
     pub token_hash: String,
-    /// Who made it.
     pub invited_by: String,
-    /// When.
     pub created_at: Micros,
-    /// Until when it holds.
     pub expires_at: Micros,
 }
 
@@ -59,11 +48,11 @@ impl TryFrom<Model> for Invitation {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let known = [Purpose::Invitation, Purpose::PasswordReset];
-        let purpose = known.into_iter().find(|purpose| purpose.as_str() == row.purpose);
+        let purposes = [InvitationPurpose::Invitation, InvitationPurpose::PasswordReset];
+        let purpose = purposes.into_iter().find(|purpose| purpose.as_str() == row.purpose);
         let purpose = purpose.ok_or_else(|| StoreError::Undecodable {
             table: "invitation",
-            what: format!("the purpose {:?}", row.purpose),
+            detail: format!("the purpose {:?}", row.purpose),
         })?;
         Ok(Self {
             id: row.id,
@@ -80,12 +69,9 @@ impl TryFrom<Model> for Invitation {
     }
 }
 
-/// Stores a link in the place of every other for the same person and account: the last one counts.
-///
-/// # Errors
-/// Those of a write.
+/// Stores a link, replacing any other for the same email address and account.
 pub async fn insert(tx: &impl ConnectionTrait, new: &Invitation) -> Result<(), StoreError> {
-    forget(tx, &new.account, &new.email).await?;
+    delete_for_email(tx, &new.account, &new.email).await?;
     let row = ActiveModel {
         id: Set(new.id.clone()),
         account: Set(new.account.to_string()),
@@ -102,10 +88,7 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &Invitation) -> Result<(), S
     Ok(())
 }
 
-/// The account's links that hold, the newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's unexpired links, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -121,28 +104,22 @@ pub async fn list(
     rows.into_iter().map(Invitation::try_from).collect()
 }
 
-/// How many people other than `email` the account has invited who have not come yet.
-///
-/// # Errors
-/// Those of a read.
+/// Counts the account's pending invitations to addresses other than `email`.
 pub async fn count_others_invited(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,
     now: Micros,
 ) -> Result<u64, StoreError> {
-    let open = Entity::find()
+    let pending = Entity::find()
         .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::Purpose.eq(Purpose::Invitation.as_str()))
+        .filter(Column::Purpose.eq(InvitationPurpose::Invitation.as_str()))
         .filter(Column::Email.ne(email))
         .filter(Column::ExpiresAt.gt(now.0));
-    Ok(open.count(connection).await?)
+    Ok(pending.count(connection).await?)
 }
 
-/// Withdraws a link; false where the account has none with this key, or it was used.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes a link. Returns false if the account has no such link, or it was used.
 pub async fn delete(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -156,11 +133,8 @@ pub async fn delete(
     Ok(deleted.rows_affected == 1)
 }
 
-/// Withdraws whatever link a person has for an account.
-///
-/// # Errors
-/// Those of a write.
-pub async fn forget(
+/// Deletes any link for this email address and account.
+pub async fn delete_for_email(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,
@@ -173,36 +147,29 @@ pub async fn forget(
     Ok(())
 }
 
-/// Withdraws the links that somebody made for an account, but those for people with one of these
-/// roles.
-///
-/// # Errors
-/// Those of a write.
-pub async fn withdraw_of(
+/// Deletes the links that a user created in an account, except those for `except_roles`.
+pub async fn delete_by_inviter(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     invited_by: &str,
-    kept_roles: &[String],
+    except_roles: &[String],
 ) -> Result<(), StoreError> {
     Entity::delete_many()
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::InvitedBy.eq(invited_by))
-        .filter(Column::Role.is_not_in(kept_roles.iter().map(String::as_str)))
+        .filter(Column::Role.is_not_in(except_roles.iter().map(String::as_str)))
         .exec(tx)
         .await?;
     Ok(())
 }
 
-/// What the platform needs before it knows whose a link is.
+/// Lookups made before the account is known.
 pub mod platform_side {
     use super::{Column, ConnectionTrait, Entity, Invitation, Micros, StoreError};
     use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
-    /// The link whose token has one of these hashes, while it holds.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn of_token(
+    /// Returns the unexpired link whose token has one of these hashes.
+    pub async fn find_by_token(
         connection: &impl ConnectionTrait,
         hashes: Vec<String>,
         now: Micros,
@@ -213,18 +180,15 @@ pub mod platform_side {
         find.one(connection).await?.map(Invitation::try_from).transpose()
     }
 
-    /// The links to become a user that an address has, while they hold.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn of_email(
+    /// Returns the unexpired invitations for an email address, excluding password resets.
+    pub async fn find_by_email(
         connection: &impl ConnectionTrait,
         email: &str,
         now: Micros,
     ) -> Result<Vec<Invitation>, StoreError> {
         let find = Entity::find()
             .filter(Column::Email.eq(email))
-            .filter(Column::Purpose.eq(super::Purpose::Invitation.as_str()))
+            .filter(Column::Purpose.eq(super::InvitationPurpose::Invitation.as_str()))
             .filter(Column::ExpiresAt.gt(now.0));
         find.all(connection).await?.into_iter().map(Invitation::try_from).collect()
     }

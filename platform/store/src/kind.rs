@@ -1,6 +1,6 @@
 use crate::StoreError;
 
-/// What was asked for.
+/// The kind of call that a request creates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RequestKind {
@@ -10,9 +10,9 @@ pub enum RequestKind {
     Captcha,
     /// A voice notice to many numbers.
     Batch,
-    /// Two phones that are connected, and whoever is taken in later.
+    /// Click-to-call: two bridged phones, and any party added later.
     Click,
-    /// A notice to a list of numbers, by rules.
+    /// A notice to a list of numbers, scheduled by rules.
     Campaign,
     /// A call to an inbound number.
     Inbound,
@@ -25,22 +25,22 @@ pub enum RequestKind {
 }
 
 impl RequestKind {
-    /// Whether it is a contact-centre call with a request of its own.
+    /// Whether this is a contact-centre call with its own request.
     pub const fn is_contact_centre(self) -> bool {
         matches!(self, Self::Inbound | Self::Agent | Self::Queue | Self::Flow)
     }
 
-    /// Whether the callee has not asked for the call, so that the account's do-not-call list and its
-    /// caps hold for it. Whoever gets a captcha is just asking for one; whoever is connected by a
-    /// click has one of the two waiting for it.
-    pub const fn is_unasked(self) -> bool {
+    /// Whether the callee did not request the call, so that the account's do-not-call list and caps
+    /// apply. The callee requests a captcha, and one party of a click-to-call is waiting for the
+    /// call.
+    pub const fn is_unsolicited(self) -> bool {
         match self {
             Self::Notice | Self::Batch | Self::Campaign | Self::Flow => true,
             Self::Captcha | Self::Click | Self::Inbound | Self::Agent | Self::Queue => false,
         }
     }
 
-    /// As stored.
+    /// Returns the stored name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Notice => "notice",
@@ -66,7 +66,7 @@ impl RequestKind {
             "flow" => Ok(Self::Flow),
             "queue" => Ok(Self::Queue),
             "campaign" => Ok(Self::Campaign),
-            other => Err(StoreError::Undecodable { table, what: format!("the kind {other:?}") }),
+            other => Err(StoreError::Undecodable { table, detail: format!("the kind {other:?}") }),
         }
     }
 }

@@ -1,6 +1,8 @@
-//! The node number is leased: a row that other machines see, and a lock file that the operating
-//! system gives back the moment a process dies. The file lies beside a SQLite database, else in the
-//! data folder, and names the last holder: a lease of that name in the row is a dead process's.
+//! Node number leases. A lease is a row that other machines can see, plus a lock file that the OS
+//! releases as soon as the process dies.
+//!
+//! The file is next to an SQLite database, or else in the data directory. It names the last holder,
+//! so a row with that name is known to belong to a dead process.
 use std::{
     fs::{File, OpenOptions as FileOptions, TryLockError},
     io::{Read, Seek, SeekFrom, Write},
@@ -19,26 +21,26 @@ use crate::{
     entity::node_lease::{self, ActiveModel, Column, Entity},
 };
 
-/// That this process, and no other, runs under a node number. Kept as long as the process mints
-/// identifiers or dials.
+/// This process's exclusive right to a node number. It must be held while the process generates IDs
+/// or dials.
 #[derive(Debug)]
 pub struct NodeLease {
     store: Store,
     node: NodeNumber,
     holder: String,
-    /// Held until it is dropped; the operating system's own when the process dies.
+    /// Released on drop, or by the OS when the process dies.
     _lock: File,
 }
 
 impl NodeLease {
-    /// Takes a node number until `until`; [`renew`](Self::renew) goes on from there.
+    /// Leases a node number until `until`; [`renew`](Self::renew) extends the lease.
     ///
-    /// A process that was killed leaves its number free at once for the next one on its data
-    /// folder. On SQLite the lock file alone decides. On PostgreSQL the row decides for everybody
-    /// else: to them the number is free once the lease has run out.
+    /// The number of a killed process is free at once for the next process on the same data
+    /// directory. On SQLite, only the lock file matters. On PostgreSQL, any other process must wait
+    /// for the lease in the row to expire.
     ///
     /// # Errors
-    /// [`StoreError::NodeTaken`] where a live process has it.
+    /// [`StoreError::NodeTaken`] if a live process holds the number.
     pub async fn claim(
         store: &Store,
         node: NodeNumber,
@@ -51,44 +53,41 @@ impl NodeLease {
             None => data_dir.join(format!("node-{node}.lock")),
         };
         let mut lock = lock_file(&path, node)?;
-        let broken = |error: std::io::Error| unusable(&path, &error);
-        let earlier = read_holders(&mut lock).map_err(broken)?;
+        let to_store_error = |error: std::io::Error| lock_file_error(&path, &error);
+        let previous_holders = read_holders(&mut lock).map_err(to_store_error)?;
         let holder = random_holder()?;
-        // Both names, because a crash may come before or after the row changes hands.
-        write_holders(&mut lock, &format!("{earlier}{holder}\n")).map_err(broken)?;
-        let decides = match store.sqlite_file() {
-            Some(_) => Decides::LockFile,
-            None => Decides::Row { dead: earlier.lines().map(str::to_owned).collect() },
+        // Write both names, because a crash may happen before or after the row is updated.
+        write_holders(&mut lock, &format!("{previous_holders}{holder}\n"))
+            .map_err(to_store_error)?;
+        let arbiter = match store.sqlite_file() {
+            Some(_) => Arbiter::LockFile,
+            None => Arbiter::Row { dead: previous_holders.lines().map(str::to_owned).collect() },
         };
         let name = holder.clone();
-        let taken = store
+        let result = store
             .writer()
             .write(Lane::Live, move |tx| {
-                Box::pin(async move { take(tx, node, &name, now, until, &decides).await })
+                Box::pin(async move { acquire_row(tx, node, &name, now, until, &arbiter).await })
             })
             .await;
-        match taken {
-            Ok(()) => write_holders(&mut lock, &format!("{holder}\n")).map_err(broken)?,
+        match result {
+            Ok(()) => write_holders(&mut lock, &format!("{holder}\n")).map_err(to_store_error)?,
             Err(error @ StoreError::NodeTaken { .. }) => {
-                write_holders(&mut lock, &earlier).map_err(broken)?;
+                write_holders(&mut lock, &previous_holders).map_err(to_store_error)?;
                 return Err(error);
             }
-            // Whether the row has changed hands is not known: both names stay.
+            // The row may or may not have been updated, so both names stay in the file.
             Err(error) => return Err(error),
         }
         Ok(Self { store: store.clone(), node, holder, _lock: lock })
     }
 
-    /// The number.
     pub fn node(&self) -> NodeNumber {
         self.node
     }
 
-    /// Tells the others what this process is.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn introduce(
+    /// Publishes this process's roles, version and start time to the other nodes.
+    pub async fn set_info(
         &self,
         roles: &str,
         version: &str,
@@ -98,7 +97,7 @@ impl NodeLease {
         let (roles, version) = (roles.to_owned(), version.to_owned());
         self.store
             .writer()
-            .write_patiently(Lane::Live, move |tx| {
+            .write_with_backpressure(Lane::Live, move |tx| {
                 Box::pin(async move {
                     Entity::update_many()
                         .col_expr(Column::Roles, Expr::value(roles))
@@ -114,16 +113,16 @@ impl NodeLease {
             .await
     }
 
-    /// Holds the number until `until`.
+    /// Extends the lease until `until`.
     ///
     /// # Errors
-    /// [`StoreError::NodeTaken`] where the lease had run out and another process took the number:
-    /// this one must stop dialling at once.
+    /// [`StoreError::NodeTaken`] if the lease expired and another process took the number. This
+    /// process must then stop dialling at once.
     pub async fn renew(&self, until: Micros) -> Result<(), StoreError> {
         let (node, holder) = (self.node, self.holder.clone());
         self.store
             .writer()
-            .write_patiently(Lane::Live, move |tx| {
+            .write_with_backpressure(Lane::Live, move |tx| {
                 Box::pin(async move {
                     let renewed = Entity::update_many()
                         .col_expr(Column::Until, Expr::value(until.0))
@@ -134,22 +133,19 @@ impl NodeLease {
                     if renewed.rows_affected == 1 {
                         Ok(())
                     } else {
-                        Err(taken(node, "its lease expired and another process acquired it"))
+                        Err(node_taken(node, "its lease expired and another process acquired it"))
                     }
                 })
             })
             .await
     }
 
-    /// Gives the number back.
-    ///
-    /// # Errors
-    /// Those of a write; the lease then runs out by itself.
+    /// Releases the number. If this fails, the lease expires by itself.
     pub async fn release(self) -> Result<(), StoreError> {
         let (node, holder) = (self.node, self.holder.clone());
         self.store
             .writer()
-            .write_patiently(Lane::Live, move |tx| {
+            .write_with_backpressure(Lane::Live, move |tx| {
                 Box::pin(async move {
                     Entity::delete_many()
                         .filter(Column::Node.eq(node.to_string()))
@@ -163,25 +159,20 @@ impl NodeLease {
     }
 }
 
-/// A node that holds its number, or has died with it.
+/// A node's lease. The node may have died.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeRow {
-    /// Its number.
     pub node: String,
-    /// Until when it holds the number.
+    /// When the lease expires.
     pub until: Micros,
-    /// What it does, separated by commas.
+    /// A comma-separated list.
     pub roles: Option<String>,
-    /// The version of its program.
+    /// The software version.
     pub version: Option<String>,
-    /// When it started.
     pub started_at: Option<Micros>,
 }
 
-/// Every node that has a number, by number.
-///
-/// # Errors
-/// Those of a read.
+/// Lists all leases, ordered by node number.
 pub async fn list(connection: &impl ConnectionTrait) -> Result<Vec<NodeRow>, StoreError> {
     let rows = Entity::find().order_by_asc(Column::Node).all(connection).await?;
     let node = |row: node_lease::Model| NodeRow {
@@ -194,17 +185,17 @@ pub async fn list(connection: &impl ConnectionTrait) -> Result<Vec<NodeRow>, Sto
     Ok(rows.into_iter().map(node).collect())
 }
 
-/// What tells whether a number is free.
+/// The source that decides whether a node number is free.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Decides {
+enum Arbiter {
     LockFile,
-    /// But for these holders, who are known to be dead.
+    /// The row decides, unless its holder is known to be dead.
     Row {
         dead: Vec<String>,
     },
 }
 
-impl Decides {
+impl Arbiter {
     fn is_held(&self, holder: &str, until: Micros, now: Micros) -> bool {
         match self {
             Self::LockFile => false,
@@ -213,19 +204,22 @@ impl Decides {
     }
 }
 
-async fn take(
+async fn acquire_row(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
     holder: &str,
     now: Micros,
     until: Micros,
-    decides: &Decides,
+    arbiter: &Arbiter,
 ) -> Result<(), StoreError> {
     let row = Entity::find_by_id(node.to_string()).one(tx).await?;
     match row {
-        Some(row) if decides.is_held(&row.holder, Micros(row.until), now) => {
-            let left_s = Micros(row.until).ms_since(now).div_euclid(1_000) + 1;
-            Err(taken(node, &format!("another process holds it for {left_s} more seconds")))
+        Some(row) if arbiter.is_held(&row.holder, Micros(row.until), now) => {
+            let remaining_s = Micros(row.until).ms_since(now).div_euclid(1_000) + 1;
+            Err(node_taken(
+                node,
+                &format!("another process holds it for {remaining_s} more seconds"),
+            ))
         }
         Some(row) => {
             let changed = Entity::update_many()
@@ -238,7 +232,7 @@ async fn take(
             if changed.rows_affected == 1 {
                 Ok(())
             } else {
-                Err(taken(node, "another process acquired it first"))
+                Err(node_taken(node, "another process acquired it first"))
             }
         }
         None => {
@@ -262,9 +256,9 @@ fn lock_path(database: &Path, node: NodeNumber) -> PathBuf {
     database.with_file_name(name)
 }
 
-fn unusable(path: &Path, error: &std::io::Error) -> StoreError {
+fn lock_file_error(path: &Path, error: &std::io::Error) -> StoreError {
     StoreError::Configuration {
-        what: format!("lock file {}: {error}", path.display()),
+        detail: format!("lock file {}: {error}", path.display()),
         expected: "a folder that this process may write to",
     }
 }
@@ -272,17 +266,17 @@ fn unusable(path: &Path, error: &std::io::Error) -> StoreError {
 fn lock_file(path: &Path, node: NodeNumber) -> Result<File, StoreError> {
     let mut options = FileOptions::new();
     options.create(true).truncate(false).read(true).write(true);
-    let file = options.open(path).map_err(|error| unusable(path, &error))?;
+    let file = options.open(path).map_err(|error| lock_file_error(path, &error))?;
     match file.try_lock() {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => {
-            Err(taken(node, &format!("another process has locked {}", path.display())))
+            Err(node_taken(node, &format!("another process has locked {}", path.display())))
         }
-        Err(TryLockError::Error(error)) => Err(unusable(path, &error)),
+        Err(TryLockError::Error(error)) => Err(lock_file_error(path, &error)),
     }
 }
 
-/// The names in a lock file, one a line.
+/// Reads the holder names from a lock file, one per line.
 fn read_holders(lock: &mut File) -> std::io::Result<String> {
     let mut text = String::new();
     lock.read_to_string(&mut text)?;
@@ -296,21 +290,14 @@ fn write_holders(lock: &mut File, text: &str) -> std::io::Result<()> {
     lock.sync_data()
 }
 
-/// Forgets every lease: in a database that was just restored, all of them are of another time.
-///
-/// # Errors
-/// Those of a write.
-pub async fn forget_all(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
+/// Deletes every lease. All leases in a restored database are stale.
+pub async fn delete_all(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
     Entity::delete_many().exec(tx).await?;
     Ok(())
 }
 
-/// Whether a process holds one of the lock files in a data folder: a node runs on it. Gives that
-/// file.
-///
-/// # Errors
-/// The folder or a file cannot be read.
-pub fn locked_in(data_dir: &Path) -> std::io::Result<Option<PathBuf>> {
+/// Returns a lock file in `data_dir` that a running node holds, if any.
+pub fn find_held_lock(data_dir: &Path) -> std::io::Result<Option<PathBuf>> {
     if !data_dir.exists() {
         return Ok(None);
     }
@@ -327,7 +314,7 @@ pub fn locked_in(data_dir: &Path) -> std::io::Result<Option<PathBuf>> {
     Ok(None)
 }
 
-fn taken(node: NodeNumber, detail: &str) -> StoreError {
+fn node_taken(node: NodeNumber, detail: &str) -> StoreError {
     StoreError::NodeTaken { node: node.to_string(), detail: detail.to_owned() }
 }
 

@@ -1,11 +1,11 @@
-//! The database is the truth: everything that must survive `kill -9` goes through this crate.
+//! The database layer. Everything that must survive `kill -9` goes through this crate.
 //!
-//! [`Store::open`] brings the schema up to date and gives a read-only pool ([`Store::reader`]) and
-//! the one [`Writer`], which commits many operations at once and answers each after its commit.
-//! One module holds one aggregate. Each function takes the account that its rows belong to; what
-//! the platform itself needs across tenants is in the modules called `platform_side`.
+//! [`Store::open`] migrates the schema and provides a read-only pool ([`Store::reader`]) and the
+//! single [`Writer`], which commits many operations at once and replies to each after its commit.
+//! Each module holds one aggregate. Functions take the account that owns the rows; cross-tenant
+//! operations are in the `platform_side` modules.
 //!
-//! Functions that write take a transaction, so that several make one unit:
+//! Functions that write take a transaction, so that several can be committed together:
 //! ```text
 //! store
 //!     .writer()
@@ -18,8 +18,8 @@
 //!     .await
 //! ```
 //!
-//! Instants are microseconds UTC ([`yunling_domain::Micros`]) and always arguments: no statement
-//! asks the database for the time.
+//! Instants are UTC microseconds ([`yunling_domain::Micros`]) and are always passed as arguments:
+//! no statement asks the database for the time.
 
 mod backend;
 mod compare;
@@ -29,8 +29,8 @@ mod entity;
 mod error;
 mod kind;
 mod migration;
+mod node_notifier;
 mod open;
-mod other_nodes;
 mod postgres_url;
 mod statistics;
 mod store;
@@ -48,12 +48,15 @@ pub mod calls;
 pub mod campaigns;
 pub mod cdrs;
 pub mod centre;
-pub mod clicks;
 pub mod cluster_state;
+pub mod conversation_ends;
+pub mod conversation_starts;
 pub mod conversations;
 pub mod credentials;
+pub mod deleted_accounts;
 pub mod deliveries;
 pub mod do_not_call;
+pub mod emails;
 pub mod endpoints;
 pub mod export_schedules;
 pub mod exports;
@@ -63,8 +66,6 @@ pub mod invitations;
 pub mod jobs;
 pub mod key_checks;
 pub mod lease;
-pub mod leftovers;
-pub mod letters;
 pub mod media_blobs;
 pub mod prerequisites;
 mod primary;
@@ -75,19 +76,18 @@ pub mod restore_target;
 pub mod sessions;
 pub mod signing_keys;
 pub mod sip_traces;
-pub mod talks;
 pub mod test_database;
 pub mod trace_contexts;
 pub mod trunk_states;
-pub mod user_facts;
+pub mod user_auth;
 pub mod user_identities;
 
-pub use cursor::{Cursor, MAX_PAGE, Page, PageRequest, TimeRange};
+pub use cursor::{Cursor, MAX_PAGE_SIZE, Page, PageRequest, TimeRange};
 pub use error::{StoreError, Unavailability};
 pub use kind::RequestKind;
 pub use migration::SchemaState;
-pub use open::{Copies, Migrate, OpenOptions};
-pub use other_nodes::{OtherNodes, Sleeper};
+pub use node_notifier::{NodeNotifier, WakeTarget};
+pub use open::{Migrate, MigrationBackups, OpenOptions};
 pub use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction};
 pub use store::{JobPool, Store};
 pub use writer::{BULK_ROWS, BulkStopped, Lane, Merge, Urgency, Writer};

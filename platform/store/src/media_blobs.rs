@@ -1,4 +1,4 @@
-//! Prompts by content: as uploaded, and as ready-encoded G.711.
+//! Content-addressed prompts, stored as uploaded and pre-encoded as G.711.
 use std::collections::{HashMap, HashSet};
 
 use aws_lc_rs::digest::{SHA256, digest};
@@ -15,11 +15,10 @@ use crate::{
     entity::media_blob::{ActiveModel, Column, Entity},
 };
 
-/// A prompt that nobody refers to is kept for so long: a call, or another node, may have begun with
-/// the configuration of a moment ago.
-pub const KEPT_UNUSED_MS: i64 = 3_600_000;
+/// How long an unreferenced prompt is retained. A call or another node may still be using the
+/// previous configuration.
+pub const UNUSED_RETENTION_MS: i64 = 3_600_000;
 
-/// A prompt.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MediaBlob {
     /// The file as uploaded.
@@ -28,30 +27,27 @@ pub struct MediaBlob {
     pub alaw: Vec<u8>,
     /// G.711 µ-law at 8 kHz, raw.
     pub ulaw: Vec<u8>,
-    /// How long it plays.
+    /// The duration.
     pub ms: u32,
-    /// What was found in the file when it was taken in.
+    /// The import's report on the file.
     pub report: Option<Value>,
 }
 
-/// A prompt without its sound.
+/// A prompt's metadata, without its audio.
 #[derive(Debug, Clone, PartialEq)]
-pub struct MediaFacts {
-    /// How long it plays.
+pub struct MediaInfo {
+    /// The duration.
     pub ms: u32,
-    /// As [`MediaBlob::report`].
+    /// See [`MediaBlob::report`].
     pub report: Option<Value>,
 }
 
-/// The name of a content that was taken in as usual: hexadecimal SHA-256 of the file as uploaded.
-pub fn content_name(original: &[u8]) -> String {
+/// Returns the name of a prompt imported in the default way: the hex SHA-256 of the uploaded file.
+pub fn content_hash(original: &[u8]) -> String {
     hex::encode(digest(&SHA256, original))
 }
 
-/// Stores a prompt under this name, once however often it comes.
-///
-/// # Errors
-/// Those of a write.
+/// Stores a prompt under this name, without duplicating an existing one.
 pub async fn put(tx: &impl ConnectionTrait, name: &str, blob: MediaBlob) -> Result<(), StoreError> {
     let row = ActiveModel {
         sha256: Set(name.to_owned()),
@@ -62,7 +58,7 @@ pub async fn put(tx: &impl ConnectionTrait, name: &str, blob: MediaBlob) -> Resu
         report: Set(blob.report),
         unused_since: Set(None),
     };
-    // An encoder that has become better may replace what it made before.
+    // An improved encoder may replace its earlier output.
     let replace = OnConflict::column(Column::Sha256)
         .update_columns([
             Column::Alaw,
@@ -76,10 +72,6 @@ pub async fn put(tx: &impl ConnectionTrait, name: &str, blob: MediaBlob) -> Resu
     Ok(())
 }
 
-/// The prompt of that name.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     name: &str,
@@ -94,14 +86,11 @@ pub async fn get(
     }))
 }
 
-/// What is known of the prompts of those names.
-///
-/// # Errors
-/// Those of a read.
-pub async fn facts(
+/// Returns the metadata of the named prompts.
+pub async fn load_info(
     connection: &impl ConnectionTrait,
     names: Vec<String>,
-) -> Result<HashMap<String, MediaFacts>, StoreError> {
+) -> Result<HashMap<String, MediaInfo>, StoreError> {
     let rows: Vec<(String, i64, Option<Value>)> = Entity::find()
         .select_only()
         .columns([Column::Sha256, Column::Ms, Column::Report])
@@ -109,21 +98,17 @@ pub async fn facts(
         .into_tuple()
         .all(connection)
         .await?;
-    let facts = rows.into_iter().map(|(name, ms, report)| {
+    let infos = rows.into_iter().map(|(name, ms, report)| {
         let ms = milliseconds(ms);
-        (name, MediaFacts { ms, report })
+        (name, MediaInfo { ms, report })
     });
-    Ok(facts.collect())
+    Ok(infos.collect())
 }
 
 fn milliseconds(ms: i64) -> u32 {
     u32::try_from(ms).unwrap_or(u32::MAX)
 }
 
-/// Whether a prompt of that name is stored.
-///
-/// # Errors
-/// Those of a read.
 pub async fn exists(connection: &impl ConnectionTrait, name: &str) -> Result<bool, StoreError> {
     let found: Option<String> = Entity::find_by_id(name)
         .select_only()
@@ -134,15 +119,14 @@ pub async fn exists(connection: &impl ConnectionTrait, name: &str) -> Result<boo
     Ok(found.is_some())
 }
 
-/// Deletes what nobody has referred to for [`KEPT_UNUSED_MS`], and notes what nobody refers to now.
-/// Belongs into a transaction that moves the configuration: whoever plans with what is stored then
-/// plans anew.
+/// Deletes the prompts that have been unreferenced for [`UNUSED_RETENTION_MS`], and marks newly
+/// unreferenced ones.
 ///
-/// # Errors
-/// Those of a write.
+/// Call this in a transaction that bumps the configuration version, so that a concurrent plan based
+/// on the stored prompts is recomputed.
 pub async fn sweep(
     tx: &impl ConnectionTrait,
-    referred_to: &HashSet<String>,
+    referenced: &HashSet<String>,
     now: Micros,
 ) -> Result<u64, StoreError> {
     let rows: Vec<(String, Option<i64>)> = Entity::find()
@@ -153,11 +137,11 @@ pub async fn sweep(
         .await?;
     let mut deleted = 0;
     for (name, unused_since) in rows {
-        match (referred_to.contains(&name), unused_since) {
+        match (referenced.contains(&name), unused_since) {
             (true, None) => {}
-            (true, Some(_)) => note_unused(tx, &name, None).await?,
-            (false, None) => note_unused(tx, &name, Some(now.0)).await?,
-            (false, Some(since)) if since > now.plus_ms(-KEPT_UNUSED_MS).0 => {}
+            (true, Some(_)) => set_unused_since(tx, &name, None).await?,
+            (false, None) => set_unused_since(tx, &name, Some(now.0)).await?,
+            (false, Some(since)) if since > now.plus_ms(-UNUSED_RETENTION_MS).0 => {}
             (false, Some(_)) => {
                 deleted += Entity::delete_by_id(name.as_str()).exec(tx).await?.rows_affected;
             }
@@ -166,7 +150,7 @@ pub async fn sweep(
     Ok(deleted)
 }
 
-async fn note_unused(
+async fn set_unused_since(
     tx: &impl ConnectionTrait,
     name: &str,
     since: Option<i64>,

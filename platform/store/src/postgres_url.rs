@@ -25,20 +25,18 @@ static SYSTEM_ROOTS: LazyLock<String> = LazyLock::new(|| {
     pem
 });
 
-/// # Errors
-/// [`StoreError::Configuration`].
 pub(crate) fn options(url: &str) -> Result<PgConnectOptions, StoreError> {
     let options = match PgConnectOptions::from_str(url) {
         Ok(options) if !options.get_host().contains(',') => options,
         Err(error) if !names_several_hosts(url) => {
             return Err(StoreError::Configuration {
-                what: format!("url: {error}"),
+                detail: format!("url: {error}"),
                 expected: "postgres://user:password@host:port/database",
             });
         }
         _ => {
             return Err(StoreError::Configuration {
-                what: "url names several hosts".to_owned(),
+                detail: "url names several hosts".to_owned(),
                 expected: "one address that leads to the primary, such as a DNS name or a proxy",
             });
         }
@@ -92,9 +90,9 @@ mod tests {
             ("sslmode=verify-full&sslrootcert=ca.pem", "ssl_root_cert: Some(File("),
             ("sslmode=require", "ssl_root_cert: None"),
         ] {
-            let found = format!("{:?}", options(&format!("postgres://u@h/d?{query}")).unwrap());
-            assert!(found.contains(expected), "{query}");
-            assert!(found.contains("extra_float_digits: None"), "{query}");
+            let actual = format!("{:?}", options(&format!("postgres://u@h/d?{query}")).unwrap());
+            assert!(actual.contains(expected), "{query}");
+            assert!(actual.contains("extra_float_digits: None"), "{query}");
         }
     }
 }

@@ -1,11 +1,11 @@
-//! What a PostgreSQL database and its role need: UTF8, rights and extensions.
+//! Prerequisites of a PostgreSQL database and its role: UTF8 encoding, privileges and extensions.
 use sea_orm::{ConnectionTrait, DbBackend};
 
 use crate::{StoreError, backend, restore_target::TABLES};
 
-/// The entries of [`Unmet`]'s lists, each with its kind. It reads only the catalogue, so it needs
-/// no rights. `{tables}` stands for Yunling's tables.
-const MISSING: &str = "
+/// Selects the entries of the lists in [`UnmetPrerequisites`], each with its kind. It reads only
+/// the catalogue, so it needs no privileges. `{tables}` is replaced with Yunling's tables.
+const UNMET_SQL: &str = "
 WITH me AS (SELECT quote_ident(current_user) AS role),
 ours AS (
     SELECT c.oid, c.relname, c.relowner, n.nspname
@@ -46,9 +46,9 @@ JOIN pg_class s ON s.oid = d.objid AND d.classid = 'pg_class'::regclass
 WHERE CASE WHEN s.relkind = 'S' THEN NOT has_sequence_privilege(s.oid, 'USAGE, UPDATE') ELSE false END
 ORDER BY 1, 2";
 
-/// What a database lacks. SQLite lacks nothing.
+/// The prerequisites that a database does not meet. Always empty on SQLite.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Unmet {
+pub struct UnmetPrerequisites {
     /// The database's encoding, if it is not UTF8.
     pub encoding: Option<String>,
     /// Statements that an administrator must run before this role can use the tables.
@@ -59,24 +59,26 @@ pub struct Unmet {
     pub other_owners: Vec<String>,
 }
 
-/// Checks the database and the connection's role. Changes nothing.
-///
-/// # Errors
-/// Those of a read.
-pub async fn check(connection: &impl ConnectionTrait) -> Result<Unmet, StoreError> {
+/// Checks the database and the connection's role, without changing anything.
+pub async fn check(connection: &impl ConnectionTrait) -> Result<UnmetPrerequisites, StoreError> {
     if connection.get_database_backend() != DbBackend::Postgres {
-        return Ok(Unmet::default());
+        return Ok(UnmetPrerequisites::default());
     }
-    let sql = MISSING.replace("{tables}", &format!("'{}'", TABLES.join("', '")));
+    let sql = UNMET_SQL.replace("{tables}", &format!("'{}'", TABLES.join("', '")));
     let rows: Vec<(String, String)> = backend::query(connection, &sql, Vec::new()).await?;
-    let of_kind = |kind: &str| -> Vec<String> {
+    let entries = |kind: &str| -> Vec<String> {
         rows.iter().filter(|row| row.0 == kind).map(|row| row.1.clone()).collect()
     };
-    let (to_run, to_migrate, other_owners) = (of_kind("run"), of_kind("migrate"), of_kind("owner"));
-    Ok(Unmet { encoding: wrong_encoding(connection).await?, to_run, to_migrate, other_owners })
+    let (to_run, to_migrate, other_owners) = (entries("run"), entries("migrate"), entries("owner"));
+    Ok(UnmetPrerequisites {
+        encoding: wrong_encoding(connection).await?,
+        to_run,
+        to_migrate,
+        other_owners,
+    })
 }
 
-/// The database's encoding, if it is not UTF8.
+/// Returns the database's encoding if it is not UTF8.
 pub(crate) async fn wrong_encoding(
     connection: &impl ConnectionTrait,
 ) -> Result<Option<String>, StoreError> {
@@ -88,7 +90,7 @@ pub(crate) async fn wrong_encoding(
     Ok(rows.into_iter().map(|(encoding,)| encoding).find(|encoding| encoding != "UTF8"))
 }
 
-/// What to do after a migration failed, if the role lacks rights or the database extensions.
+/// Suggests a fix for a failed migration if privileges or extensions are missing.
 pub async fn advice(connection: &impl ConnectionTrait) -> Option<String> {
     let unmet = check(connection).await.ok()?;
     if !unmet.other_owners.is_empty() {

@@ -21,7 +21,7 @@ impl Reconnects {
         self.0.send_replace(Some(Instant::now()));
     }
 
-    /// Whether a session of this age may be on another server than the writer's.
+    /// Whether a session of this age may be on a different server from the writer.
     pub(crate) fn is_stale(&self, age: Duration) -> bool {
         self.0.borrow().is_some_and(|at| at.elapsed() < age)
     }

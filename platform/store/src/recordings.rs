@@ -1,5 +1,5 @@
-//! Recordings of conversations: what there is, whose it is, and where its file lies. A row outlives
-//! its file, so that a link can say that the recording was deleted.
+//! Recording metadata: owner, state and file location. A row outlives its file, so that a link can
+//! report that the recording was deleted.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder,
     QuerySelect, sea_query::Expr,
@@ -11,23 +11,21 @@ use crate::{
     entity::recording::{ActiveModel, Column, Entity, Model},
 };
 
-/// How far a recording is. A row goes writing → ready → deleted, or writing → failed.
+/// The state of a recording: writing → ready → deleted, or writing → failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum RecordingState {
-    /// Its file grows.
     Writing,
-    /// Its file is complete and can be had.
+    /// The file is complete and can be downloaded.
     Ready,
-    /// There is no file of it.
+    /// No file was produced.
     Failed,
-    /// Its file was deleted.
     Deleted,
 }
 
 impl RecordingState {
     const ALL: [Self; 4] = [Self::Writing, Self::Ready, Self::Failed, Self::Deleted];
 
-    /// As stored and shown.
+    /// Returns the name used in the database and the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Writing => "writing",
@@ -38,92 +36,72 @@ impl RecordingState {
     }
 }
 
-/// Where a file lies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum RecordingPlace {
-    /// In the folder of the node that recorded it.
+pub enum RecordingLocation {
+    /// In the recording node's directory.
     Disk,
-    /// In the object store.
-    Objects,
+    ObjectStore,
 }
 
-impl RecordingPlace {
-    const ALL: [Self; 2] = [Self::Disk, Self::Objects];
+impl RecordingLocation {
+    const ALL: [Self; 2] = [Self::Disk, Self::ObjectStore];
 
-    /// As stored.
+    /// Returns the stored name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Disk => "disk",
-            Self::Objects => "objects",
+            Self::ObjectStore => "objects",
         }
     }
 }
 
-/// A recording that begins.
+/// A recording that is about to start.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRecording {
-    /// Its identifier.
     pub id: RecordingId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application of its conversation.
     pub application: ApplicationId,
-    /// What is recorded.
     pub conversation: ConversationId,
-    /// The node that records.
+    /// The recording node.
     pub node: String,
-    /// The file's name below the folder or the bucket's prefix: `{node}/{day}/{file}`.
+    /// The file's path under the directory or bucket prefix: `{node}/{day}/{file}`.
     pub key: String,
-    /// When it begins.
     pub created_at: Micros,
 }
 
-/// A stored recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recording {
-    /// As it began.
-    pub begun: NewRecording,
-    /// How far it is.
+    /// The fields set when the recording started.
+    pub initial: NewRecording,
     pub state: RecordingState,
-    /// Where its file lies.
-    pub place: RecordingPlace,
-    /// When it became complete.
+    pub location: RecordingLocation,
     pub ready_at: Option<Micros>,
-    /// When its file was deleted.
     pub deleted_at: Option<Micros>,
-    /// Its length.
     pub duration_ms: u64,
-    /// The file's length.
-    pub octets: u64,
-    /// What could not be written in time, and is silent in it.
+    pub bytes: u64,
+    /// Audio that could not be written in time and is silent in the file.
     pub lost_ms: u64,
-    /// Why there is no file, or an incomplete one.
+    /// Why the file is missing or incomplete.
     pub failure: Option<String>,
 }
 
-/// What became of a recording.
+/// The result of a recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordingEnd {
-    /// When.
     pub at: Micros,
-    /// Its length.
     pub duration_ms: u64,
-    /// The file's length; 0 where there is none, and then the recording has failed.
-    pub octets: u64,
-    /// What could not be written in time.
+    /// The file size. 0 means that there is no file and the recording failed.
+    pub bytes: u64,
+    /// Audio that could not be written in time.
     pub lost_ms: u64,
-    /// What went wrong.
     pub failure: Option<String>,
 }
 
-/// Which recordings a list shows. Conditions are joined by "and".
+/// A filter for listing recordings. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct RecordingFilter {
-    /// Of this application.
     pub application: Option<ApplicationId>,
-    /// Of this conversation.
     pub conversation: Option<ConversationId>,
-    /// Begun in this range.
     pub created: TimeRange,
 }
 
@@ -131,13 +109,14 @@ impl TryFrom<Model> for Recording {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let undecodable = |what: String| StoreError::Undecodable { table: "recording", what };
+        let undecodable = |detail: String| StoreError::Undecodable { table: "recording", detail };
         let state = RecordingState::ALL.into_iter().find(|state| state.as_str() == row.state);
-        let place = RecordingPlace::ALL.into_iter().find(|place| place.as_str() == row.place);
+        let location =
+            RecordingLocation::ALL.into_iter().find(|location| location.as_str() == row.place);
         Ok(Self {
             state: state.ok_or_else(|| undecodable(format!("the state {:?}", row.state)))?,
-            place: place.ok_or_else(|| undecodable(format!("the place {:?}", row.place)))?,
-            begun: NewRecording {
+            location: location.ok_or_else(|| undecodable(format!("the place {:?}", row.place)))?,
+            initial: NewRecording {
                 id: RecordingId::new(row.id),
                 account: AccountId::new(row.account),
                 application: ApplicationId::new(row.application),
@@ -149,25 +128,25 @@ impl TryFrom<Model> for Recording {
             ready_at: row.ready_at.map(Micros),
             deleted_at: row.deleted_at.map(Micros),
             duration_ms: row.duration_ms.unsigned_abs(),
-            octets: row.octets.unsigned_abs(),
+            bytes: row.octets.unsigned_abs(),
             lost_ms: row.lost_ms.unsigned_abs(),
             failure: row.failure,
         })
     }
 }
 
-fn read_all(rows: Vec<Model>) -> Result<Vec<Recording>, StoreError> {
+fn from_rows(rows: Vec<Model>) -> Result<Vec<Recording>, StoreError> {
     rows.into_iter().map(Recording::try_from).collect()
 }
 
-fn whole(value: u64) -> i64 {
+fn saturating_i64(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }
 
-/// Notes that a recording is about to begin.
+/// Stores a recording that is about to start.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn insert(tx: &impl ConnectionTrait, new: &NewRecording) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: Set(new.id.to_string()),
@@ -176,7 +155,7 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRecording) -> Result<(),
         conversation_id: Set(new.conversation.to_string()),
         node: Set(new.node.clone()),
         state: Set(RecordingState::Writing.as_str().to_owned()),
-        place: Set(RecordingPlace::Disk.as_str().to_owned()),
+        place: Set(RecordingLocation::Disk.as_str().to_owned()),
         key: Set(new.key.clone()),
         created_at: Set(new.created_at.0),
         ready_at: Set(None),
@@ -191,9 +170,6 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRecording) -> Result<(),
 }
 
 /// Deletes the row of a recording that never started.
-///
-/// # Errors
-/// The write failed.
 pub async fn discard(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -208,23 +184,20 @@ pub async fn discard(
     Ok(())
 }
 
-/// Notes what became of a recording. Gives false, and changes nothing, where it was noted already.
-///
-/// # Errors
-/// Those of a write.
+/// Stores a recording's result. Returns false, changing nothing, if it already has one.
 pub async fn end(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
     end: &RecordingEnd,
 ) -> Result<bool, StoreError> {
-    let state = if end.octets > 0 { RecordingState::Ready } else { RecordingState::Failed };
+    let state = if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed };
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(state.as_str()))
         .col_expr(Column::ReadyAt, Expr::value(Some(end.at.0)))
-        .col_expr(Column::DurationMs, Expr::value(whole(end.duration_ms)))
-        .col_expr(Column::Octets, Expr::value(whole(end.octets)))
-        .col_expr(Column::LostMs, Expr::value(whole(end.lost_ms)))
+        .col_expr(Column::DurationMs, Expr::value(saturating_i64(end.duration_ms)))
+        .col_expr(Column::Octets, Expr::value(saturating_i64(end.bytes)))
+        .col_expr(Column::LostMs, Expr::value(saturating_i64(end.lost_ms)))
         .col_expr(Column::Failure, Expr::value(end.failure.clone()))
         .filter(Column::Id.eq(id.as_str()))
         .filter(Column::Account.eq(account.as_str()))
@@ -234,10 +207,7 @@ pub async fn end(
     Ok(changed.rows_affected == 1)
 }
 
-/// Notes that a recording's file is deleted. Gives false where it was not to be had any more.
-///
-/// # Errors
-/// Those of a write.
+/// Marks a recording as deleted. Returns false if it was not in the ready state.
 pub async fn mark_deleted(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -255,44 +225,39 @@ pub async fn mark_deleted(
     Ok(changed.rows_affected == 1)
 }
 
-/// Notes that the file of a recording that lay on a node's disk is not there any more, and how that
-/// was found. Gives false, and changes nothing, where it was moved or deleted meanwhile.
-///
-/// # Errors
-/// Those of a write.
+/// Marks a recording as deleted because its file is missing from the node's disk; `reason`
+/// describes how this was detected. Returns false, changing nothing, if it has since been moved or
+/// deleted.
 pub async fn mark_missing(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
     now: Micros,
-    found: &str,
+    reason: &str,
 ) -> Result<bool, StoreError> {
     let changed = Entity::update_many()
         .col_expr(Column::State, Expr::value(RecordingState::Deleted.as_str()))
         .col_expr(Column::DeletedAt, Expr::value(Some(now.0)))
-        .col_expr(Column::Failure, Expr::value(Some(found)))
+        .col_expr(Column::Failure, Expr::value(Some(reason)))
         .filter(Column::Id.eq(id.as_str()))
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::State.eq(RecordingState::Ready.as_str()))
-        .filter(Column::Place.eq(RecordingPlace::Disk.as_str()))
+        .filter(Column::Place.eq(RecordingLocation::Disk.as_str()))
         .exec(tx)
         .await?;
     Ok(changed.rows_affected == 1)
 }
 
-/// Notes where a recording's file lies now. Gives false, and changes nothing, where it is not to be
-/// had any more: then nobody asks for the file again.
-///
-/// # Errors
-/// Those of a write.
+/// Updates the file's location. Returns false, changing nothing, if the recording is not in the
+/// ready state, in which case the file is not needed.
 pub async fn mark_moved(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
-    place: RecordingPlace,
+    location: RecordingLocation,
 ) -> Result<bool, StoreError> {
     let changed = Entity::update_many()
-        .col_expr(Column::Place, Expr::value(place.as_str()))
+        .col_expr(Column::Place, Expr::value(location.as_str()))
         .filter(Column::Id.eq(id.as_str()))
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::State.eq(RecordingState::Ready.as_str()))
@@ -301,10 +266,6 @@ pub async fn mark_moved(
     Ok(changed.rows_affected == 1)
 }
 
-/// The account's recording of that identifier.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -318,11 +279,8 @@ pub async fn get(
         .transpose()
 }
 
-/// The recording of the account's conversation.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_conversation(
+/// Returns a conversation's first recording.
+pub async fn for_conversation(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
@@ -338,11 +296,8 @@ pub async fn of_conversation(
         .transpose()
 }
 
-/// The recordings of those of the account's conversations that have any, oldest first.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_conversations(
+/// Returns the recordings of these conversations, oldest first.
+pub async fn for_conversations(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversations: &[ConversationId],
@@ -351,7 +306,7 @@ pub async fn of_conversations(
         return Ok(Vec::new());
     }
     let rows = Entity::find()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             Column::ConversationId,
             conversations.iter().map(ConversationId::as_str),
             Column::Account,
@@ -364,10 +319,7 @@ pub async fn of_conversations(
     rows.into_iter().map(Recording::try_from).collect()
 }
 
-/// The account's recordings, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's recordings, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -384,26 +336,23 @@ pub async fn list(
         find = find.filter(Column::ConversationId.eq(conversation.as_str()));
     }
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
-    Ok(Page::cut(read_all(rows)?, page, |row| Cursor {
-        at: row.begun.created_at,
-        id: row.begun.id.to_string(),
+    Ok(Page::from_rows(from_rows(rows)?, page, |row| Cursor {
+        at: row.initial.created_at,
+        id: row.initial.id.to_string(),
     }))
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{
         AccountId, ApplicationId, Column, ColumnTrait, ConnectionTrait, Entity, EntityTrait,
-        Micros, QueryFilter, QueryOrder, QuerySelect, Recording, RecordingId, RecordingPlace,
-        RecordingState, StoreError, read_all,
+        Micros, QueryFilter, QueryOrder, QuerySelect, Recording, RecordingId, RecordingLocation,
+        RecordingState, StoreError, from_rows,
     };
     use sea_orm::Select;
     use sea_orm::sea_query::ExprTrait as _;
 
-    /// The recording that a signed link names: the signature stands for the tenant.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the recording named by a signed link, whose signature replaces the account check.
     pub async fn get(
         connection: &impl ConnectionTrait,
         id: &RecordingId,
@@ -412,10 +361,7 @@ pub mod platform_side {
         row.map(Recording::try_from).transpose()
     }
 
-    /// Recordings of a node that it was writing.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the node's recordings that are still in the writing state.
     pub async fn unfinished(
         connection: &impl ConnectionTrait,
         node: &str,
@@ -426,34 +372,30 @@ pub mod platform_side {
             .order_by_asc(Column::CreatedAt)
             .all(connection)
             .await?;
-        read_all(rows)
+        from_rows(rows)
     }
 
-    /// Complete recordings that lie on a node's disk, after the one that was seen last, the oldest
-    /// first.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the ready recordings on a node's disk, oldest first, starting after `after`.
     pub async fn on_disk(
         connection: &impl ConnectionTrait,
         node: &str,
-        seen: Option<(Micros, &RecordingId)>,
+        after: Option<(Micros, &RecordingId)>,
         limit: u64,
     ) -> Result<Vec<Recording>, StoreError> {
         let find = Entity::find()
             .filter(Column::State.eq(RecordingState::Ready.as_str()))
-            .filter(Column::Place.eq(RecordingPlace::Disk.as_str()))
+            .filter(Column::Place.eq(RecordingLocation::Disk.as_str()))
             .filter(Column::Node.eq(node));
-        page(connection, find, seen, limit).await
+        page(connection, find, after, limit).await
     }
 
     async fn page(
         connection: &impl ConnectionTrait,
         mut find: Select<Entity>,
-        seen: Option<(Micros, &RecordingId)>,
+        after: Option<(Micros, &RecordingId)>,
         limit: u64,
     ) -> Result<Vec<Recording>, StoreError> {
-        if let Some((at, id)) = seen {
+        if let Some((at, id)) = after {
             let later = Column::CreatedAt.gt(at.0);
             let same = Column::CreatedAt.eq(at.0).and(Column::Id.gt(id.as_str()));
             find = find.filter(later.or(same));
@@ -464,31 +406,28 @@ pub mod platform_side {
             .limit(limit)
             .all(connection)
             .await?;
-        read_all(rows)
+        from_rows(rows)
     }
 
-    /// Complete recordings in a place that began before an instant, of one application or of all, after
-    /// the one that was seen last, the oldest first.
-    ///
-    /// # Errors
-    /// Those of a read.
-    pub async fn begun_before(
+    /// Returns the ready recordings in `location` that started before `before`, for one application
+    /// or for all. They are listed oldest first, starting after `after`.
+    pub async fn created_before(
         connection: &impl ConnectionTrait,
-        place: RecordingPlace,
-        of: Option<(&AccountId, &ApplicationId)>,
+        location: RecordingLocation,
+        owner: Option<(&AccountId, &ApplicationId)>,
         before: Micros,
-        seen: Option<(Micros, &RecordingId)>,
+        after: Option<(Micros, &RecordingId)>,
         limit: u64,
     ) -> Result<Vec<Recording>, StoreError> {
         let mut find = Entity::find()
             .filter(Column::State.eq(RecordingState::Ready.as_str()))
-            .filter(Column::Place.eq(place.as_str()))
+            .filter(Column::Place.eq(location.as_str()))
             .filter(Column::CreatedAt.lt(before.0));
-        if let Some((account, application)) = of {
+        if let Some((account, application)) = owner {
             find = find
                 .filter(Column::Account.eq(account.as_str()))
                 .filter(Column::Application.eq(application.as_str()));
         }
-        page(connection, find, seen, limit).await
+        page(connection, find, after, limit).await
     }
 }

@@ -1,4 +1,4 @@
-//! Requests that were accepted.
+//! Accepted call requests.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter,
     QueryOrder, QuerySelect, QueryTrait, sea_query::Expr,
@@ -14,58 +14,50 @@ use crate::{
     },
 };
 
-/// A request as it is accepted.
+/// A request at the time it is accepted.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewRequest {
-    /// Its `requestid`.
+    /// The published `requestid`.
     pub id: RequestId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// What was asked for.
     pub kind: RequestKind,
-    /// What is to be done: a serialised `NoticeSpec`, for a click its `ClickSpec`, for a campaign its
-    /// `CampaignContents`.
+    /// A serialised `NoticeSpec`, a `ClickSpec` for click-to-call, or a `CampaignContents` for a
+    /// campaign.
     pub spec: Value,
-    /// The callee as the customer wrote it; empty for a batch, whose numbers are many.
+    /// The callee as the customer wrote it; empty for a batch.
     pub to_raw: String,
     /// The customer's own text, echoed in callbacks.
     pub userdata: Option<String>,
-    /// Callback addresses that override the application's.
+    /// Callback URLs that override the application's.
     pub urls: Value,
-    /// The line number to be shown, national form; absent: the account's first.
+    /// The caller ID in national form; `None` for the account's first number.
     pub from_number: Option<String>,
     /// The SoftVersion, echoed as `apiVersion`.
     pub api_version: String,
-    /// When it was accepted.
     pub created_at: Micros,
 }
 
-/// A stored request.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Request {
-    /// As it was accepted.
     pub accepted: NewRequest,
-    /// How far it is.
     pub state: RequestState,
 }
 
-/// How far a request is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum RequestState {
-    /// Accepted; its calls are queued, running or ended.
+    /// The request's calls are queued, running or ended.
     Accepted,
     /// A batch whose numbers are still being written.
     Expanding,
-    /// Withdrawn by the tenant or an operator.
+    /// Cancelled by the tenant or an operator.
     Cancelled,
-    /// Every number has its result.
+    /// Every number has a result.
     Finished,
 }
 
 impl RequestState {
-    /// As stored and shown.
+    /// Returns the name used in the database and the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Accepted => "accepted",
@@ -81,28 +73,24 @@ impl RequestState {
             .find(|state| state.as_str() == text)
             .ok_or_else(|| StoreError::Undecodable {
                 table: "request",
-                what: format!("the state {text:?}"),
+                detail: format!("the state {text:?}"),
             })
     }
 }
 
-/// Which requests a list shows.
 #[derive(Debug, Clone, Default)]
 pub struct RequestFilter {
-    /// Of this application.
     pub application: Option<ApplicationId>,
-    /// Of this kind.
     pub kind: Option<RequestKind>,
-    /// Accepted in this range.
     pub created: TimeRange,
 }
 
-/// Which part of the live requests is looked at.
+/// Selects a range of the live requests.
 #[derive(Debug, Clone, Default)]
 pub struct LiveWindow {
-    /// Those behind this one.
+    /// Only requests with a greater ID.
     pub after: Option<RequestId>,
-    /// Those that were accepted from then on.
+    /// Only requests accepted at or after this time.
     pub accepted_since: Option<Micros>,
 }
 
@@ -129,10 +117,10 @@ impl TryFrom<Model> for Request {
     }
 }
 
-/// Stores a request; a batch begins as [`RequestState::Expanding`].
+/// Stores a request. A batch starts as [`RequestState::Expanding`].
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn insert(tx: &impl ConnectionTrait, new: &NewRequest) -> Result<(), StoreError> {
     let state = match new.kind {
         RequestKind::Batch => RequestState::Expanding,
@@ -163,8 +151,10 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRequest) -> Result<(), S
     Ok(())
 }
 
+/// Sets a request's state.
+///
 /// # Errors
-/// [`StoreError::NotFound`] where the account has no such request.
+/// [`StoreError::NotFound`] if the account has no such request.
 pub async fn set_state(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -181,9 +171,6 @@ pub async fn set_state(
 }
 
 /// Marks requests as finished.
-///
-/// # Errors
-/// Those of a write.
 pub async fn finish_all(
     tx: &impl ConnectionTrait,
     requests: &[(&AccountId, &RequestId)],
@@ -197,10 +184,6 @@ pub async fn finish_all(
     backend::update_from::<String, 2>(tx, "new_id, new_account", rows, update).await.map(drop)
 }
 
-/// The account's request of that identifier.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -214,11 +197,8 @@ pub async fn get(
         .transpose()
 }
 
-/// Those of the account's requests, in no order.
-///
-/// # Errors
-/// Those of a read.
-pub async fn these(
+/// Returns the account's requests with these IDs, unordered.
+pub async fn get_many(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     ids: &[RequestId],
@@ -227,7 +207,7 @@ pub async fn these(
         return Ok(Vec::new());
     }
     let rows = Entity::find()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             Column::Id,
             ids.iter().map(RequestId::as_str),
             Column::Account,
@@ -238,10 +218,7 @@ pub async fn these(
     rows.into_iter().map(Request::try_from).collect()
 }
 
-/// The customer's own text of those of the account's requests that have one.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the user data of these requests, skipping those without any.
 pub async fn user_data(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -253,7 +230,7 @@ pub async fn user_data(
     let rows: Vec<(String, Option<String>)> = Entity::find()
         .select_only()
         .columns([Column::Id, Column::Userdata])
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             Column::Id,
             ids.iter().map(RequestId::as_str),
             Column::Account,
@@ -265,10 +242,7 @@ pub async fn user_data(
     Ok(rows.into_iter().filter_map(|(id, text)| Some((RequestId::new(id), text?))).collect())
 }
 
-/// The account's requests, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's requests, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -286,52 +260,49 @@ pub async fn list(
     }
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Request::try_from).collect::<Result<Vec<_>, _>>()?;
-    Ok(Page::cut(rows, page, |row| Cursor {
+    Ok(Page::from_rows(rows, page, |row| Cursor {
         at: row.accepted.created_at,
         id: row.accepted.id.to_string(),
     }))
 }
 
-/// At most `limit` of the application's requests, by identifier, of which a call waits, runs or is
-/// still to be written.
-///
-/// # Errors
-/// Those of a read.
-pub async fn live(
+/// Returns up to `limit` of the application's requests that have a queued, running or not yet
+/// created call, ordered by ID.
+pub async fn list_live(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     application: &ApplicationId,
     window: &LiveWindow,
     limit: u64,
 ) -> Result<Vec<Request>, StoreError> {
-    let of_live_calls = attempt::Entity::find()
+    let live_call_requests = attempt::Entity::find()
         .select_only()
         .column(attempt::Column::RequestId)
         .filter(attempt::Column::Account.eq(account.as_str()))
         .filter(attempt::Column::Application.eq(application.as_str()))
-        // The conditions of two partial indexes, word for word: ended rows are many.
+        // Must match the conditions of two partial indexes exactly, to skip the many ended rows.
         .filter(Expr::cust("(state = 0 OR state IN (1, 2, 3))"));
-    // A batch's numbers are rows of its own until they are queued.
-    let of_live_batches = batch::Entity::find()
+    // A batch's numbers have no attempts until they are queued.
+    let live_batches = batch::Entity::find()
         .select_only()
         .column(batch::Column::RequestId)
         .filter(batch::Column::Account.eq(account.as_str()))
         .filter(Expr::cust("finished_at IS NULL"));
     // A campaign's contents are chosen long before its first call.
-    let of_live_campaigns = campaign::Entity::find()
+    let live_campaigns = campaign::Entity::find()
         .select_only()
         .column(campaign::Column::RequestId)
         .filter(campaign::Column::Account.eq(account.as_str()))
         .filter(Expr::cust("finished_at IS NULL"));
-    let live = Condition::any()
+    let list_live = Condition::any()
         .add(Column::State.eq(RequestState::Expanding.as_str()))
-        .add(Column::Id.in_subquery(of_live_batches.into_query()))
-        .add(Column::Id.in_subquery(of_live_campaigns.into_query()))
-        .add(Column::Id.in_subquery(of_live_calls.into_query()));
+        .add(Column::Id.in_subquery(live_batches.into_query()))
+        .add(Column::Id.in_subquery(live_campaigns.into_query()))
+        .add(Column::Id.in_subquery(live_call_requests.into_query()));
     let mut find = Entity::find()
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::Application.eq(application.as_str()))
-        .filter(live);
+        .filter(list_live);
     if let Some(after) = &window.after {
         find = find.filter(Column::Id.gt(after.as_str()));
     }
@@ -342,23 +313,20 @@ pub async fn live(
     rows.into_iter().map(Request::try_from).collect()
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{ConnectionTrait, Entity, Request, RequestId, StoreError};
     use sea_orm::EntityTrait;
 
-    use crate::backend::in_time;
+    use crate::backend::with_read_timeout;
 
-    /// The request that an attempt belongs to.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the request of an attempt, from any account.
     pub async fn get(
         connection: &impl ConnectionTrait,
         id: &RequestId,
     ) -> Result<Option<Request>, StoreError> {
         let find = Entity::find_by_id(id.as_str());
-        let row = in_time(async { Ok(find.one(connection).await?) }).await?;
+        let row = with_read_timeout(async { Ok(find.one(connection).await?) }).await?;
         row.map(Request::try_from).transpose()
     }
 }

@@ -1,5 +1,5 @@
-//! Configuration documents. Every change moves `config_version`, from which the Directory learns
-//! that it is to be rebuilt.
+//! Configuration documents. Every change bumps `config_version`, which triggers a rebuild of the
+//! Directory.
 use sea_orm::{
     ActiveValue::Set,
     ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait as _, QueryFilter, QueryOrder,
@@ -11,7 +11,7 @@ use yunling_domain::Micros;
 
 use crate::{
     Cursor, Page, PageRequest, StoreError,
-    backend::in_time,
+    backend::with_read_timeout,
     centre::flow_versions,
     entity::{
         meta,
@@ -19,41 +19,33 @@ use crate::{
     },
 };
 
-/// A document with its history. Secrets in it are hashed or sealed before they come here.
+/// A stored configuration document. Its secrets are hashed or sealed before they reach the store.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Resource {
-    /// What it describes: `trunk`, `account`, `application`…
+    /// The resource type: `trunk`, `account`, `application`…
     pub kind: String,
-    /// The account that it belongs to; empty for the platform's own.
+    /// Empty for a platform-wide resource.
     pub account_sid: String,
-    /// Its name within the account and kind.
+    /// The name, unique within the account and kind.
     pub key: String,
-    /// The document.
     pub doc: Value,
-    /// What `apply` wrote last; absent where it never did.
+    /// The document that `apply` last wrote, if any.
     pub applied: Option<Value>,
-    /// Who manages it: a named file set, or the console.
+    /// The resource's manager: a named file set, or the console.
     pub owner: String,
-    /// 1, then one more with every change.
+    /// Starts at 1 and increases with every change.
     pub version: i64,
-    /// The last change.
     pub updated_at: Micros,
 }
 
-/// A document to be written.
+/// A document to write. See [`Resource`] for the fields.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewResource {
-    /// As [`Resource::kind`].
     pub kind: String,
-    /// As [`Resource::account_sid`].
     pub account_sid: String,
-    /// As [`Resource::key`].
     pub key: String,
-    /// As [`Resource::doc`].
     pub doc: Value,
-    /// As [`Resource::applied`].
     pub applied: Option<Value>,
-    /// As [`Resource::owner`].
     pub owner: String,
 }
 
@@ -72,32 +64,23 @@ impl From<Model> for Resource {
     }
 }
 
-/// The version of the whole configuration. Read it before [`load_all`]: a change in between is
-/// then seen as one more rebuild and never missed.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the version of the whole configuration. Read it before [`load_all`], so that a change in
+/// between causes an extra rebuild and is never missed.
 pub async fn config_version(connection: &impl ConnectionTrait) -> Result<i64, StoreError> {
     let find = meta::Entity::find_by_id("config_version");
-    let row = in_time(async { Ok(find.one(connection).await?) }).await?;
+    let row = with_read_timeout(async { Ok(find.one(connection).await?) }).await?;
     row.map(|row| row.value)
         .ok_or_else(|| StoreError::Schema("meta has no config_version".to_owned()))
 }
 
-/// The configuration's version, locked until the transaction ends: two nodes cannot both commit a
-/// change that was checked against the same version.
-///
-/// # Errors
-/// Those of a write.
+/// Returns the configuration's version and locks it until the transaction ends, so that two nodes
+/// cannot both commit changes validated against the same version.
 pub async fn lock_config_version(tx: &impl ConnectionTrait) -> Result<i64, StoreError> {
     tx.execute_unprepared("UPDATE meta SET value = value WHERE key = 'config_version'").await?;
     config_version(tx).await
 }
 
-/// Every document, by kind, account and key.
-///
-/// # Errors
-/// Those of a read.
+/// Loads every document, ordered by kind, account and key.
 pub async fn load_all(connection: &impl ConnectionTrait) -> Result<Vec<Resource>, StoreError> {
     let rows = Entity::find()
         .order_by_asc(Column::Kind)
@@ -108,10 +91,6 @@ pub async fn load_all(connection: &impl ConnectionTrait) -> Result<Vec<Resource>
     Ok(rows.into_iter().map(Resource::from).collect())
 }
 
-/// One document.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     kind: &str,
@@ -124,11 +103,8 @@ pub async fn get(
     Ok(row.map(Resource::from))
 }
 
-/// The documents of one kind and account that have one of these keys, in no order.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_keys(
+/// Returns an account's documents of one kind with these keys, unordered.
+pub async fn get_many(
     connection: &impl ConnectionTrait,
     kind: &str,
     account_sid: &str,
@@ -143,11 +119,8 @@ pub async fn of_keys(
     Ok(rows.into_iter().map(Resource::from).collect())
 }
 
-/// The documents of one kind that an account has, by key.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_account(
+/// Returns an account's documents of one kind, ordered by key.
+pub async fn list_for_account(
     connection: &impl ConnectionTrait,
     kind: &str,
     account_sid: &str,
@@ -161,47 +134,38 @@ pub async fn of_account(
     Ok(rows.into_iter().map(Resource::from).collect())
 }
 
-/// How many documents of one kind an account has.
-///
-/// # Errors
-/// Those of a read.
+/// Counts an account's documents of one kind.
 pub async fn count(
     connection: &impl ConnectionTrait,
     kind: &str,
     account_sid: &str,
 ) -> Result<u64, StoreError> {
-    let of_kind = Entity::find().filter(Column::Kind.eq(kind));
-    Ok(of_kind.filter(Column::AccountSid.eq(account_sid)).count(connection).await?)
+    let query = Entity::find().filter(Column::Kind.eq(kind));
+    Ok(query.filter(Column::AccountSid.eq(account_sid)).count(connection).await?)
 }
 
-/// One page of the documents of one kind and account, by key. What comes or goes in between moves
-/// nothing else.
-///
-/// # Errors
-/// Those of a read.
+/// Returns a page of an account's documents of one kind, ordered by key. Inserts and deletes
+/// between pages do not shift other rows.
 pub async fn page(
     connection: &impl ConnectionTrait,
     kind: &str,
     account_sid: &str,
     page: &PageRequest,
 ) -> Result<Page<Resource>, StoreError> {
-    let of_account = Entity::find().filter(Column::AccountSid.eq(account_sid));
-    page_of(connection, of_account, kind, page).await
+    let query = Entity::find().filter(Column::AccountSid.eq(account_sid));
+    fetch_page(connection, query, kind, page).await
 }
 
-/// The same of all accounts, for whoever runs the platform.
-///
-/// # Errors
-/// Those of a read.
+/// Like [`page`], across all accounts. For platform operators.
 pub async fn page_of_all_accounts(
     connection: &impl ConnectionTrait,
     kind: &str,
     page: &PageRequest,
 ) -> Result<Page<Resource>, StoreError> {
-    page_of(connection, Entity::find(), kind, page).await
+    fetch_page(connection, Entity::find(), kind, page).await
 }
 
-async fn page_of(
+async fn fetch_page(
     connection: &impl ConnectionTrait,
     rows: Select<Entity>,
     kind: &str,
@@ -213,14 +177,11 @@ async fn page_of(
     }
     let rows = rows.order_by_asc(Column::Key).limit(page.rows() + 1).all(connection).await?;
     let rows = rows.into_iter().map(Resource::from).collect();
-    Ok(Page::cut(rows, page, |row: &Resource| Cursor { at: Micros(0), id: row.key.clone() }))
+    Ok(Page::from_rows(rows, page, |row: &Resource| Cursor { at: Micros(0), id: row.key.clone() }))
 }
 
-/// Every document of one kind, of all accounts, in no order.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_kind(
+/// Returns all accounts' documents of one kind, unordered.
+pub async fn list_by_kind(
     connection: &impl ConnectionTrait,
     kind: &str,
 ) -> Result<Vec<Resource>, StoreError> {
@@ -228,19 +189,19 @@ pub async fn of_kind(
     Ok(rows.into_iter().map(Resource::from).collect())
 }
 
-/// Writes a document and gives its new version. With `expected`, only where the stored version is
-/// that one (0: not stored).
+/// Writes a document and returns its new version.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where it is another version.
+/// [`StoreError::Conflict`] if `expected` is set and differs from the stored version (0 if not
+/// stored).
 pub async fn upsert(
     tx: &impl ConnectionTrait,
     new: &NewResource,
     expected: Option<i64>,
     now: Micros,
 ) -> Result<i64, StoreError> {
-    // First, because this row is what changes of the configuration wait for each other on.
-    moved(tx).await?;
+    // Bump first, because this row's lock serialises configuration changes.
+    bump_config_version(tx).await?;
     let stored = get(tx, &new.kind, &new.account_sid, &new.key).await?;
     let version = stored.map_or(0, |resource| resource.version);
     if expected.is_some_and(|expected| expected != version) {
@@ -275,10 +236,7 @@ pub async fn upsert(
     Ok(version + 1)
 }
 
-/// Deletes a document; false where there was none.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes a document. Returns false if it did not exist.
 pub async fn delete(
     tx: &impl ConnectionTrait,
     kind: &str,
@@ -297,16 +255,13 @@ pub async fn delete(
     if kind == flow_versions::KIND {
         flow_versions::delete(tx, account_sid, key).await?;
     }
-    moved(tx).await?;
+    bump_config_version(tx).await?;
     Ok(true)
 }
 
-/// Moves `config_version` by hand, where something else that the Directory holds was changed (a
-/// credential).
-///
-/// # Errors
-/// Those of a write.
-pub async fn moved(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
+/// Bumps `config_version`. Call this directly after changing other data that the Directory holds,
+/// such as a credential.
+pub async fn bump_config_version(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
     meta::Entity::update_many()
         .col_expr(meta::Column::Value, Expr::cust("value + 1"))
         .filter(meta::Column::Key.eq("config_version"))

@@ -1,5 +1,5 @@
-//! What stands where a backup is to be restored on PostgreSQL, by plain SQL: the schema there may be
-//! of any release, or half of one.
+//! Inspects and prepares the PostgreSQL target of a restore. It uses plain SQL, because the schema
+//! there may be from any release, or incomplete.
 use sea_orm::{DbBackend, QueryTrait};
 use sqlx::{ConnectOptions, Connection, PgConnection};
 use yunling_domain::{Micros, NodeNumber};
@@ -24,29 +24,30 @@ pub const TABLES: &[&str] = &[
     "visit_share", "voicemail",
 ];
 
-/// The comment on each of [`TABLES`], by which a restore recognises those of a later release.
+/// The SQL comment on each of [`TABLES`], which lets a restore recognise the tables of a later
+/// release.
 pub(crate) const TABLE_COMMENT: &str = "Managed by Yunling";
 
-/// What is there.
+/// The existing contents of the target database.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupancy {
     /// Whether any of Yunling's tables exists.
     pub has_tables: bool,
-    /// The numbers of the nodes whose lease holds.
+    /// The numbers of the nodes with an unexpired lease.
     pub live_nodes: Vec<String>,
 }
 
-/// Looks at a database.
+/// Checks a database for Yunling's tables and live nodes.
 ///
 /// # Errors
-/// [`StoreError::Configuration`], or what stands between us and the server.
-pub async fn look(url: &str, now: Micros) -> Result<Occupancy, StoreError> {
+/// [`StoreError::Configuration`], or a connection error.
+pub async fn inspect(url: &str, now: Micros) -> Result<Occupancy, StoreError> {
     let mut connection = connect(url).await?;
-    let found = occupancy(&mut connection, now).await;
+    let result = occupancy(&mut connection, now).await;
     let closed = connection.close().await;
-    let found = found.map_err(|error| StoreError::from_sqlx(&error))?;
+    let result = result.map_err(|error| StoreError::from_sqlx(&error))?;
     closed.map_err(|error| StoreError::from_sqlx(&error))?;
-    Ok(found)
+    Ok(result)
 }
 
 async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupancy, sqlx::Error> {
@@ -69,7 +70,8 @@ async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupan
     Ok(Occupancy { has_tables: !tables.is_empty(), live_nodes })
 }
 
-/// SQL that drops Yunling's objects. It fails if another object, such as a view, depends on a table.
+/// Returns SQL that drops Yunling's objects. It fails if another object, such as a view, depends on
+/// a table.
 pub fn clear_sql() -> String {
     let tables = TABLES.join(",");
     format!(
@@ -84,9 +86,9 @@ pub fn clear_sql() -> String {
     )
 }
 
-/// SQL to run after loading a dump: it forgets the nodes' leases and, with `hold`, does what
-/// [`backup::hold_queued`] does. Its last row is `held|N`.
-pub fn settle_sql(hold: Option<(NodeNumber, Micros)>) -> String {
+/// Returns SQL to run after loading a dump. It deletes the node leases and, with `hold`, does the
+/// same as [`backup::hold_queued`]. Its last row is `held|N`.
+pub fn post_restore_sql(hold: Option<(NodeNumber, Micros)>) -> String {
     let held = match hold {
         Some((node, taken_at)) => {
             let update = backup::hold_queued_query(node, taken_at).build(DbBackend::Postgres);

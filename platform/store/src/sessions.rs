@@ -1,4 +1,4 @@
-//! Sessions of signed-in users. A refresh token comes here as its keyed hash only.
+//! Sessions of signed-in users. Only keyed hashes of refresh tokens are stored.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder,
     QuerySelect, Select, sea_query::Expr,
@@ -10,38 +10,30 @@ use crate::{
     entity::session::{ActiveModel, Column, Entity, Model},
 };
 
-/// So many of a user's oldest sessions end in one transaction.
-const ENDED_AT_ONCE: u64 = 500;
+const MAX_ENDED_PER_TRANSACTION: u64 = 500;
 
-/// A session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// Its key.
     pub id: String,
-    /// The account of its user; empty for the platform's operators.
+    /// Empty for platform operators.
     pub account: AccountId,
-    /// Its user.
     pub email: String,
-    /// The hash of the refresh token in force.
+    /// The hash of the current refresh token.
     pub token_hash: String,
-    /// The hash of the one before.
+    /// The hash of the previous refresh token.
     pub previous_hash: Option<String>,
-    /// When the user signed in.
     pub created_at: Micros,
-    /// When the token in force was given out.
+    /// When the current refresh token was issued.
     pub refreshed_at: Micros,
-    /// When the session ends by itself.
     pub expires_at: Micros,
-    /// When it was ended.
     pub ended_at: Option<Micros>,
-    /// From where the user signed in.
+    /// The address that the user signed in from.
     pub address: String,
-    /// With which program.
     pub user_agent: String,
 }
 
 impl Session {
-    /// Whether it can be gone on with.
+    /// Whether the session has neither ended nor expired.
     pub fn is_live(&self, now: Micros) -> bool {
         self.ended_at.is_none() && now < self.expires_at
     }
@@ -65,10 +57,7 @@ impl From<Model> for Session {
     }
 }
 
-/// Stores a session, and forgets those of everybody that ran out before it began.
-///
-/// # Errors
-/// Those of a write.
+/// Stores a session, and deletes all users' expired sessions.
 pub async fn insert(tx: &impl ConnectionTrait, new: &Session) -> Result<(), StoreError> {
     Entity::delete_many().filter(Column::ExpiresAt.lt(new.created_at.0)).exec(tx).await?;
     let row = ActiveModel {
@@ -88,11 +77,7 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &Session) -> Result<(), Stor
     Ok(())
 }
 
-/// Puts the next refresh token in the place of the one in force, unless somebody else did: then
-/// false.
-///
-/// # Errors
-/// Those of a write.
+/// Replaces the refresh token. Returns false if the session was rotated or ended concurrently.
 pub async fn rotate(
     tx: &impl ConnectionTrait,
     session: &Session,
@@ -114,21 +99,18 @@ pub async fn rotate(
     Ok(changed.rows_affected == 1)
 }
 
-/// The sessions of a user that can be gone on with, the newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists a user's live sessions, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,
     now: Micros,
 ) -> Result<Vec<Session>, StoreError> {
-    let rows = live_of(account, email, now).all(connection).await?;
+    let rows = select_live(account, email, now).all(connection).await?;
     Ok(rows.into_iter().map(Session::from).collect())
 }
 
-fn live_of(account: &AccountId, email: &str, now: Micros) -> Select<Entity> {
+fn select_live(account: &AccountId, email: &str, now: Micros) -> Select<Entity> {
     Entity::find()
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::Email.eq(email))
@@ -138,10 +120,7 @@ fn live_of(account: &AccountId, email: &str, now: Micros) -> Select<Entity> {
         .order_by_asc(Column::Id)
 }
 
-/// Ends a session of a user; false where there is none to end.
-///
-/// # Errors
-/// Those of a write.
+/// Ends a user's session. Returns false if it does not exist or has already ended.
 pub async fn end(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -160,41 +139,36 @@ pub async fn end(
     Ok(changed.rows_affected == 1)
 }
 
-/// Ends the sessions of a user, all but one where there is one to keep. Gives their keys.
-///
-/// # Errors
-/// Those of a write.
+/// Ends all of a user's sessions but `except`. Returns the IDs of those ended.
 pub async fn end_others(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,
-    kept: Option<&str>,
+    except: Option<&str>,
     now: Micros,
 ) -> Result<Vec<String>, StoreError> {
     let mut ended = Vec::new();
     for session in list(tx, account, email, now).await? {
-        if kept != Some(session.id.as_str()) && end(tx, account, email, &session.id, now).await? {
+        if except != Some(session.id.as_str()) && end(tx, account, email, &session.id, now).await? {
             ended.push(session.id);
         }
     }
     Ok(ended)
 }
 
-/// Ends a user's oldest sessions, so that at most so many are left. Gives their keys.
-///
-/// # Errors
-/// Those of a write.
+/// Ends a user's oldest sessions, leaving at most `max_sessions`. Returns the IDs of those ended.
 pub async fn end_oldest(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,
-    left: u64,
+    max_sessions: u64,
     now: Micros,
 ) -> Result<Vec<String>, StoreError> {
-    // SQLite knows no offset without a limit; what is beyond this one ends at the next call.
-    let beyond = live_of(account, email, now).offset(left).limit(ENDED_AT_ONCE);
+    // SQLite requires a limit with an offset. The next call ends any sessions beyond it.
+    let excess =
+        select_live(account, email, now).offset(max_sessions).limit(MAX_ENDED_PER_TRANSACTION);
     let mut ended = Vec::new();
-    for session in beyond.all(tx).await? {
+    for session in excess.all(tx).await? {
         if end(tx, account, email, &session.id, now).await? {
             ended.push(session.id);
         }
@@ -202,15 +176,12 @@ pub async fn end_oldest(
     Ok(ended)
 }
 
-/// What the platform needs before it knows whose a session is.
+/// Lookups made before the account is known.
 pub mod platform_side {
     use super::{ConnectionTrait, Entity, Session, StoreError};
     use sea_orm::EntityTrait;
 
-    /// A session, ended or not.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns a session, even if it has ended.
     pub async fn get(
         connection: &impl ConnectionTrait,
         id: &str,

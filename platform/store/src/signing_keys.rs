@@ -1,4 +1,4 @@
-//! The keys that access tokens of signed-in users are signed with. They come here sealed.
+//! Keys that sign users' access tokens, stored sealed.
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::Micros;
 
@@ -7,21 +7,16 @@ use crate::{
     entity::signing_key::{ActiveModel, Column, Entity},
 };
 
-/// A key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SigningKey {
-    /// Stands in the tokens.
+    /// The key ID that tokens carry.
     pub id: String,
-    /// The key itself, sealed.
+    /// The sealed key material.
     pub sealed: String,
-    /// When it was made.
     pub created_at: Micros,
 }
 
-/// Every key, in no order.
-///
-/// # Errors
-/// Those of a read.
+/// Loads all keys, unordered.
 pub async fn load(connection: &impl ConnectionTrait) -> Result<Vec<SigningKey>, StoreError> {
     let rows = Entity::find().all(connection).await?;
     let keys = rows.into_iter().map(|row| SigningKey {
@@ -32,10 +27,7 @@ pub async fn load(connection: &impl ConnectionTrait) -> Result<Vec<SigningKey>, 
     Ok(keys.collect())
 }
 
-/// Stores a key, and drops those that were made before `oldest`: no token of theirs holds any more.
-///
-/// # Errors
-/// Those of a write.
+/// Stores a key, and deletes those created before `oldest`, whose tokens have all expired.
 pub async fn insert(
     tx: &impl ConnectionTrait,
     key: &SigningKey,

@@ -1,4 +1,4 @@
-//! The SIP messages of conversations that are over, where they were kept.
+//! Stored SIP traces of ended conversations.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
     sea_query::OnConflict,
@@ -11,7 +11,7 @@ use crate::{
     entity::sip_trace::{ActiveModel, Column, Entity},
 };
 
-/// A trace, packed for its row.
+/// A compressed trace, ready to store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewSipTrace {
     conversation: ConversationId,
@@ -23,11 +23,11 @@ pub struct NewSipTrace {
 }
 
 impl NewSipTrace {
-    /// Packs a trace; nothing where it has no message. Costs some ten microseconds for ten
-    /// kilobytes: not to be done in the writer.
+    /// Compresses a trace, or returns `None` if it is empty. This takes tens of microseconds per 10
+    /// kB, so do not call it in the writer.
     ///
     /// # Errors
-    /// [`StoreError::Undecodable`] where it cannot be written as JSON.
+    /// [`StoreError::Undecodable`] if the trace cannot be serialised as JSON.
     pub fn pack(account: AccountId, trace: &SipTrace) -> Result<Option<Self>, StoreError> {
         let Some(first) = trace.messages.first() else { return Ok(None) };
         Ok(Some(Self {
@@ -35,7 +35,7 @@ impl NewSipTrace {
             account,
             started_at: first.at,
             messages: trace.messages.len(),
-            bytes: trace.messages.iter().map(SipMessage::bytes).sum(),
+            bytes: trace.messages.iter().map(SipMessage::memory_bytes).sum(),
             packed: deflated::pack("sip_trace", trace)?,
         }))
     }
@@ -52,26 +52,19 @@ impl NewSipTrace {
     }
 }
 
-/// Keeps traces. One of a conversation that has one already takes its place.
-///
-/// # Errors
-/// Those of a write.
-pub async fn keep(tx: &impl ConnectionTrait, traces: &[NewSipTrace]) -> Result<(), StoreError> {
+/// Stores traces, replacing any existing trace of the same conversation.
+pub async fn upsert(tx: &impl ConnectionTrait, traces: &[NewSipTrace]) -> Result<(), StoreError> {
     if traces.is_empty() {
         return Ok(());
     }
-    let again = OnConflict::column(Column::ConversationId)
+    let replace = OnConflict::column(Column::ConversationId)
         .update_columns([Column::StartedAt, Column::Messages, Column::Bytes, Column::Packed])
         .to_owned();
     let rows = traces.iter().map(NewSipTrace::row);
-    Entity::insert_many(rows).on_conflict(again).exec_without_returning(tx).await?;
+    Entity::insert_many(rows).on_conflict(replace).exec_without_returning(tx).await?;
     Ok(())
 }
 
-/// The trace of the account's conversation.
-///
-/// # Errors
-/// Those of a read.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -84,11 +77,7 @@ pub async fn get(
     row.map(|row| deflated::unpack("sip_trace", &row.packed)).transpose()
 }
 
-/// Whether the account's conversation has one.
-///
-/// # Errors
-/// Those of a read.
-pub async fn is_kept(
+pub async fn exists(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
@@ -100,14 +89,11 @@ pub async fn is_kept(
     Ok(rows > 0)
 }
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use super::{ConnectionTrait, Micros, StoreError};
 
-    /// Deletes traces that began before `before`, at most `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` traces that started before `before`. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

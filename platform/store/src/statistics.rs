@@ -1,12 +1,12 @@
-//! What SQLite's planner knows of the tables. Without it, it scans tables that it has an index for.
+//! Statistics for SQLite's query planner, which otherwise scans tables that have a suitable index.
 use sea_orm::{DatabaseConnection, DbBackend, FromQueryResult, Statement};
 
 use crate::StoreError;
 
-/// An index that had so many entries when it was looked at is not looked at again. The planner goes by
-/// proportions, and they hold from then on; but SQLite counts every entry, whatever its
-/// `analysis_limit` says, and nobody can write meanwhile: two minutes at ten million calls.
-const ENOUGH: i64 = 100_000;
+/// An index that was analysed with this many entries is not analysed again. The planner uses
+/// proportions, which are stable by then. SQLite counts every entry regardless of `analysis_limit`,
+/// and blocks writes meanwhile: two minutes at ten million calls.
+const STABLE_INDEX_ENTRIES: i64 = 100_000;
 
 #[derive(FromQueryResult)]
 struct Index {
@@ -19,43 +19,45 @@ struct Table {
     name: String,
 }
 
-/// The statements that refresh the statistics, each to be written for itself; none where the database sees
-/// to it by itself.
-///
-/// # Errors
-/// Those of a read.
-pub(crate) async fn refreshing(reader: &DatabaseConnection) -> Result<Vec<String>, StoreError> {
-    // PostgreSQL has its autovacuum.
+/// Returns the statements that refresh the statistics, each to be run as a separate write. Empty if
+/// the database maintains them itself.
+pub(crate) async fn refresh_statements(
+    reader: &DatabaseConnection,
+) -> Result<Vec<String>, StoreError> {
+    // PostgreSQL has autovacuum.
     if reader.get_database_backend() != DbBackend::Sqlite {
         return Ok(Vec::new());
     }
     let stored = "SELECT name FROM sqlite_master WHERE name = 'sqlite_stat1'";
     if read::<Table>(reader, stored).await?.is_empty() {
-        return Ok(vec![limited("ANALYZE")]);
+        return Ok(vec![with_analysis_limit("ANALYZE")]);
     }
-    // A row of statistics begins with how many entries the index had.
-    let little_known = format!(
+    // A statistics row starts with the index's entry count.
+    let small_indexes_sql = format!(
         "SELECT i.name, i.tbl_name FROM sqlite_master AS i \
          LEFT JOIN sqlite_stat1 AS s ON s.tbl = i.tbl_name AND s.idx = i.name \
-         WHERE i.type = 'index' AND (s.stat IS NULL OR CAST(s.stat AS INTEGER) < {ENOUGH})"
+         WHERE i.type = 'index' AND (s.stat IS NULL OR CAST(s.stat AS INTEGER) < {STABLE_INDEX_ENTRIES})"
     );
-    let mut indexes = read::<Index>(reader, &little_known).await?;
+    let mut indexes = read::<Index>(reader, &small_indexes_sql).await?;
     let mut tables: Vec<&str> = indexes.iter().map(|index| index.tbl_name.as_str()).collect();
     tables.sort_unstable();
     tables.dedup();
-    let filled = tables
+    let non_empty = tables
         .iter()
         .map(|table| format!("SELECT '{table}' AS name WHERE EXISTS (SELECT 1 FROM \"{table}\")"));
-    let filled = filled.collect::<Vec<_>>().join(" UNION ALL ");
-    if filled.is_empty() {
+    let non_empty = non_empty.collect::<Vec<_>>().join(" UNION ALL ");
+    if non_empty.is_empty() {
         return Ok(Vec::new());
     }
-    let filled = read::<Table>(reader, &filled).await?;
-    indexes.retain(|index| filled.iter().any(|table| table.name == index.tbl_name));
-    Ok(indexes.iter().map(|index| limited(&format!("ANALYZE \"{}\"", index.name))).collect())
+    let non_empty = read::<Table>(reader, &non_empty).await?;
+    indexes.retain(|index| non_empty.iter().any(|table| table.name == index.tbl_name));
+    Ok(indexes
+        .iter()
+        .map(|index| with_analysis_limit(&format!("ANALYZE \"{}\"", index.name)))
+        .collect())
 }
 
-fn limited(analyze: &str) -> String {
+fn with_analysis_limit(analyze: &str) -> String {
     format!("PRAGMA analysis_limit = 1000; {analyze}")
 }
 

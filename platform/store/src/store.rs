@@ -11,12 +11,13 @@ use tokio::sync::Mutex;
 use yunling_domain::Micros;
 
 use crate::{
-    Copies, Lane, Migrate, OpenOptions, SchemaState, StoreError, Writer, backup, migration,
-    open::{self, Place, SqlitePlace},
-    prerequisites::{self, Unmet},
+    Lane, Migrate, MigrationBackups, OpenOptions, SchemaState, StoreError, Writer, backup,
+    migration,
+    open::{self, DatabaseLocation, SqliteLocation},
+    prerequisites::{self, UnmetPrerequisites},
     primary::{self, Reconnects},
     statistics,
-    writer::{self, Queue, Tasks},
+    writer::{self, Queue, WriterTasks},
 };
 
 /// The open database. Cheap to clone.
@@ -29,49 +30,46 @@ struct Inner {
     reader: DatabaseConnection,
     writer: Writer,
     express: Writer,
-    tasks: Mutex<Vec<Tasks>>,
+    tasks: Mutex<Vec<WriterTasks>>,
     jobs: JobPool,
     reconnects: Reconnects,
-    /// The database's file, on SQLite.
+    /// The database file, on SQLite.
     file: Option<PathBuf>,
 }
 
-/// A pool that the job library may use for its own statements, beside the writer.
+/// A pool for the job library's own statements, which bypass the writer.
 #[derive(Debug, Clone)]
 pub enum JobPool {
-    /// On SQLite.
     Sqlite(SqlitePool),
-    /// On PostgreSQL.
     Postgres(PgPool),
 }
 
 impl Store {
-    /// Opens `sqlite://path` or `postgres://…`: makes what is missing, migrates under a lock, and
-    /// starts the writer on the current tokio runtime.
+    /// Opens `sqlite://path` or `postgres://…`. Creates anything missing, migrates under a lock,
+    /// and starts the writer on the current tokio runtime.
     ///
     /// # Errors
-    /// [`StoreError::Configuration`], [`StoreError::Unavailable`], or [`StoreError::Schema`] where a
-    /// newer release has written to it, or where it is behind and [`Migrate::Manual`] leaves that to
-    /// the operator.
+    /// [`StoreError::Configuration`] or [`StoreError::Unavailable`]. [`StoreError::Schema`] if the
+    /// schema is from a newer release, or is outdated under [`Migrate::Manual`].
     pub async fn open(url: &str, options: OpenOptions) -> Result<Self, StoreError> {
         let queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
         let limit_ms = options.operation_limit_ms;
-        let place = Place::of_url(url, &options)?;
+        let location = DatabaseLocation::from_url(url, &options)?;
         let reconnects = Reconnects::default();
-        let (reader, connectors, jobs, file) = match &place {
-            Place::Sqlite(place) => {
-                let first = place.first_writer().await?;
-                bring_up_to_date(&first, Some(place), &options).await?;
+        let (reader, connectors, jobs, file) = match &location {
+            DatabaseLocation::Sqlite(location) => {
+                let first = location.startup_writer().await?;
+                migrate_if_needed(&first, Some(location), &options).await?;
                 // Readers can only open a database in WAL mode while a writer has it open.
-                let reader = place.readers(options.readers).await?;
+                let reader = location.readers(options.readers).await?;
                 first.close().await?;
-                let jobs = JobPool::Sqlite(place.jobs());
-                (reader, vec![place.connector()], jobs, Some(place.file.clone()))
+                let jobs = JobPool::Sqlite(location.jobs());
+                (reader, vec![location.connector()], jobs, Some(location.file.clone()))
             }
-            Place::Postgres(server) => {
+            DatabaseLocation::Postgres(server) => {
                 let first = open::postgres_admin(server).await?;
                 primary::require_writable(&first).await?;
-                bring_up_to_date(&first, None, &options).await?;
+                migrate_if_needed(&first, None, &options).await?;
                 writer::purge_receipts(&first).await?;
                 first.close().await?;
                 let reader = open::postgres_readers(server, &options, &reconnects).await?;
@@ -82,19 +80,19 @@ impl Store {
                 (reader, connectors, jobs, None)
             }
         };
-        let step_limit = match &place {
-            // A slow disk is waited for: what it has taken it has taken.
-            Place::Sqlite(_) => None,
-            Place::Postgres(_) => Some(Duration::from_millis(limit_ms)),
+        let step_timeout = match &location {
+            // No timeout: a write that a slow disk has accepted cannot be recalled.
+            DatabaseLocation::Sqlite(_) => None,
+            DatabaseLocation::Postgres(_) => Some(Duration::from_millis(limit_ms)),
         };
-        let mut tasks = vec![Tasks::start(&queue, connectors, step_limit)];
-        let express = match &place {
-            Place::Sqlite(_) => Arc::clone(&queue),
-            Place::Postgres(server) => {
-                let own = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
+        let mut tasks = vec![WriterTasks::start(&queue, connectors, step_timeout)];
+        let express = match &location {
+            DatabaseLocation::Sqlite(_) => Arc::clone(&queue),
+            DatabaseLocation::Postgres(server) => {
+                let express_queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
                 let connector = open::postgres_connector(server, limit_ms, &reconnects);
-                tasks.push(Tasks::start(&own, vec![connector], step_limit));
-                own
+                tasks.push(WriterTasks::start(&express_queue, vec![connector], step_timeout));
+                express_queue
             }
         };
         let store = Self {
@@ -108,32 +106,38 @@ impl Store {
                 file,
             }),
         };
-        // A start does not fail for it: the statistics that there are go on holding.
+        // Not fatal, because the existing statistics still apply.
         if let Err(error) = store.analyze().await {
             tracing::warn!(%error, "failed to refresh the query planner's statistics: searches may be slow");
         }
         Ok(store)
     }
 
-    /// How a database stands to this release. Makes and changes nothing.
+    /// Compares the database's schema with this release's, without changing anything.
     ///
     /// # Errors
-    /// As [`open`](Self::open).
+    /// See [`open`](Self::open).
     pub async fn schema(url: &str) -> Result<SchemaState, StoreError> {
-        match Place::of_url(url, &OpenOptions::default())? {
-            Place::Sqlite(place) if !place.file.exists() => Ok(SchemaState::absent()),
-            Place::Sqlite(place) => look(place.writer().await?).await,
-            Place::Postgres(server) => look(open::postgres_admin(&server).await?).await,
+        match DatabaseLocation::from_url(url, &OpenOptions::default())? {
+            DatabaseLocation::Sqlite(location) if !location.file.exists() => {
+                Ok(SchemaState::absent())
+            }
+            DatabaseLocation::Sqlite(location) => read_schema_state(location.writer().await?).await,
+            DatabaseLocation::Postgres(server) => {
+                read_schema_state(open::postgres_admin(&server).await?).await
+            }
         }
     }
 
-    /// What a database or its role lacks. Makes and changes nothing.
+    /// Returns the unmet prerequisites of the database and its role, without changing anything.
     ///
     /// # Errors
-    /// [`StoreError::Configuration`], [`StoreError::Unavailable`].
-    pub async fn unmet(url: &str) -> Result<Unmet, StoreError> {
-        let Place::Postgres(server) = Place::of_url(url, &OpenOptions::default())? else {
-            return Ok(Unmet::default());
+    /// [`StoreError::Configuration`] or [`StoreError::Unavailable`].
+    pub async fn check_prerequisites(url: &str) -> Result<UnmetPrerequisites, StoreError> {
+        let DatabaseLocation::Postgres(server) =
+            DatabaseLocation::from_url(url, &OpenOptions::default())?
+        else {
+            return Ok(UnmetPrerequisites::default());
         };
         let connection = open::postgres_admin(&server).await?;
         let unmet = prerequisites::check(&connection).await;
@@ -141,43 +145,44 @@ impl Store {
         unmet
     }
 
-    /// Brings the schema up to date under the lock, as [`open`](Self::open) does, and no more.
-    /// Gives what it was before.
+    /// Runs only the migration step of [`open`](Self::open). Returns the previous schema state.
     ///
     /// # Errors
-    /// As [`open`](Self::open).
-    pub async fn migrate(url: &str, copies: Option<Copies>) -> Result<SchemaState, StoreError> {
-        let options = OpenOptions { copies, ..OpenOptions::default() };
-        let (connection, place) = match Place::of_url(url, &options)? {
-            Place::Sqlite(place) => (place.first_writer().await?, Some(place)),
-            Place::Postgres(server) => (open::postgres_admin(&server).await?, None),
+    /// See [`open`](Self::open).
+    pub async fn migrate(
+        url: &str,
+        backups: Option<MigrationBackups>,
+    ) -> Result<SchemaState, StoreError> {
+        let options = OpenOptions { backups, ..OpenOptions::default() };
+        let (connection, location) = match DatabaseLocation::from_url(url, &options)? {
+            DatabaseLocation::Sqlite(location) => {
+                (location.startup_writer().await?, Some(location))
+            }
+            DatabaseLocation::Postgres(server) => (open::postgres_admin(&server).await?, None),
         };
-        let before = bring_up_to_date(&connection, place.as_deref(), &options).await;
+        let before = migrate_if_needed(&connection, location.as_deref(), &options).await;
         connection.close().await?;
         before
     }
 
-    /// The read-only pool. What the writer has answered, it sees.
+    /// Returns the read-only pool, which sees every write that the writer has acknowledged.
     pub fn reader(&self) -> &DatabaseConnection {
         &self.inner.reader
     }
 
-    /// The writer, through which all changes go.
+    /// Returns the writer, through which all changes go.
     pub fn writer(&self) -> &Writer {
         &self.inner.writer
     }
 
-    /// On PostgreSQL, a second writer for the few short writes between a captcha's request and its
-    /// INVITE. Its writes are not ordered with those of [`writer`](Self::writer), so they must be safe
-    /// beside another node's. On SQLite it is the same writer.
+    /// Returns PostgreSQL's second writer, for the few short writes between a captcha's request and
+    /// its INVITE. Its writes are not ordered with those of [`writer`](Self::writer), so they must
+    /// be as safe under concurrency as another node's. On SQLite it is the same writer.
     pub fn express_writer(&self) -> &Writer {
         &self.inner.express
     }
 
-    /// Whether a write reaches the disk: writes one.
-    ///
-    /// # Errors
-    /// What stands in the way.
+    /// Checks that the database is writable by committing a small write.
     pub async fn ping_writable(&self) -> Result<(), StoreError> {
         self.writer()
             .write(Lane::Live, |tx| {
@@ -190,10 +195,7 @@ impl Store {
             .await
     }
 
-    /// The time that the database server has; none where the database is a file.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the database server's time, or `None` on SQLite.
     pub async fn clock(&self) -> Result<Option<Micros>, StoreError> {
         let reader = self.reader();
         if reader.get_database_backend() != DbBackend::Postgres {
@@ -205,10 +207,7 @@ impl Store {
         Ok(now.map(Micros))
     }
 
-    /// Which kind of database it is, `sqlite` or `postgresql`, and how large, bytes.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the database kind (`sqlite` or `postgresql`) and its size in bytes.
     pub async fn size(&self) -> Result<(&'static str, u64), StoreError> {
         let reader = self.reader();
         let (kind, sql) = match reader.get_database_backend() {
@@ -226,15 +225,12 @@ impl Store {
         Ok((kind, bytes.unwrap_or_default().unsigned_abs()))
     }
 
-    /// Refreshes the planner's statistics, but for indexes of which enough is known. To be repeated from
-    /// time to time: without them SQLite scans tables that it has an index for.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Refreshes the planner's statistics, except for indexes that are already large. Call this
+    /// periodically: without statistics, SQLite scans tables that have a suitable index.
     pub async fn analyze(&self) -> Result<(), StoreError> {
-        for sql in statistics::refreshing(self.reader()).await? {
+        for sql in statistics::refresh_statements(self.reader()).await? {
             self.writer()
-                .write_patiently(Lane::Bulk, move |tx| {
+                .write_with_backpressure(Lane::Bulk, move |tx| {
                     Box::pin(async move { Ok(tx.execute_unprepared(&sql).await.map(drop)?) })
                 })
                 .await?;
@@ -246,12 +242,11 @@ impl Store {
         &self.inner.reconnects
     }
 
-    /// For the job library.
     pub fn job_pool(&self) -> &JobPool {
         &self.inner.jobs
     }
 
-    /// The job library's pool, on SQLite.
+    /// Returns the job library's pool, on SQLite.
     pub fn sqlite_pool(&self) -> Option<SqlitePool> {
         match &self.inner.jobs {
             JobPool::Sqlite(pool) => Some(pool.clone()),
@@ -259,19 +254,21 @@ impl Store {
         }
     }
 
-    /// The database's file, on SQLite.
+    /// Returns the database file, on SQLite.
     pub fn sqlite_file(&self) -> Option<&Path> {
         self.inner.file.as_deref()
     }
 
-    /// Carries out what is queued, commits it and closes every connection. Further writes, of other
-    /// clones too, are refused as [`StoreError::Closed`].
+    /// Commits the queued writes and closes every connection. Later writes, from any clone, fail
+    /// with [`StoreError::Closed`].
     ///
     /// # Errors
-    /// A connection that does not close; everything acknowledged is safe all the same.
+    /// Fails if a connection cannot be closed. Acknowledged writes are still durable.
     pub async fn close(self) -> Result<(), StoreError> {
-        futures_util::future::join_all(self.inner.tasks.lock().await.iter_mut().map(Tasks::close))
-            .await;
+        futures_util::future::join_all(
+            self.inner.tasks.lock().await.iter_mut().map(WriterTasks::close),
+        )
+        .await;
         match &self.inner.jobs {
             JobPool::Sqlite(pool) => pool.close().await,
             JobPool::Postgres(pool) => pool.close().await,
@@ -287,23 +284,24 @@ impl fmt::Debug for Store {
     }
 }
 
-async fn look(connection: DatabaseConnection) -> Result<SchemaState, StoreError> {
+async fn read_schema_state(connection: DatabaseConnection) -> Result<SchemaState, StoreError> {
     let state = migration::state(&connection).await;
     connection.close().await?;
     state
 }
 
-/// Migrates what is behind, after a copy of what there is. Gives what it was before.
-async fn bring_up_to_date(
+/// Applies pending migrations, after a backup if one is configured. Returns the previous schema
+/// state.
+async fn migrate_if_needed(
     connection: &DatabaseConnection,
-    place: Option<&SqlitePlace>,
+    location: Option<&SqliteLocation>,
     options: &OpenOptions,
 ) -> Result<SchemaState, StoreError> {
     let state = migration::state(connection).await?;
     if let Some(encoding) = prerequisites::wrong_encoding(connection).await? {
         if state.applied.is_empty() {
             return Err(StoreError::Configuration {
-                what: format!("the encoding is {encoding}"),
+                detail: format!("the encoding is {encoding}"),
                 expected: "UTF8 (CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0)",
             });
         }
@@ -316,8 +314,10 @@ async fn bring_up_to_date(
             state.pending.join(", ")
         )));
     }
-    if let (Some(place), Some(copies), false) = (place, &options.copies, state.applied.is_empty()) {
-        backup::before_migration(place, copies, first).await?;
+    if let (Some(location), Some(backups), false) =
+        (location, &options.backups, state.applied.is_empty())
+    {
+        backup::before_migration(location, backups, first).await?;
     }
     if let Err(error) = migration::run(connection).await {
         let advice =

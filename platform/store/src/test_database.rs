@@ -1,31 +1,30 @@
-//! Databases for the tests of every room: only this one talks to servers.
+//! Test databases for all crates, since only this crate connects to database servers.
 //!
-//! `YUNLING_TEST_DATABASE` holds the address of a PostgreSQL server on which databases may be made;
-//! without it tests run on SQLite. So one test runs on both, and names neither.
+//! `YUNLING_TEST_DATABASE` holds the URL of a PostgreSQL server on which tests may create
+//! databases. Without it, tests use SQLite, so the same test runs on both.
 use std::path::Path;
 
 use aws_lc_rs::rand;
 use sqlx::{ConnectOptions, Connection, Executor, PgConnection, postgres::PgConnectOptions};
 
-/// Names the server.
-pub const VARIABLE: &str = "YUNLING_TEST_DATABASE";
+pub const SERVER_ENV_VAR: &str = "YUNLING_TEST_DATABASE";
 
-/// The address of a database that nobody has used: a file in `folder`, or one on the server. It is
-/// thrown away with the folder, or with the server.
+/// Returns the URL of a new database: a file in `dir`, or a database on the server. It is discarded
+/// with the directory or the server.
 ///
 /// # Panics
-/// The server cannot be used: a test cannot go on then.
-pub async fn fresh(folder: &Path) -> String {
-    match std::env::var(VARIABLE) {
+/// Panics if the server is unusable.
+pub async fn fresh(dir: &Path) -> String {
+    match std::env::var(SERVER_ENV_VAR) {
         Ok(server) => fresh_on(&server).await,
-        Err(_) => format!("sqlite://{}", folder.join("yunling.db").display()),
+        Err(_) => format!("sqlite://{}", dir.join("yunling.db").display()),
     }
 }
 
-/// The address of a fresh database on this server, `postgres://user@host:port/…`.
+/// Creates a database on `server` (`postgres://user@host:port/…`) and returns its URL.
 ///
 /// # Panics
-/// The server cannot be used.
+/// Panics if the server is unusable.
 pub async fn fresh_on(server: &str) -> String {
     let mut bytes = [0; 8];
     rand::fill(&mut bytes).expect("the operating system gives random bytes");

@@ -1,24 +1,21 @@
-//! To which distributed trace (W3C Trace Context) a request and a callback belong, so that a trace
-//! goes on behind the rows, after a restart too. Written only while traces are exported.
+//! The W3C Trace Context of each request and callback, so that a distributed trace continues
+//! through the database and across restarts. Written only while traces are exported.
 //!
-//! Keys are identifiers of ours that no tenant chooses, and no tenant reads the rows.
+//! The keys are IDs that the platform generates, and tenants never read these rows.
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     use sea_orm::{ActiveValue::Set, ConnectionTrait, EntityTrait, sea_query::OnConflict};
     use yunling_domain::Micros;
 
     use crate::{
         StoreError,
-        backend::in_time,
+        backend::with_read_timeout,
         entity::trace_context::{ActiveModel, Column, Entity},
     };
 
-    /// Notes the traceparent that goes on with a request or a delivery. The first one stays.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn note(
+    /// Stores the traceparent of a request or delivery, unless it already has one.
+    pub async fn insert(
         tx: &impl ConnectionTrait,
         key: &str,
         traceparent: &str,
@@ -29,27 +26,22 @@ pub mod platform_side {
             traceparent: Set(traceparent.to_owned()),
             created_at: Set(at.0),
         };
-        let first_stays = OnConflict::column(Column::Key).do_nothing().to_owned();
-        Entity::insert(row).on_conflict(first_stays).exec_without_returning(tx).await?;
+        let skip_existing = OnConflict::column(Column::Key).do_nothing().to_owned();
+        Entity::insert(row).on_conflict(skip_existing).exec_without_returning(tx).await?;
         Ok(())
     }
 
-    /// What was noted. A call waits for it, so it is given up like any look that a call waits for.
-    ///
-    /// # Errors
-    /// Those of a read.
+    /// Returns the stored traceparent. A call waits for this read, so it has a timeout.
     pub async fn get(
         connection: &impl ConnectionTrait,
         key: &str,
     ) -> Result<Option<String>, StoreError> {
-        let row = in_time(async { Ok(Entity::find_by_id(key).one(connection).await?) }).await?;
+        let row =
+            with_read_timeout(async { Ok(Entity::find_by_id(key).one(connection).await?) }).await?;
         Ok(row.map(|row| row.traceparent))
     }
 
-    /// Deletes notes from before `before`, at most `limit` of them. Gives how many.
-    ///
-    /// # Errors
-    /// Those of a write.
+    /// Deletes up to `limit` rows older than `before`. Returns the number deleted.
     pub async fn purge(
         tx: &impl ConnectionTrait,
         before: Micros,

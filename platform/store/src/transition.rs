@@ -10,37 +10,37 @@ pub trait RunState: Copy + Eq + Send + Sync + 'static {
     /// The table, which is also the noun used in errors and in the audit log.
     const TABLE: &'static str;
 
-    /// The stored name.
+    /// Returns the stored name.
     fn name(self) -> &'static str;
 
-    /// Parses a stored name. `None` for a state that tenants do not see.
+    /// Parses a stored name. Returns `None` for a state that tenants do not see.
     ///
     /// # Errors
-    /// The name is unknown.
-    fn visible(name: &str) -> Result<Option<Self>, StoreError>;
+    /// Fails if the name is unknown.
+    fn parse_visible(name: &str) -> Result<Option<Self>, StoreError>;
 }
 
 /// The result of a state change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Changed<S> {
+pub enum Transition<S> {
     /// The state was changed.
-    Yes,
-    /// It was in the requested state already.
-    AlreadySo,
-    /// Its current state does not allow the change.
-    NotIn(S),
-    /// It cannot run because it has no numbers.
+    Applied,
+    /// The batch or campaign was already in the requested state.
+    Unchanged,
+    /// The current state does not allow the change.
+    NotAllowedIn(S),
+    /// The batch or campaign has no numbers, so it cannot run.
     Empty,
 }
 
-/// Changes the state from one of `from` to `to`. `None` if the account has no such row.
+/// Changes the state from one of `from` to `to`. Returns `None` if the account has no such row.
 pub(crate) async fn change<S: RunState>(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     from: &[S],
     to: S,
-) -> Result<Option<Changed<S>>, StoreError> {
+) -> Result<Option<Transition<S>>, StoreError> {
     let (table, backend) = (S::TABLE, tx.get_database_backend());
     let sql = format!(
         "SELECT state, finished_at, total FROM {table} WHERE request_id = ? AND account = ?"
@@ -49,15 +49,17 @@ pub(crate) async fn change<S: RunState>(
     let Some(row) = tx.query_one_raw(backend::statement(backend, &sql, values)).await? else {
         return Ok(None);
     };
-    let Some(state) = S::visible(&row.try_get::<String>("", "state")?)? else { return Ok(None) };
+    let Some(state) = S::parse_visible(&row.try_get::<String>("", "state")?)? else {
+        return Ok(None);
+    };
     if state == to {
-        return Ok(Some(Changed::AlreadySo));
+        return Ok(Some(Transition::Unchanged));
     }
     if row.try_get::<Option<i64>>("", "finished_at")?.is_some() || !from.contains(&state) {
-        return Ok(Some(Changed::NotIn(state)));
+        return Ok(Some(Transition::NotAllowedIn(state)));
     }
     if to.name() == "running" && row.try_get::<i32>("", "total")? == 0 {
-        return Ok(Some(Changed::Empty));
+        return Ok(Some(Transition::Empty));
     }
     let sql = format!(
         "UPDATE {table} SET state = ?, pause_reason = NULL WHERE request_id = ? AND state = ?"
@@ -65,14 +67,11 @@ pub(crate) async fn change<S: RunState>(
     let values = vec![to.name().into(), id.as_str().into(), state.name().into()];
     match tx.execute_raw(backend::statement(backend, &sql, values)).await?.rows_affected() {
         0 => Err(StoreError::Conflict(format!("{table} {id} is being changed by another request"))),
-        _ => Ok(Some(Changed::Yes)),
+        _ => Ok(Some(Transition::Applied)),
     }
 }
 
-/// Stores why the platform has just paused a batch or campaign. The next change of state clears it.
-///
-/// # Errors
-/// The write failed.
+/// Stores why the platform has just paused a batch or campaign. The next state change clears it.
 pub async fn set_pause_reason<S: RunState>(
     tx: &impl ConnectionTrait,
     account: &AccountId,

@@ -12,11 +12,10 @@ use crate::{
 pub struct UserIdentity {
     /// The user's account; empty for operators.
     pub account: AccountId,
-    /// The user.
     pub email: String,
     /// The provider's issuer.
     pub issuer: String,
-    /// Our client ID there. A provider may give each client different subjects.
+    /// Our client ID at the provider, which may give each client different subjects.
     pub client_id: String,
     /// The `sub` claim.
     pub subject: String,
@@ -29,14 +28,12 @@ pub enum Binding {
     Created,
     /// The user was already bound to this subject.
     Matches,
-    /// The address has another subject, or the subject another address. Nothing changed.
-    Differs,
+    /// The email address is bound to another subject, or the subject to another address. Nothing
+    /// changed.
+    Conflict,
 }
 
-/// Binds a user to a subject. At one provider, addresses and subjects match one to one.
-///
-/// # Errors
-/// Those of a write.
+/// Binds a user to a subject. At each provider, email addresses and subjects map one to one.
 pub async fn bind(
     tx: &impl ConnectionTrait,
     identity: &UserIdentity,
@@ -52,7 +49,7 @@ pub async fn bind(
     ];
     let conflicts: Vec<(String,)> = backend::query(tx, others, key).await?;
     if !conflicts.is_empty() {
-        return Ok(Binding::Differs);
+        return Ok(Binding::Conflict);
     }
     let row = values![
         identity.account.as_str(),
@@ -69,14 +66,11 @@ pub async fn bind(
     let select = "SELECT subject FROM user_identity \
                   WHERE account = ? AND email = ? AND issuer = ? AND client_id = ? AND subject = ?";
     let same: Vec<(String,)> = backend::query(tx, select, row).await?;
-    Ok(if same.is_empty() { Binding::Differs } else { Binding::Matches })
+    Ok(if same.is_empty() { Binding::Conflict } else { Binding::Matches })
 }
 
 /// Removes a user's bindings at all providers.
-///
-/// # Errors
-/// Those of a write.
-pub async fn forget(
+pub async fn delete_bindings(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     email: &str,

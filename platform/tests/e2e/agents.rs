@@ -7,54 +7,54 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::support::agent::Agent;
+use crate::support::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{
-    self, A, B, CUSTOMERS, MUSIC, PROMPT, assert_has, call_in, customer, merged, queue,
-    queue_totals, report, say,
+    self, A, B, CUSTOMERS, MUSIC, PROMPT, assert_has, call_in, customer_phone, merged, queue,
+    queue_totals, report_path, say,
 };
-use crate::support::ear::{Ear, connected};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::{CALLER_HZ, Handset};
 use crate::support::records::text;
-use crate::support::talks::{Talk, TalkWorld};
-use crate::support::tenant::{APPID, CALLER_ID, line};
+use crate::support::tenant::{APPID, CALLER_ID, carrier_caller_id};
 use crate::support::world::World;
-use crate::support::{PATIENCE, campaign};
+use crate::support::{TIMEOUT, campaign};
 
-async fn one_agent() -> TalkWorld {
-    centre::start(json!({ "agents": [A.with(json!({}))] })).await
+async fn one_agent() -> ConversationWorld {
+    centre::start(json!({ "agents": [A.document(json!({}))] })).await
 }
 
 #[tokio::test]
 async fn call_out_shows_the_agents_caller_id_or_pool() {
-    let (own, pooled) = (line(0), line(1));
+    let (own, pooled) = (carrier_caller_id(0), carrier_caller_id(1));
     let caller_ids =
         [CALLER_ID, &own, &pooled].map(|id| json!({ "number": id, "trunks": ["carrier-a"] }));
     let account = json!({
         "caller_ids": caller_ids,
         "caller_id_pools": [{ "name": "pool", "numbers": [pooled] }],
-        "agents": [A.with(json!({ "caller_id": own })), B.with(json!({ "caller_id_pool": "pool" }))],
+        "agents": [A.document(json!({ "caller_id": own })), B.document(json!({ "caller_id_pool": "pool" }))],
     });
-    let TalkWorld { world, .. } = &centre::start(account).await;
-    for (index, (seat, shown)) in [(A, own), (B, pooled)].into_iter().enumerate() {
-        let (phone, callee) = (seat.answering_phone(world).await, customer(world, index).await);
-        let mut agent = Agent::login(world, seat).await;
+    let ConversationWorld { world, .. } = &centre::start(account).await;
+    for (index, (profile, caller_id)) in [(A, own), (B, pooled)].into_iter().enumerate() {
+        let (phone, callee) =
+            (profile.answering_phone(world).await, customer_phone(world, index).await);
+        let mut agent = Agent::login(world, profile).await;
         let params = json!({ "userNumber": callee.number, "userData": "订单 42" });
         let placed = agent.act_with("callOut", params.clone()).await;
-        let talk = Talk::of(world, text(&placed, "conversationSid"));
-        assert_eq!(callee.wait_for("invite").await["from"], shown);
+        let conversation = Conversation::from_sid(world, text(&placed, "conversationSid"));
+        assert_eq!(callee.wait_for("invite").await["from"], caller_id);
         callee.answer().await;
-        let expected =
-            json!({ "callType": "4", "conversationSid": talk.sid, "agentNumber": seat.pstn });
+        let expected = json!({ "callType": "4", "conversationSid": conversation.sid, "agentNumber": profile.pstn });
         assert_has(&agent.expect("up/2° up/1").await, merged(expected, &params));
-        connected((&callee, CALLER_HZ), (&phone, seat.hz)).await;
+        connected((&callee, CALLER_HZ), (&phone, profile.hz)).await;
         agent.act_with("sendDtmf", json!({ "digits": "7" })).await;
         assert_eq!(callee.wait_for("key_heard").await["key"], "7");
         agent.act("hangup").await;
         agent.expect("completed/1").await;
         let expected = json!({
             "callType": "agent", "result": "0", "byeType": "3", "userData": "订单 42",
-            "cdrs": [{ "from": shown, "to": callee.number }, { "to": seat.pstn, "agentNo": seat.number }],
+            "cdrs": [{ "from": caller_id, "to": callee.number }, { "to": profile.pstn, "agentNo": profile.number }],
         });
-        assert_has(&talk.record().await, expected);
+        assert_has(&conversation.wait_for_cdr().await, expected);
     }
 }
 
@@ -62,9 +62,9 @@ async fn call_out_shows_the_agents_caller_id_or_pool() {
 async fn an_agent_holds_consults_confers_and_wraps_up() {
     let account = json!({
         "queues": [queue(json!({ "wrap_up_s": 1, "dispositions": ["已解决"] }))],
-        "agents": [A.with(json!({})), B.with(json!({ "queues": null }))],
+        "agents": [A.document(json!({})), B.document(json!({ "queues": null }))],
     });
-    let TalkWorld { world, .. } = &centre::start(account).await;
+    let ConversationWorld { world, .. } = &centre::start(account).await;
     let (phone, colleague) = (A.answering_phone(world).await, B.answering_phone(world).await);
     let (mut a, mut b) = (Agent::login(world, A).await, Agent::login(world, B).await);
     let (caller, _) = call_in(world, 0).await;
@@ -101,16 +101,16 @@ async fn an_agent_holds_consults_confers_and_wraps_up() {
     .await;
     world
         .api
-        .poll(&report("queues"), |body| body["queues"][0]["dispositions"]["已解决"] == 1)
+        .poll(&report_path("queues"), |body| body["queues"][0]["dispositions"]["已解决"] == 1)
         .await;
 }
 
 #[tokio::test]
 async fn click_to_dial_emits_events_and_keeps_queue_calls_away() {
-    let TalkWorld { world, .. } = &one_agent().await;
-    let (phone, callee) = (A.answering_phone(world).await, customer(world, 0).await);
+    let ConversationWorld { world, .. } = &one_agent().await;
+    let (phone, callee) = (A.answering_phone(world).await, customer_phone(world, 0).await);
     let mut agent = Agent::login(world, A).await;
-    let click = Talk::start(world, &phone, &callee, &json!({})).await;
+    let click = Conversation::start(world, &phone, &callee, &json!({})).await;
     callee.answer().await;
     let expected =
         json!({ "callType": "4", "conversationSid": click.sid, "userNumber": callee.number });
@@ -126,10 +126,10 @@ async fn click_to_dial_emits_events_and_keeps_queue_calls_away() {
 
 #[tokio::test]
 async fn a_click_to_dial_that_reaches_its_limit_completes_with_time_limit() {
-    let TalkWorld { world, .. } = &one_agent().await;
-    let (phone, callee) = (A.answering_phone(world).await, customer(world, 0).await);
+    let ConversationWorld { world, .. } = &one_agent().await;
+    let (phone, callee) = (A.answering_phone(world).await, customer_phone(world, 0).await);
     let mut agent = Agent::login(world, A).await;
-    Talk::start(world, &phone, &callee, &json!({ "maxDuration": 1 })).await;
+    Conversation::start(world, &phone, &callee, &json!({ "maxDuration": 1 })).await;
     callee.answer().await;
     let expected = json!({ "completedCause": "time-limit", "canControl": "0" });
     assert_has(&agent.expect("up/2° up/1 completed/1").await, expected);
@@ -137,8 +137,8 @@ async fn a_click_to_dial_that_reaches_its_limit_completes_with_time_limit() {
 
 #[tokio::test]
 async fn sign_in_and_pause_survive_a_restart() {
-    let account = json!({ "agents": [A.with(json!({})), B.with(json!({}))] });
-    let TalkWorld { world, .. } = &mut centre::start(account).await;
+    let account = json!({ "agents": [A.document(json!({})), B.document(json!({}))] });
+    let ConversationWorld { world, .. } = &mut centre::start(account).await;
     let mut paused = Agent::login(world, A).await;
     paused.act_with("pause", json!({ "pauseCause": "午餐" })).await;
     paused.expect("pause").await;
@@ -154,8 +154,9 @@ async fn sign_in_and_pause_survive_a_restart() {
     connected((&caller, CALLER_HZ), (&phone, B.hz)).await;
 }
 
-/// Signs in the only agent, who must get the customers one at a time. Returns each `answered` event.
-async fn serve_in_turn(world: &World, customers: &[Handset<'_>]) -> Vec<Value> {
+/// Signs in the only agent, who must get the customers one at a time. Returns each `answered`
+/// event.
+async fn serve_one_at_a_time(world: &World, customers: &[Handset<'_>]) -> Vec<Value> {
     let dialled = || customers.iter().map(|customer| customer.count("invite")).sum::<usize>();
     let phone = A.answering_phone(world).await;
     assert_eq!(dialled(), 0, "no agent is signed in");
@@ -179,11 +180,12 @@ async fn serve_in_turn(world: &World, customers: &[Handset<'_>]) -> Vec<Value> {
 
 #[tokio::test]
 async fn queue_calls_are_paced_by_free_agents() {
-    let TalkWorld { world, .. } = &one_agent().await;
-    let customers = [customer(world, 1).await, customer(world, 2).await];
+    let ConversationWorld { world, .. } = &one_agent().await;
+    let customers = [customer_phone(world, 1).await, customer_phone(world, 2).await];
     let mut sids = Vec::new();
     for to in &CUSTOMERS[..3] {
-        let body = json!({ "appSid": APPID, "queue": "support", "to": to, "from": line(0) });
+        let body =
+            json!({ "appSid": APPID, "queue": "support", "to": to, "from": carrier_caller_id(0) });
         let reply = world.api.send(Method::POST, "/api/v1/queue-calls", Some(&body)).await;
         assert_eq!(reply.status, 201, "{reply:?}");
         sids.push(text(&reply.body, "conversationSid").to_owned());
@@ -191,10 +193,10 @@ async fn queue_calls_are_paced_by_free_agents() {
     let cancel = format!("/api/v1/queue-calls/{}", sids.remove(0));
     assert_eq!(world.api.send(Method::DELETE, &cancel, None).await.status, 204);
 
-    serve_in_turn(world, &customers).await;
+    serve_one_at_a_time(world, &customers).await;
     for (sid, customer) in sids.iter().zip(&customers) {
-        let legs = json!([{ "agentNo": A.number }, { "from": line(0), "to": customer.number }]);
-        let record = Talk::of(world, sid).record().await;
+        let legs = json!([{ "agentNo": A.number }, { "from": carrier_caller_id(0), "to": customer.number }]);
+        let record = Conversation::from_sid(world, sid).wait_for_cdr().await;
         assert_has(&record, json!({ "callType": "queue", "result": "0", "cdrs": legs }));
     }
     assert_eq!(world.carrier().count(CUSTOMERS[0], "invite"), 0);
@@ -203,18 +205,18 @@ async fn queue_calls_are_paced_by_free_agents() {
 
 #[tokio::test]
 async fn a_campaign_with_a_queue_is_paced_by_free_agents() {
-    let TalkWorld { world, .. } = &one_agent().await;
-    let customers = [customer(world, 0).await, customer(world, 1).await];
+    let ConversationWorld { world, .. } = &one_agent().await;
+    let customers = [customer_phone(world, 0).await, customer_phone(world, 1).await];
     let numbers = customers.each_ref().map(|customer| customer.number.clone());
     let fields =
         json!({ "queue": "support", "contents": say(PROMPT), "finishkey": null, "times": null });
     let id = campaign::start(&world.api, &numbers, &fields).await;
 
-    let events = serve_in_turn(world, &customers).await;
+    let events = serve_one_at_a_time(world, &customers).await;
     assert_has(&events.into(), json!([{ "userData": "row 0" }, { "userData": "row 1" }]));
     assert!(customers.iter().all(|customer| customer.tones()[0] == PROMPT.hz));
     let is_finished = |progress: &Value| progress["state"] == "finished";
-    let progress = campaign::wait_until(&world.api, &id, "finished", PATIENCE, is_finished).await;
+    let progress = campaign::wait_until(&world.api, &id, "finished", TIMEOUT, is_finished).await;
     assert_eq!(progress["calls"], 2);
     let record =
         json!({ "callType": "campaign", "result": "0", "cdrs": [{ "agentNo": A.number }, {}] });

@@ -1,37 +1,38 @@
-//! Who hears what, and when, in a click-to-call: each telephone and each prompt has a tone of its
-//! own, and what a telephone heard is asked for by them (support/hearing.rs).
+//! The audio that each party of a click-to-call hears, and when. Every phone and prompt has its own
+//! tone, by which the tests find it in the received audio (support/hearing.rs).
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::ops::Range;
 
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ, Handset, Handsets, THIRD_HZ};
-use crate::support::hearing::Heard;
+use crate::support::received_audio::ReceivedAudio;
 use crate::support::records::text;
 use crate::support::steps;
-use crate::support::talks::{Talk, TalkWorld};
-use crate::support::voices::{
-    self, FAIL, GREET, LAST_MINUTE, NETWORK_HZ, RINGBACK, TO_CALLEE, TO_CALLER,
+use crate::support::tone_prompts::{
+    self, FAIL, GREET, LAST_MINUTE, PROGRESS_TONE_HZ, RINGBACK, TO_CALLEE, TO_CALLER,
 };
 use crate::support::world::World;
 use serde_json::{Value, json};
 
-/// What follows from an event may be heard so much later on a busy machine, microseconds.
-const LATE_US: i64 = 800_000;
-/// A length that is heard may differ by so much, microseconds: three packets.
-const EXACT_US: i64 = 60_000;
-/// Quieter than this is silence: a room's noise.
-const QUIET: f64 = 60.0;
+/// Maximum delay from an event to its audio, allowing for a busy machine.
+const MAX_DELAY_US: i64 = 800_000;
+/// Tolerance for the length of received audio: three packets.
+const TOLERANCE_US: i64 = 60_000;
+/// Audio below this level is background noise and counts as silence.
+const SILENCE_LEVEL: f64 = 60.0;
 
-/// One conversation of a test.
-struct Scene<'a> {
+/// One conversation under test.
+struct Scenario<'a> {
     name: &'static str,
-    talk: Talk<'a>,
+    conversation: Conversation<'a>,
     handsets: Handsets<'a>,
 }
 
-impl<'a> Scene<'a> {
-    /// `at` makes the numbers; `callee` is how its telephone behaves.
+impl<'a> Scenario<'a> {
+    /// Starts the conversation. `at` makes the numbers unique, and `callee` sets the behaviour of
+    /// the callee's phone.
     async fn start(
         world: &'a World,
         name: &'static str,
@@ -40,404 +41,435 @@ impl<'a> Scene<'a> {
         fields: Value,
     ) -> Self {
         let mut handsets = Handsets::new();
-        for (party, (who, hz)) in
+        for (party, (role, hz)) in
             [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ)]
                 .into_iter()
                 .enumerate()
         {
             let number = format!("1370{party}{at:04}99");
-            let behaviour = if who == "callee" { callee.clone() } else { json!({}) };
-            handsets.insert(who, Handset::new(world.carrier(), number, hz, behaviour).await);
+            let behaviour = if role == "callee" { callee.clone() } else { json!({}) };
+            handsets.insert(role, Handset::new(world.carrier(), number, hz, behaviour).await);
         }
-        let talk = Talk::start(world, &handsets["caller"], &handsets["callee"], &fields).await;
-        Self { name, talk, handsets }
+        let conversation =
+            Conversation::start(world, &handsets["caller"], &handsets["callee"], &fields).await;
+        Self { name, conversation, handsets }
     }
 
     async fn run(&self, steps: &str) {
-        steps::run(self.name, &self.talk, &self.handsets, &json!({}), steps).await;
+        steps::run(self.name, &self.conversation, &self.handsets, &json!({}), steps).await;
     }
 
-    fn heard(&self, party: &str) -> Heard {
-        self.handsets[party].heard()
+    fn audio(&self, party: &str) -> ReceivedAudio {
+        self.handsets[party].received_audio()
     }
 
-    /// When an event of a party's happened at the network.
-    async fn time(&self, party: &str, kind: &str) -> i64 {
+    /// Returns when the carrier saw a party's event.
+    async fn time_of(&self, party: &str, kind: &str) -> i64 {
         self.handsets[party].time_of(kind).await
     }
 
-    /// `after` follows from `before`, and not later than it may.
-    fn assert_follows(&self, what: &str, before_us: i64, after_us: i64) {
+    /// Asserts that `after_us` follows `before_us` within the allowed delay.
+    fn assert_follows(&self, label: &str, before_us: i64, after_us: i64) {
         // Events and packets are stamped by two clocks that agree within a frame.
         let late_ms = (after_us - before_us) / 1_000;
         assert!(
-            (-20..=LATE_US / 1_000).contains(&late_ms),
-            "{}: {what} after {late_ms} ms",
+            (-20..=MAX_DELAY_US / 1_000).contains(&late_ms),
+            "{}: {label} after {late_ms} ms",
             self.name
         );
     }
 
-    /// It lasts as long as it should.
-    fn assert_length(&self, what: &str, heard: &Range<i64>, ms: i64) {
+    /// Asserts that the audio lasts `ms`, within the tolerance.
+    fn assert_length(&self, label: &str, heard: &Range<i64>, ms: i64) {
         let length_ms = (heard.end - heard.start) / 1_000;
-        let exact = (length_ms - ms).abs() <= EXACT_US / 1_000;
-        assert!(exact, "{}: {what} was heard for {length_ms} instead of {ms} ms", self.name);
+        let is_close = (length_ms - ms).abs() <= TOLERANCE_US / 1_000;
+        assert!(is_close, "{}: {label} was heard for {length_ms} instead of {ms} ms", self.name);
     }
 }
 
-/// Mode 0 with early media: it is passed through as it comes, and no tone of ours is put over it.
+/// Mode 0 with early media: the media is passed through, with no local tone over it.
 async fn early_media_is_passed_through(world: &World) {
     let callee = json!({ "ring": "early_media" });
-    let scene = Scene::start(world, "early media", 1, callee, json!({})).await;
-    scene.run("caller answer, callee rings, caller hears 1450, callee answer").await;
-    scene.run("caller hears 850, callee hears 650, callee hang_up").await;
-    scene.talk.record().await;
-    let (caller, callee) = (scene.heard("caller"), scene.heard("callee"));
-    let early = caller.once(scene.name, EARLY_HZ);
+    let scenario = Scenario::start(world, "early media", 1, callee, json!({})).await;
+    scenario.run("caller answer, callee rings, caller hears 1450, callee answer").await;
+    scenario.run("caller hears 850, callee hears 650, callee hang_up").await;
+    scenario.conversation.wait_for_cdr().await;
+    let (caller, callee) = (scenario.audio("caller"), scenario.audio("callee"));
+    let early = caller.expect_once(scenario.name, EARLY_HZ);
     let (rang, answered) =
-        (scene.time("callee", "ringing").await, scene.time("callee", "answered").await);
-    scene.assert_follows("early media was heard", rang, early.start);
-    scene.assert_follows("early media ended", answered, early.end);
-    let voice = caller.once(scene.name, CALLEE_HZ);
-    scene.assert_follows("the callee was heard", answered, voice.start);
-    scene.assert_follows(
+        (scenario.time_of("callee", "ringing").await, scenario.time_of("callee", "answered").await);
+    scenario.assert_follows("early media was heard", rang, early.start);
+    scenario.assert_follows("early media ended", answered, early.end);
+    let voice = caller.expect_once(scenario.name, CALLEE_HZ);
+    scenario.assert_follows("the callee was heard", answered, voice.start);
+    scenario.assert_follows(
         "the caller was heard",
         answered,
-        callee.once(scene.name, CALLER_HZ).start,
+        callee.expect_once(scenario.name, CALLER_HZ).start,
     );
-    caller.never(scene.name, NETWORK_HZ);
-    callee.never(scene.name, EARLY_HZ);
+    caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
+    callee.assert_absent(scenario.name, EARLY_HZ);
 }
 
-/// Mode 0 where none flows: the platform's ringback tone, 1 s on and 4 s off, until the callee picks
-/// up.
-async fn a_tone_where_no_media_flows(world: &World) {
-    let scene = Scene::start(world, "ringback tone", 2, json!({}), json!({})).await;
-    scene.run("caller answer, callee rings").await;
-    let first = scene.handsets["caller"].hears(NETWORK_HZ).await;
-    let second = scene.handsets["caller"].hears_after(NETWORK_HZ, first + 2_000_000).await;
-    scene.run("callee answer, caller hears 850, callee hears 650, caller hang_up").await;
-    scene.talk.record().await;
-    let caller = scene.heard("caller");
-    scene.assert_follows("the tone was heard", scene.time("callee", "ringing").await, first);
-    let tones = caller.stretches(NETWORK_HZ);
-    scene.assert_length("the tone", &tones[0], 1_000);
-    scene.assert_length("from one tone to the next", &(first..second), 5_000);
-    let answered = scene.time("callee", "answered").await;
+/// Mode 0 without early media: the platform's ringback tone, 1 s on and 4 s off, plays until the
+/// callee answers.
+async fn ringback_tone_without_early_media(world: &World) {
+    let scenario = Scenario::start(world, "ringback tone", 2, json!({}), json!({})).await;
+    scenario.run("caller answer, callee rings").await;
+    let first = scenario.handsets["caller"].hears(PROGRESS_TONE_HZ).await;
+    let second = scenario.handsets["caller"].hears_after(PROGRESS_TONE_HZ, first + 2_000_000).await;
+    scenario.run("callee answer, caller hears 850, callee hears 650, caller hang_up").await;
+    scenario.conversation.wait_for_cdr().await;
+    let caller = scenario.audio("caller");
+    scenario.assert_follows(
+        "the tone was heard",
+        scenario.time_of("callee", "ringing").await,
+        first,
+    );
+    let tones = caller.tone_spans(PROGRESS_TONE_HZ);
+    scenario.assert_length("the tone", &tones[0], 1_000);
+    scenario.assert_length("from one tone to the next", &(first..second), 5_000);
+    let answered = scenario.time_of("callee", "answered").await;
     let last = tones.last().unwrap();
-    assert!(last.end <= answered + LATE_US, "ringback after the answer: {:?}", caller.summary());
-    scene.heard("callee").never(scene.name, NETWORK_HZ);
+    assert!(
+        last.end <= answered + MAX_DELAY_US,
+        "ringback after the answer: {:?}",
+        caller.summary()
+    );
+    scenario.audio("callee").assert_absent(scenario.name, PROGRESS_TONE_HZ);
 }
 
-/// Mode 0, and media that was promised does not come: the tone takes its place.
-async fn a_tone_where_promised_media_does_not_come(world: &World) {
+/// Mode 0: the ringback tone plays when early media is signalled but never arrives.
+async fn ringback_tone_when_early_media_never_arrives(world: &World) {
     let callee = json!({ "ring": "promise" });
-    let scene = Scene::start(world, "empty promise", 3, callee, json!({})).await;
-    scene.run("caller answer, callee rings, caller hears 450, callee answer").await;
-    scene.run("caller hears 850, callee hears 650, caller hang_up").await;
-    let waited_ms = (scene.heard("caller").stretches(NETWORK_HZ)[0].start
-        - scene.time("callee", "ringing").await)
+    let scenario = Scenario::start(world, "empty promise", 3, callee, json!({})).await;
+    scenario.run("caller answer, callee rings, caller hears 450, callee answer").await;
+    scenario.run("caller hears 850, callee hears 650, caller hang_up").await;
+    let waited_ms = (scenario.audio("caller").tone_spans(PROGRESS_TONE_HZ)[0].start
+        - scenario.time_of("callee", "ringing").await)
         / 1_000;
     assert!((900..=2_500).contains(&waited_ms), "the tone came after {waited_ms} ms");
 }
 
-/// Mode 0: the network says itself why it failed, and nothing is put after it.
+/// Mode 0: the network's failure announcement is passed through, and no tone follows it.
 async fn an_announcement_is_passed_through(world: &World) {
     let callee = json!({ "ring": "early_media" });
-    let scene = Scene::start(world, "announcement", 4, callee, json!({})).await;
-    scene.run("caller answer, callee rings, caller hears 1450, callee refuse 404").await;
-    let record = scene.talk.record().await;
+    let scenario = Scenario::start(world, "announcement", 4, callee, json!({})).await;
+    scenario.run("caller answer, callee rings, caller hears 1450, callee refuse 404").await;
+    let record = scenario.conversation.wait_for_cdr().await;
     assert_eq!(text(&record, "byeType"), "2", "{record:#}");
-    let caller = scene.heard("caller");
-    caller.once(scene.name, EARLY_HZ);
-    caller.never(scene.name, NETWORK_HZ);
+    let caller = scenario.audio("caller");
+    caller.expect_once(scenario.name, EARLY_HZ);
+    caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
 }
 
 /// Mode 0, a failure without media: the busy tone, 0.35 s on and off.
 async fn busy_without_media_is_the_busy_tone(world: &World) {
     let callee = json!({ "ring": "nothing" });
-    let scene = Scene::start(world, "busy tone", 5, callee, json!({})).await;
-    scene.run("caller answer, callee refuse 486").await;
-    scene.talk.record().await;
-    let tones = scene.heard("caller").stretches(NETWORK_HZ);
+    let scenario = Scenario::start(world, "busy tone", 5, callee, json!({})).await;
+    scenario.run("caller answer, callee refuse 486").await;
+    scenario.conversation.wait_for_cdr().await;
+    let tones = scenario.audio("caller").tone_spans(PROGRESS_TONE_HZ);
     assert!(tones.len() >= 3, "the tone is heard for a while: {tones:?}");
     for pair in tones.windows(2) {
-        scene.assert_length("a beep", &pair[0], 350);
-        scene.assert_length("from beep to beep", &(pair[0].start..pair[1].start), 700);
+        scenario.assert_length("a beep", &pair[0], 350);
+        scenario.assert_length("from beep to beep", &(pair[0].start..pair[1].start), 700);
     }
-    let refused = scene.time("callee", "refused").await;
-    scene.assert_follows("the tone was heard", refused, tones[0].start);
+    let refused = scenario.time_of("callee", "refused").await;
+    scenario.assert_follows("the tone was heard", refused, tones[0].start);
 }
 
-/// Mode 1: the application's voices, whatever the callee's network says.
-async fn custom_voices_take_the_place_of_the_networks(world: &World) {
+/// Mode 1: the application's prompts play, whatever the callee's network sends.
+async fn custom_prompts_replace_network_audio(world: &World) {
     let fields = json!({
         "ringbackMode": "1",
         "ringbackVoice": RINGBACK.name,
         "failVoice": FAIL.name,
     });
     let callee = json!({ "ring": "early_media" });
-    let scene = Scene::start(world, "custom voices", 6, callee, fields).await;
-    scene.run("caller answer, callee rings").await;
-    let start = scene.handsets["caller"].hears(RINGBACK.hz).await;
-    // It begins anew at its end.
-    let again = start + 2 * 1_000 * i64::try_from(RINGBACK.ms).unwrap();
-    let caller = &scene.handsets["caller"];
+    let scenario = Scenario::start(world, "custom voices", 6, callee, fields).await;
+    scenario.run("caller answer, callee rings").await;
+    let start = scenario.handsets["caller"].hears(RINGBACK.hz).await;
+    // The prompt loops.
+    let second_loop_end = start + 2 * 1_000 * i64::try_from(RINGBACK.ms).unwrap();
+    let caller = &scenario.handsets["caller"];
     crate::support::until("ringbackVoice goes on", || {
-        caller.heard().stretches(RINGBACK.hz).iter().any(|heard| heard.end >= again)
+        caller
+            .received_audio()
+            .tone_spans(RINGBACK.hz)
+            .iter()
+            .any(|heard| heard.end >= second_loop_end)
     })
     .await;
-    scene.run("callee refuse 486").await;
-    scene.talk.record().await;
-    let caller = scene.heard("caller");
-    scene.assert_follows("ringbackVoice", scene.time("callee", "ringing").await, start);
-    let fail = caller.once(scene.name, FAIL.hz);
-    scene.assert_follows("failVoice", scene.time("callee", "refused").await, fail.start);
-    scene.assert_length("failVoice", &fail, i64::try_from(FAIL.ms).unwrap());
-    let last = caller.stretches(RINGBACK.hz).last().unwrap().end;
-    assert!(last <= fail.start + EXACT_US, "both at once: {:?}", caller.summary());
-    caller.never(scene.name, EARLY_HZ);
-    caller.never(scene.name, NETWORK_HZ);
+    scenario.run("callee refuse 486").await;
+    scenario.conversation.wait_for_cdr().await;
+    let caller = scenario.audio("caller");
+    scenario.assert_follows("ringbackVoice", scenario.time_of("callee", "ringing").await, start);
+    let fail = caller.expect_once(scenario.name, FAIL.hz);
+    scenario.assert_follows("failVoice", scenario.time_of("callee", "refused").await, fail.start);
+    scenario.assert_length("failVoice", &fail, i64::try_from(FAIL.ms).unwrap());
+    let last = caller.tone_spans(RINGBACK.hz).last().unwrap().end;
+    assert!(last <= fail.start + TOLERANCE_US, "both at once: {:?}", caller.summary());
+    caller.assert_absent(scenario.name, EARLY_HZ);
+    caller.assert_absent(scenario.name, PROGRESS_TONE_HZ);
 }
 
-/// Mode 1 without voices of its own: there are defaults, and they can be heard.
+/// Mode 1 without custom prompts: the default prompts are audible.
 async fn custom_mode_has_default_voices(world: &World) {
-    let scene =
-        Scene::start(world, "default voices", 7, json!({}), json!({ "ringbackMode": 1 })).await;
-    scene.run("caller answer, callee rings").await;
-    let rings = scene.time("callee", "ringing").await;
-    let caller = &scene.handsets["caller"];
+    let scenario =
+        Scenario::start(world, "default voices", 7, json!({}), json!({ "ringbackMode": 1 })).await;
+    scenario.run("caller answer, callee rings").await;
+    let rings = scenario.time_of("callee", "ringing").await;
+    let caller = &scenario.handsets["caller"];
     crate::support::until("the default ringback is heard", || {
-        caller.heard().loudness(&(rings..i64::MAX)) >= QUIET
+        caller.received_audio().rms(&(rings..i64::MAX)) >= SILENCE_LEVEL
     })
     .await;
-    scene.run("callee refuse 486").await;
-    let refused = scene.time("callee", "refused").await;
-    scene.talk.record().await;
-    let told = caller.heard().loudness(&(refused + LATE_US..i64::MAX));
-    assert!(told >= QUIET, "the default failVoice is not heard: {told}");
+    scenario.run("callee refuse 486").await;
+    let refused = scenario.time_of("callee", "refused").await;
+    scenario.conversation.wait_for_cdr().await;
+    let loudness = caller.received_audio().rms(&(refused + MAX_DELAY_US..i64::MAX));
+    assert!(loudness >= SILENCE_LEVEL, "the default failVoice is not heard: {loudness}");
 }
 
-/// greetVoice before the callee is dialled; callerVoice and calleeVoice at once, each to whom it is
-/// for; who is done hears silence; then the two are connected.
+/// greetVoice plays before the callee is dialled. callerVoice and calleeVoice play in parallel,
+/// each to its own party. The party that finishes first hears silence until the two are bridged.
 async fn private_prompts_are_private_and_in_parallel(world: &World) {
     let fields = json!({
         "greetVoice": GREET.name,
         "callerVoice": TO_CALLER.name,
         "calleeVoice": TO_CALLEE.name,
     });
-    let scene = Scene::start(world, "private prompts", 8, json!({}), fields).await;
-    scene.run("caller answer, callee rings, caller hears 450, callee answer").await;
-    scene.run("caller hears 850, callee hears 650, callee hang_up").await;
-    scene.talk.record().await;
-    let name = scene.name;
-    let (caller, callee) = (scene.heard("caller"), scene.heard("callee"));
-    let ms = |voice: voices::Voice| i64::try_from(voice.ms).unwrap();
+    let scenario = Scenario::start(world, "private prompts", 8, json!({}), fields).await;
+    scenario.run("caller answer, callee rings, caller hears 450, callee answer").await;
+    scenario.run("caller hears 850, callee hears 650, callee hang_up").await;
+    scenario.conversation.wait_for_cdr().await;
+    let name = scenario.name;
+    let (caller, callee) = (scenario.audio("caller"), scenario.audio("callee"));
+    let ms = |voice: tone_prompts::TonePrompt| i64::try_from(voice.ms).unwrap();
 
-    let greet = caller.once(name, GREET.hz);
-    scene.assert_length("greetVoice", &greet, ms(GREET));
-    scene.assert_follows("greetVoice", scene.time("caller", "answered").await, greet.start);
-    let invited = scene.time("callee", "invite").await;
-    assert!(invited >= greet.end - EXACT_US, "{name}: dialled before the greeting was over");
+    let greet = caller.expect_once(name, GREET.hz);
+    scenario.assert_length("greetVoice", &greet, ms(GREET));
+    scenario.assert_follows(
+        "greetVoice",
+        scenario.time_of("caller", "answered").await,
+        greet.start,
+    );
+    let invited = scenario.time_of("callee", "invite").await;
+    assert!(invited >= greet.end - TOLERANCE_US, "{name}: dialled before the greeting was over");
 
-    let answered = scene.time("callee", "answered").await;
-    let (to_caller, to_callee) = (caller.once(name, TO_CALLER.hz), callee.once(name, TO_CALLEE.hz));
-    scene.assert_follows("callerVoice", answered, to_caller.start);
-    scene.assert_follows("calleeVoice", answered, to_callee.start);
-    scene.assert_length("callerVoice", &to_caller, ms(TO_CALLER));
-    scene.assert_length("calleeVoice", &to_callee, ms(TO_CALLEE));
+    let answered = scenario.time_of("callee", "answered").await;
+    let (to_caller, to_callee) =
+        (caller.expect_once(name, TO_CALLER.hz), callee.expect_once(name, TO_CALLEE.hz));
+    scenario.assert_follows("callerVoice", answered, to_caller.start);
+    scenario.assert_follows("calleeVoice", answered, to_callee.start);
+    scenario.assert_length("callerVoice", &to_caller, ms(TO_CALLER));
+    scenario.assert_length("calleeVoice", &to_callee, ms(TO_CALLEE));
     let apart_ms = (to_caller.start - to_callee.start).abs() / 1_000;
     assert!(apart_ms <= 200, "{name}: the prompts begin {apart_ms} ms apart");
 
-    let silent = to_callee.end + EXACT_US..to_caller.end - EXACT_US;
-    let loudness = callee.loudness(&silent);
-    assert!(loudness < QUIET, "{name}: who is done hears silence, not {loudness}");
+    let silent = to_callee.end + TOLERANCE_US..to_caller.end - TOLERANCE_US;
+    let loudness = callee.rms(&silent);
+    assert!(loudness < SILENCE_LEVEL, "{name}: who is done hears silence, not {loudness}");
     for (party, heard, hz) in [("caller", &caller, CALLEE_HZ), ("callee", &callee, CALLER_HZ)] {
-        let other = heard.once(name, hz);
-        assert!(other.start >= to_caller.end - EXACT_US, "{name}: {party} is connected too early");
-        scene.assert_follows("the two were connected", to_caller.end, other.start);
+        let other = heard.expect_once(name, hz);
+        assert!(
+            other.start >= to_caller.end - TOLERANCE_US,
+            "{name}: {party} is connected too early"
+        );
+        scenario.assert_follows("the two were connected", to_caller.end, other.start);
     }
-    let ringback = caller.stretches(NETWORK_HZ);
+    let ringback = caller.tone_spans(PROGRESS_TONE_HZ);
     let last = ringback.last().unwrap().end;
     assert!(
-        last <= to_caller.start + EXACT_US,
+        last <= to_caller.start + TOLERANCE_US,
         "{name}: ringback after the answer: {:?}",
         caller.summary()
     );
-    caller.never(name, TO_CALLEE.hz);
-    for hz in [GREET.hz, TO_CALLER.hz, NETWORK_HZ] {
-        callee.never(name, hz);
+    caller.assert_absent(name, TO_CALLEE.hz);
+    for hz in [GREET.hz, TO_CALLER.hz, PROGRESS_TONE_HZ] {
+        callee.assert_absent(name, hz);
     }
 }
 
-/// While a third party is called the caller hears how it goes and the callee hears music; then each
-/// hears both others, and whoever is left goes on.
+/// While a third party is dialled, the caller hears call progress and the callee hears music. Then
+/// each hears the other two, and the call continues after the caller leaves.
 async fn three_hear_one_another(world: &World) {
-    let scene = Scene::start(world, "three", 9, json!({}), json!({})).await;
-    scene.run("caller answer, callee answer, caller hears 850, callee hears 650").await;
-    scene.run("third joins, third rings, caller hears 450").await;
-    let waits_from = scene.time("third", "invite").await + LATE_US;
-    let callee = &scene.handsets["callee"];
+    let scenario = Scenario::start(world, "three", 9, json!({}), json!({})).await;
+    scenario.run("caller answer, callee answer, caller hears 850, callee hears 650").await;
+    scenario.run("third joins, third rings, caller hears 450").await;
+    let waits_from = scenario.time_of("third", "invite").await + MAX_DELAY_US;
+    let callee = &scenario.handsets["callee"];
     crate::support::until("the callee waits for a while", || {
-        callee.heard().last_us() >= waits_from + 1_000_000
+        callee.received_audio().last_us() >= waits_from + 1_000_000
     })
     .await;
-    scene.run("third answer").await;
-    let answered = scene.time("third", "answered").await;
+    scenario.run("third answer").await;
+    let answered = scenario.time_of("third", "answered").await;
     for (party, others) in [
         ("caller", [CALLEE_HZ, THIRD_HZ]),
         ("callee", [CALLER_HZ, THIRD_HZ]),
         ("third", [CALLER_HZ, CALLEE_HZ]),
     ] {
         for hz in others {
-            scene.handsets[party].hears_after(hz, answered - EXACT_US).await;
+            scenario.handsets[party].hears_after(hz, answered - TOLERANCE_US).await;
         }
     }
-    scene.run("caller hang_up, caller told completed").await;
-    let left = scene.time("caller", "ended").await;
-    // A second of talk without the caller.
-    let later = left + LATE_US + 1_000_000;
+    scenario.run("caller hang_up, caller told completed").await;
+    let left = scenario.time_of("caller", "ended").await;
+    // Let the others talk for a second without the caller.
+    let later = left + MAX_DELAY_US + 1_000_000;
     for (party, other_hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
-        let handset = &scene.handsets[party];
+        let handset = &scenario.handsets[party];
         crate::support::until(&format!("{party} goes on"), || {
             assert_eq!(handset.count("ended"), 0, "{party} goes on");
-            handset.heard().stretches(other_hz).last().is_some_and(|heard| heard.end >= later)
+            handset
+                .received_audio()
+                .tone_spans(other_hz)
+                .last()
+                .is_some_and(|heard| heard.end >= later)
         })
         .await;
     }
-    scene.run("third hang_up").await;
-    let record = scene.talk.record().await;
+    scenario.run("third hang_up").await;
+    let record = scenario.conversation.wait_for_cdr().await;
     assert_eq!(text(&record, "byeType"), "3", "{record:#}");
 
-    let name = scene.name;
-    let heard = |party: &str| scene.heard(party);
-    // Nobody hears itself, nor what is said to another.
-    heard("caller").never(name, CALLER_HZ);
-    heard("callee").never(name, CALLEE_HZ);
-    heard("third").never(name, THIRD_HZ);
+    let name = scenario.name;
+    let heard = |party: &str| scenario.audio(party);
+    // No party hears itself, or audio meant for another.
+    heard("caller").assert_absent(name, CALLER_HZ);
+    heard("callee").assert_absent(name, CALLEE_HZ);
+    heard("third").assert_absent(name, THIRD_HZ);
     let waiting = waits_from..answered;
     let callee = heard("callee");
-    assert!(callee.loudness(&waiting) >= QUIET, "{name}: the callee hears music while it waits");
+    assert!(callee.rms(&waiting) >= SILENCE_LEVEL, "{name}: the callee hears music while it waits");
     for hz in [CALLER_HZ, THIRD_HZ] {
         let overheard = callee
-            .stretches(hz)
+            .tone_spans(hz)
             .into_iter()
             .find(|heard| heard.start < waiting.end && heard.end > waiting.start);
         assert_eq!(overheard, None, "{name}: the callee hears {hz} Hz while it waits");
     }
     for (party, hz) in [("callee", THIRD_HZ), ("third", CALLEE_HZ)] {
-        let voice = heard(party).once(name, hz);
-        scene.assert_follows("the third was connected", answered, voice.start);
+        let voice = heard(party).expect_once(name, hz);
+        scenario.assert_follows("the third was connected", answered, voice.start);
     }
     for party in ["callee", "third"] {
-        let last = heard(party).stretches(CALLER_HZ).last().unwrap().end;
-        assert!(last <= left + LATE_US, "{name}: {party} hears the caller after it has left");
+        let last = heard(party).tone_spans(CALLER_HZ).last().unwrap().end;
+        assert!(last <= left + MAX_DELAY_US, "{name}: {party} hears the caller after it has left");
     }
 }
 
-/// lastMinVoice at maxDuration − 60 s, to both, over the talk; and the end, in the long form.
+/// lastMinVoice is mixed into both sides at maxDuration − 60 s. A soak run also checks the end at
+/// maxDuration.
 async fn the_last_minute_is_announced(world: &World) {
     let fields = json!({ "maxDuration": 62, "lastMinVoice": LAST_MINUTE.name });
-    let scene = Scene::start(world, "last minute", 10, json!({}), fields).await;
-    scene.run("caller answer, callee answer, caller hears 2650, callee hears 2650").await;
-    let name = scene.name;
+    let scenario = Scenario::start(world, "last minute", 10, json!({}), fields).await;
+    scenario.run("caller answer, callee answer, caller hears 2650, callee hears 2650").await;
+    let name = scenario.name;
     let soak = std::env::var_os("YUNLING_SOAK").is_some();
     for party in ["caller", "callee"] {
-        let handset = &scene.handsets[party];
-        let began = handset.hears(LAST_MINUTE.hz).await;
+        let handset = &scenario.handsets[party];
+        let started = handset.hears(LAST_MINUTE.hz).await;
         crate::support::until("the prompt is over and the talk goes on", || {
-            handset.heard().last_us() >= began + 1_500_000
+            handset.received_audio().last_us() >= started + 1_500_000
         })
         .await;
     }
     if !soak {
-        scene.run("callee hang_up").await;
+        scenario.run("callee hang_up").await;
     }
-    let record = scene.talk.record().await;
+    let record = scenario.conversation.wait_for_cdr().await;
     for (party, other_hz) in [("caller", CALLEE_HZ), ("callee", CALLER_HZ)] {
-        let heard = scene.heard(party);
-        let talk = heard.stretches(other_hz);
-        let prompt = heard.once(name, LAST_MINUTE.hz);
-        let after_ms = (prompt.start - talk[0].start) / 1_000;
-        assert!((1_900..=2_000 + LATE_US / 1_000).contains(&after_ms), "{party}: {after_ms} ms");
-        scene.assert_length("lastMinVoice", &prompt, i64::try_from(LAST_MINUTE.ms).unwrap());
-        // It is put over the talk: the other is heard through it.
-        let gaps = talk.windows(2).map(|pair| pair[1].start - pair[0].end);
+        let heard = scenario.audio(party);
+        let speech = heard.tone_spans(other_hz);
+        let prompt = heard.expect_once(name, LAST_MINUTE.hz);
+        let after_ms = (prompt.start - speech[0].start) / 1_000;
+        assert!(
+            (1_900..=2_000 + MAX_DELAY_US / 1_000).contains(&after_ms),
+            "{party}: {after_ms} ms"
+        );
+        scenario.assert_length("lastMinVoice", &prompt, i64::try_from(LAST_MINUTE.ms).unwrap());
+        // The prompt is mixed in, so the other party stays audible.
+        let gaps = speech.windows(2).map(|pair| pair[1].start - pair[0].end);
         let longest_ms = gaps.max().unwrap_or(0) / 1_000;
         assert!(longest_ms <= 250, "{party}: a gap of {longest_ms} ms: {:?}", heard.summary());
         if soak {
-            let whole = talk[0].start..talk.last().unwrap().end;
-            scene.assert_length("the whole talk", &whole, 62_000);
+            let whole = speech[0].start..speech.last().unwrap().end;
+            scenario.assert_length("the whole talk", &whole, 62_000);
         }
     }
     assert_eq!(text(&record, "byeType"), if soak { "5" } else { "4" }, "{record:#}");
 }
 
-/// Keys reach the other side; the two may speak different codecs.
+/// DTMF digits reach the other side, even if the legs use different codecs.
 async fn keys_and_codecs_cross_the_bridge(world: &World) {
     let callee = json!({ "codec": "pcmu" });
-    let scene = Scene::start(world, "keys and codecs", 11, callee, json!({})).await;
-    scene.run("caller answer, callee answer, caller hears 850, callee hears 650").await;
+    let scenario = Scenario::start(world, "keys and codecs", 11, callee, json!({})).await;
+    scenario.run("caller answer, callee answer, caller hears 850, callee hears 650").await;
     for (party, other, key) in [("caller", "callee", "5"), ("callee", "caller", "#")] {
-        scene.run(&format!("{party} press {key}")).await;
-        let heard = scene.handsets[other].wait_for("key_heard").await;
+        scenario.run(&format!("{party} press {key}")).await;
+        let heard = scenario.handsets[other].wait_for("key_heard").await;
         assert_eq!((&heard["key"], &heard["by"]), (&json!(key), &json!("rfc4733")), "{heard}");
     }
-    scene.run("caller hang_up").await;
-    scene.talk.record().await;
+    scenario.run("caller hang_up").await;
+    scenario.conversation.wait_for_cdr().await;
     for party in ["caller", "callee"] {
-        assert_eq!(scene.handsets[party].count("key_heard"), 1, "a key is one key");
+        assert_eq!(scenario.handsets[party].count("key_heard"), 1, "a key is one key");
     }
 }
 
-/// A telephone that is on hold hears nothing, is not taken for dead, and hears again.
-async fn a_held_telephone_comes_back(world: &World) {
-    let scene = Scene::start(world, "hold", 12, json!({}), json!({})).await;
-    scene
+/// A phone that holds the call gets no audio, is not treated as dead, and gets audio again after
+/// retrieving it.
+async fn hold_and_retrieve(world: &World) {
+    let scenario = Scenario::start(world, "hold", 12, json!({}), json!({})).await;
+    scenario
         .run("caller answer, callee answer, caller hears 850, callee hears 650, callee hold")
         .await;
-    let held = scene.handsets["callee"].wait_for("change_answered").await;
+    let held = scenario.handsets["callee"].wait_for("change_answered").await;
     assert_eq!((&held["code"], &held["direction"]), (&json!(200), &json!("sendonly")), "{held}");
     let held_us = held["at_us"].as_i64().unwrap();
-    let caller = &scene.handsets["caller"];
-    // A second on hold: what the holder says is still heard.
+    let caller = &scenario.handsets["caller"];
+    // After a second on hold, the holding party is still audible.
     crate::support::until("the holder is still heard", || {
-        caller.heard().stretches(CALLEE_HZ).last().unwrap().end >= held_us + LATE_US + 1_000_000
+        caller.received_audio().tone_spans(CALLEE_HZ).last().unwrap().end
+            >= held_us + MAX_DELAY_US + 1_000_000
     })
     .await;
-    let callee = &scene.handsets["callee"];
-    let before = callee.heard().stretches(CALLER_HZ).last().unwrap().end;
-    assert!(before <= held_us + LATE_US, "what is held hears nothing");
-    scene.run("callee retrieve").await;
-    callee.hears_after(CALLER_HZ, held_us + LATE_US).await;
-    scene.run("callee hang_up").await;
-    let record = scene.talk.record().await;
+    let callee = &scenario.handsets["callee"];
+    let before = callee.received_audio().tone_spans(CALLER_HZ).last().unwrap().end;
+    assert!(before <= held_us + MAX_DELAY_US, "what is held hears nothing");
+    scenario.run("callee retrieve").await;
+    callee.hears_after(CALLER_HZ, held_us + MAX_DELAY_US).await;
+    scenario.run("callee hang_up").await;
+    let record = scenario.conversation.wait_for_cdr().await;
     assert_eq!(text(&record, "byeType"), "4", "{record:#}");
-    caller.heard().once(scene.name, CALLEE_HZ);
+    caller.received_audio().expect_once(scenario.name, CALLEE_HZ);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_calls_hears_how_it_goes() {
-    let TalkWorld { world, .. } = &TalkWorld::start(json!({}), |_| {}).await;
+async fn caller_hears_call_progress() {
+    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
     tokio::join!(
         early_media_is_passed_through(world),
-        a_tone_where_no_media_flows(world),
-        a_tone_where_promised_media_does_not_come(world),
+        ringback_tone_without_early_media(world),
+        ringback_tone_when_early_media_never_arrives(world),
         an_announcement_is_passed_through(world),
         busy_without_media_is_the_busy_tone(world),
-        custom_voices_take_the_place_of_the_networks(world),
+        custom_prompts_replace_network_audio(world),
         custom_mode_has_default_voices(world),
     );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_hears_what_is_for_it() {
-    let TalkWorld { world, .. } = &TalkWorld::start(json!({}), |_| {}).await;
+async fn each_party_hears_only_its_own_audio() {
+    let ConversationWorld { world, .. } = &ConversationWorld::start(json!({}), |_| {}).await;
     tokio::join!(
         private_prompts_are_private_and_in_parallel(world),
         three_hear_one_another(world),
         the_last_minute_is_announced(world),
         keys_and_codecs_cross_the_bridge(world),
-        a_held_telephone_comes_back(world),
+        hold_and_retrieve(world),
     );
 }

@@ -1,16 +1,16 @@
 //! Callbacks are recovered after an application's wrong URL is corrected.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::support::customer::{Answer, Customer};
+use crate::support::customer::{CustomerServer, ResponseMode};
 use crate::support::tenant::APPID;
-use crate::support::world::{Plan, World};
-use crate::support::{PATIENCE, campaign, deliveries};
+use crate::support::world::{World, WorldConfig};
+use crate::support::{TIMEOUT, campaign, deliveries};
 
-/// The carrier rejects it at once.
+/// A number that the carrier rejects at once.
 const NUMBER: &str = "13800000013";
 
 async fn set_notice_url(world: &World, url: &str) {
@@ -21,53 +21,54 @@ async fn set_notice_url(world: &World, url: &str) {
 }
 
 /// Places a notice, and returns its callback after the first attempt.
-async fn attempted(world: &World, fields: Value) -> Value {
+async fn notice_after_first_attempt(world: &World, fields: Value) -> Value {
     let request = world.api.notice(NUMBER, &fields).await.request_id;
-    deliveries::wait_for(&world.api, &request, "attempt", PATIENCE, |one| one["tries"] != 0).await
+    deliveries::wait_for(&world.api, &request, "attempt", TIMEOUT, |row| row["tries"] != 0).await
 }
 
-async fn delivered(world: &World, delivery: &Value) -> Value {
+async fn wait_until_delivered(world: &World, delivery: &Value) -> Value {
     let body: Value = serde_json::from_str(delivery["body"].as_str().unwrap()).unwrap();
     let request = body["requestid"].as_str().unwrap();
-    deliveries::wait_for(&world.api, request, "success", PATIENCE, |one| {
-        one["state"] == "delivered"
-    })
-    .await
+    deliveries::wait_for(&world.api, request, "success", TIMEOUT, |row| row["state"] == "delivered")
+        .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_inherited_url_follows_the_application_and_an_explicit_one_stays() {
-    let world = World::usual().await;
-    let (wrong, right) = (&world.customer, Customer::start().await);
-    wrong.answer(Answer::RetryAfter(503, 600));
-    let (resent, pushed) = (attempted(&world, json!({})).await, attempted(&world, json!({})).await);
-    let explicit = attempted(&world, json!({ "cdrUrl": wrong.url("/cdr") })).await;
-    wrong.answer(Answer::Status(404));
-    let retried = attempted(&world, json!({})).await;
+    let world = World::start_default().await;
+    let (wrong, right) = (&world.customer, CustomerServer::start().await);
+    wrong.respond_with(ResponseMode::RetryAfter(503, 600));
+    let (resent, pushed) = (
+        notice_after_first_attempt(&world, json!({})).await,
+        notice_after_first_attempt(&world, json!({})).await,
+    );
+    let explicit = notice_after_first_attempt(&world, json!({ "cdrUrl": wrong.url("/cdr") })).await;
+    wrong.respond_with(ResponseMode::Status(404));
+    let retried = notice_after_first_attempt(&world, json!({})).await;
 
     set_notice_url(&world, &right.url("/right")).await;
-    wrong.answer(Answer::Status(200));
+    wrong.respond_with(ResponseMode::Status(200));
     deliveries::resend(&world.api, &resent).await;
     deliveries::resend(&world.api, &explicit).await;
     let push = format!("/api/v1/cdrs/{}/push", pushed["conversationId"].as_str().unwrap());
     assert!(world.api.send(Method::POST, &push, None).await.status < 300);
     for delivery in [&resent, &pushed, &retried] {
-        assert_eq!(delivered(&world, delivery).await["url"], right.url("/right"));
+        assert_eq!(wait_until_delivered(&world, delivery).await["url"], right.url("/right"));
         let received = right.callbacks();
         received.iter().find(|callback| callback.id() == delivery["id"]).unwrap().verify().unwrap();
     }
-    assert_eq!(delivered(&world, &explicit).await["url"], wrong.url("/cdr"));
+    assert_eq!(wait_until_delivered(&world, &explicit).await["url"], wrong.url("/cdr"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_alert_the_list_and_bulk_resend_cover_the_same_callbacks() {
-    let world = World::usual().await;
+    let world = World::start_default().await;
     let alert =
         async || world.api.get("/api/v1/overview").await.body["callbacks"]["failing"].take();
-    world.customer.answer(Answer::RetryAfter(503, 600));
-    let retrying = attempted(&world, json!({})).await;
-    world.customer.answer(Answer::Status(200));
-    attempted(&world, json!({ "cdrUrl": world.customer.url("/healthy") })).await;
+    world.customer.respond_with(ResponseMode::RetryAfter(503, 600));
+    let retrying = notice_after_first_attempt(&world, json!({})).await;
+    world.customer.respond_with(ResponseMode::Status(200));
+    notice_after_first_attempt(&world, json!({ "cdrUrl": world.customer.url("/healthy") })).await;
 
     let failing = alert().await;
     assert_eq!((&failing[0]["url"], &failing[1]), (&retrying["url"], &Value::Null));
@@ -81,17 +82,21 @@ async fn the_alert_the_list_and_bulk_resend_cover_the_same_callbacks() {
     let reply =
         world.api.send(Method::POST, "/api/v1/callback-deliveries/resend", Some(&range)).await;
     assert_eq!(reply.body["resent"], 1);
-    assert_eq!(delivered(&world, &retrying).await["url"], world.customer.url("/right"));
+    assert_eq!(wait_until_delivered(&world, &retrying).await["url"], world.customer.url("/right"));
     assert_eq!(alert().await, json!([]));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draft_campaign_and_its_copy_post_to_the_current_url() {
-    let world = World::start(Plan { settings: campaign::always(), ..Plan::default() }).await;
-    let id = campaign::make(&world.api, &[NUMBER.to_owned()], &json!({})).await;
+    let world = World::start(WorldConfig {
+        settings: campaign::any_hour_settings(),
+        ..WorldConfig::default()
+    })
+    .await;
+    let id = campaign::create(&world.api, &[NUMBER.to_owned()], &json!({})).await;
     let definition =
         world.api.get(&format!("/api/v1/campaigns/{id}")).await.body["definition"].take();
-    let copy = campaign::make(&world.api, &["13800000113".to_owned()], &definition).await;
+    let copy = campaign::create(&world.api, &["13800000113".to_owned()], &definition).await;
     set_notice_url(&world, &world.customer.url("/right")).await;
     for id in [id, copy] {
         campaign::change(&world.api, &id, "start").await;

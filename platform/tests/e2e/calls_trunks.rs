@@ -1,30 +1,29 @@
-//! The limits of trunks: how many calls at once, how many new ones a second, and what a call does that
-//! finds its trunk full.
+//! Trunk limits: concurrent calls, calls per second, and waiting for a full trunk.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::time::Duration;
 
 use crate::support::ports::Ports;
 use crate::support::tenant::CALLER_ID;
-use crate::support::world::{Plan, World};
+use crate::support::world::{World, WorldConfig};
 use serde_json::{Value, json};
 
-/// The line whose first trunk leads nowhere.
+/// A caller ID whose first trunk is unreachable.
 const CLOSED_FIRST: &str = "01080001303";
 
-/// Lines over trunks that carry one call at a time.
+/// Caller IDs whose trunks carry one call at a time.
 const NARROW: &str = "01080001301";
 const TIGHT: &str = "01080001302";
 
-/// At a trunk's limit a call waits for a line (RESOLUTIONS, "at a limit"): it is dialled when one
-/// comes free, and given up as result 1, reason 2, when it has waited for too long.
+/// At a trunk's limit a call waits for a line (RESOLUTIONS.md, "at a limit"). It is dialled when
+/// one is free, or fails with result 1, reason 2 after waiting too long.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_trunk_makes_calls_wait() {
     let tenant = |document: &mut Value| {
-        let usual = document["trunks"][0].clone();
+        let template = document["trunks"][0].clone();
         for (name, number) in [("narrow", NARROW), ("tight", TIGHT)] {
-            let mut trunk = usual.clone();
+            let mut trunk = template.clone();
             trunk["name"] = name.into();
             trunk["max_calls"] = 1.into();
             document["trunks"].as_array_mut().unwrap().push(trunk);
@@ -34,7 +33,9 @@ async fn a_full_trunk_makes_calls_wait() {
     };
     // Longer than a short call, shorter than a long one.
     let settings = json!({ "calls": { "queue_max_wait": { "notices_s": 12 } } });
-    let world = World::start(Plan { settings, tenant: Some(&tenant), ..Plan::default() }).await;
+    let world =
+        World::start(WorldConfig { settings, tenant: Some(&tenant), ..WorldConfig::default() })
+            .await;
     let send = async |from: &str, to: &str, fields: Value| {
         let mut fields = fields;
         fields["from"] = from.into();
@@ -46,7 +47,7 @@ async fn a_full_trunk_makes_calls_wait() {
 
     let first = send(NARROW, "13800200100", short()).await;
     let second = send(NARROW, "13800200200", short()).await;
-    let talker = send(TIGHT, "13800200300", long).await;
+    let long_call = send(TIGHT, "13800200300", long).await;
     world.carrier().wait_for("13800200300", "invite").await;
     let too_late = send(TIGHT, "13800200400", short()).await;
 
@@ -58,7 +59,7 @@ async fn a_full_trunk_makes_calls_wait() {
     let ended = world.carrier().wait_for("13800200100", "ended").await;
     let invited = world.carrier().wait_for("13800200200", "invite").await;
     let between_us = at_us(&invited) - at_us(&ended);
-    // The BYE is answered and the record written before the line is free.
+    // The line is freed after the BYE's response and the CDR write.
     assert!((0..=2_000_000).contains(&between_us), "the second was dialled after {between_us} µs");
 
     let callback = world.customer.wait_for_result(&too_late.request_id).await;
@@ -78,14 +79,13 @@ async fn a_full_trunk_makes_calls_wait() {
     }
     assert_eq!(world.carrier().count("13800200400", "invite"), 0, "it was never dialled");
 
-    let callback = world.customer.wait_for_result(&talker.request_id).await;
+    let callback = world.customer.wait_for_result(&long_call.request_id).await;
     assert_eq!(callback.field("result"), "0", "who talks is left alone: {}", callback.json());
 }
 
-/// A call that fails over to a trunk that has just been given its share of calls a second waits for
-/// its turn there, as any other call does.
+/// A call that fails over to a trunk at its rate limit waits there like any other call.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_failover_waits_for_the_next_trunks_turn() {
+async fn failover_respects_the_next_trunks_rate_limit() {
     let ports = Ports::claim();
     let tenant = |document: &mut Value| {
         document["trunks"][0]["max_cps"] = 1.into();
@@ -95,7 +95,7 @@ async fn a_failover_waits_for_the_next_trunks_turn() {
         let lines = document["accounts"][0]["caller_ids"].as_array_mut().unwrap();
         lines.push(json!({ "number": CLOSED_FIRST, "trunks": ["closed", "carrier-a"] }));
     };
-    let world = World::start(Plan { tenant: Some(&tenant), ..Plan::default() }).await;
+    let world = World::start(WorldConfig { tenant: Some(&tenant), ..WorldConfig::default() }).await;
     let fields = json!({ "from": CLOSED_FIRST, "times": 1 });
     let mut requests = Vec::new();
     for to in ["13800300100", "13800300200", "13800300300"] {
@@ -107,14 +107,14 @@ async fn a_failover_waits_for_the_next_trunks_turn() {
     }
 }
 
-/// A trunk with a rate gets its calls one after the other, none of them lost.
+/// Calls on a rate-limited trunk are spaced out, and none is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_trunk_is_given_no_more_calls_a_second_than_it_takes() {
+async fn calls_are_paced_to_the_trunks_rate_limit() {
     const CALLS: usize = 5;
     let tenant = |document: &mut Value| document["trunks"][0]["max_cps"] = 2.into();
-    let world = World::start(Plan { tenant: Some(&tenant), ..Plan::default() }).await;
+    let world = World::start(WorldConfig { tenant: Some(&tenant), ..WorldConfig::default() }).await;
     for index in 0..CALLS {
-        // Busy: what matters is when it is called.
+        // Use a busy number, since only the time of the INVITE matters.
         let to = format!("1380050{index:02}10");
         world.api.notice(&to, &json!({ "from": CALLER_ID })).await;
     }
@@ -128,7 +128,7 @@ async fn a_trunk_is_given_no_more_calls_a_second_than_it_takes() {
         .await;
     for pair in invites.windows(2) {
         let gap_ms = (pair[1] - pair[0]) / 1_000;
-        // 500 ms each, but for what the first one lost on its way.
+        // 500 ms apart, less any delay of the earlier INVITE.
         assert!((400..=2_000).contains(&gap_ms), "{gap_ms} ms between two calls: {invites:?}");
     }
 }

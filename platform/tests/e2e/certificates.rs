@@ -1,6 +1,6 @@
 //! Renewed certificates are used without a restart.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -11,11 +11,11 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
 
+use crate::support::audio_receiver::AudioReceiver as _;
 use crate::support::centre::{self, MUSIC, dial};
-use crate::support::ear::Ear as _;
 use crate::support::node::Node;
 use crate::support::ports::Ports;
-use crate::support::{LOOK, PATIENCE, until};
+use crate::support::{POLL_INTERVAL, TIMEOUT, until};
 
 /// Replaces the files by renaming, as ACME clients do.
 fn renew(node: &Node) -> CertificateDer<'static> {
@@ -36,7 +36,7 @@ async fn wait_until_presented(addresses: &[String], certificate: &CertificateDer
     let config = config.with_safe_default_protocol_versions().unwrap();
     let client =
         TlsConnector::from(Arc::new(config.with_root_certificates(roots).with_no_client_auth()));
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     for address in addresses {
         let handshake = async || {
             client
@@ -45,15 +45,15 @@ async fn wait_until_presented(addresses: &[String], certificate: &CertificateDer
         };
         while let Err(error) = handshake().await {
             assert!(Instant::now() < deadline, "{address}: {error}");
-            tokio::time::sleep(LOOK * 20).await;
+            tokio::time::sleep(POLL_INTERVAL * 20).await;
         }
     }
 }
 
 #[tokio::test]
 async fn a_call_goes_on_while_certificates_are_reloaded() {
-    let (mut talks, ports) = (centre::start(json!({})).await, Ports::claim());
-    let node = &mut talks.world.node;
+    let (mut setup, ports) = (centre::start(json!({})).await, Ports::claim());
+    let node = &mut setup.world.node;
     assert!(node.terminate().await.success());
     let addresses = [node.url().replace("http://", ""), format!("127.0.0.1:{}", ports.named(0))];
     let tls = json!({ "certificate": "own.pem", "key": "own.key" });
@@ -62,9 +62,9 @@ async fn a_call_goes_on_while_certificates_are_reloaded() {
         &json!({ "http": { "tls": tls }, "sip": { "tls": tls, "listen": listen } }),
     );
     let first = renew(node);
-    node.start_again();
+    node.respawn();
     wait_until_presented(&addresses, &first).await;
-    let (world, node) = (&talks.world, &talks.world.node);
+    let (world, node) = (&setup.world, &setup.world.node);
     let caller = dial(world, 0, json!({})).await;
     caller.hears_only(&[MUSIC.hz]).await;
 

@@ -1,24 +1,24 @@
-//! One contact centre through every node of a cluster.
+//! One contact centre, used through every node of a cluster.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use reqwest::Method;
 use serde_json::json;
 
 use crate::support::agent::Agent;
+use crate::support::audio_receiver::{AudioReceiver as _, connected};
 use crate::support::bot::{BOT_HZ, Bot};
-use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, conversation, dial};
-use crate::support::ear::{Ear as _, connected};
+use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, dial, wait_for_conversation};
+use crate::support::conversations::ConversationWorld;
 use crate::support::handsets::CALLER_HZ;
 use crate::support::node::Node;
 use crate::support::page::{PASSWORD, Page};
 use crate::support::postgres::Server;
 use crate::support::records::text;
-use crate::support::talks::TalkWorld;
-use crate::support::{LOOK, PATIENCE};
+use crate::support::{POLL_INTERVAL, TIMEOUT};
 
-/// The first node is the account's home. The world's API is the second node's.
-async fn two_nodes(server: &Server) -> (TalkWorld, Node) {
+/// Starts two nodes. The first is the account's home, and `world.api` points at the second.
+async fn two_nodes(server: &Server) -> (ConversationWorld, Node) {
     let settings =
         json!({ "database": { "url": server.database().await }, "calls": { "drain_s": 120 } });
     let supervisor =
@@ -27,15 +27,15 @@ async fn two_nodes(server: &Server) -> (TalkWorld, Node) {
         "users": [supervisor],
         "queues": [centre::queue(json!({ "wrap_up_s": 0 }))],
         "agents": [
-            A.with(json!({ "password": PASSWORD })),
-            B.with(json!({ "password": PASSWORD, "user": "lead@example.com" })),
+            A.document(json!({ "password": PASSWORD })),
+            B.document(json!({ "password": PASSWORD, "user": "lead@example.com" })),
         ],
     });
-    let mut talks = centre::start_configured(&settings, account, |_| {}).await;
-    Agent::new(&talks.world, A).wait_for("agentNo", A.number).await;
-    let second = talks.world.node.add_second().await;
-    talks.world.api = second.api();
-    (talks, second)
+    let mut setup = centre::start_configured(&settings, account, |_| {}).await;
+    Agent::new(&setup.world, A).wait_for("agentNo", A.number).await;
+    let second = setup.world.node.add_second().await;
+    setup.world.api = second.api();
+    (setup, second)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -45,7 +45,8 @@ async fn a_voicemail_is_deleted_through_another_node() {
     let voicemail = json!({ "say": centre::say(centre::PROMPT), "max_s": 5, "next": "end" });
     let steps = json!({ "start": { "voicemail": voicemail }, "end": { "hang_up": {} } });
     let account = json!({ "flows": [centre::flow(steps)] });
-    let TalkWorld { world, .. } = &centre::start_configured(&settings, account, |_| {}).await;
+    let ConversationWorld { world, .. } =
+        &centre::start_configured(&settings, account, |_| {}).await;
     let (second, _caller) = (world.node.add_second().await, dial(world, 0, json!({})).await);
     let (api, path) = (second.api(), "/api/v1/voicemails");
     let inbox = api.poll(path, |inbox| inbox["voicemails"][0].is_object()).await;
@@ -58,7 +59,7 @@ async fn a_voicemail_is_deleted_through_another_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn callers_and_agents_on_different_nodes_share_one_queue() {
     let server = Server::start().await;
-    let (TalkWorld { world, .. }, second) = &two_nodes(&server).await;
+    let (ConversationWorld { world, .. }, second) = &two_nodes(&server).await;
     let first_caller = dial(world, 0, json!({ "address": second.sip() })).await;
     first_caller.has_heard(MUSIC.hz).await;
     let second_caller = dial(world, 1, json!({})).await;
@@ -67,33 +68,33 @@ async fn callers_and_agents_on_different_nodes_share_one_queue() {
 
     let (a, b) = (A.answering_phone(world).await, B.answering_phone(world).await);
     let (mut page, _) = Page::open(second, A).await.unwrap();
-    page.ask("login", json!({})).await.unwrap();
+    page.request("login", json!({})).await.unwrap();
     let event = page.until(|frame| frame["name"] == "call").await.unwrap();
     assert_eq!(event["data"]["userNumber"], CUSTOMERS[0]);
     connected((&first_caller, CALLER_HZ), (&a, A.hz)).await;
     second_caller.hang_up().await;
-    conversation(world, "from", CUSTOMERS[1]).await.record().await;
+    wait_for_conversation(world, "from", CUSTOMERS[1]).await.wait_for_cdr().await;
 
     let supervisor = Agent::login(world, B).await;
     supervisor.act_with("monitor", json!({ "agentNo": A.number })).await;
     b.hears_only(&[CALLER_HZ, A.hz]).await;
     supervisor.act("hangup").await;
     supervisor.wait_for("activity", "ready").await;
-    page.ask("transfer", json!({ "agentNo": B.number })).await.unwrap();
+    page.request("transfer", json!({ "agentNo": B.number })).await.unwrap();
     first_caller.hears_only(&[B.hz]).await;
     first_caller.hang_up().await;
-    conversation(world, "from", CUSTOMERS[0]).await.record().await;
+    wait_for_conversation(world, "from", CUSTOMERS[0]).await.wait_for_cdr().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
     let server = Server::start().await;
-    let (TalkWorld { mut world, _library }, second) = two_nodes(&server).await;
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
     {
         let world = &world;
         let a = A.answering_phone(world).await;
         let (mut page, _) = Page::open(&second, A).await.unwrap();
-        page.ask("login", json!({})).await.unwrap();
+        page.request("login", json!({})).await.unwrap();
         let talking = dial(world, 0, json!({})).await;
         connected((&talking, CALLER_HZ), (&a, A.hz)).await;
         let waiting = dial(world, 1, json!({})).await;
@@ -101,9 +102,9 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
 
         world.node.process().signal("TERM");
         while !world.node.log().contains("handed a contact centre over") {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
-        // Dialled at the draining node, and queued at its successor.
+        // This call arrives at the draining node and is queued at its successor.
         let later = dial(world, 2, json!({})).await;
         later.has_heard(MUSIC.hz).await;
         connected((&talking, CALLER_HZ), (&a, A.hz)).await;
@@ -119,17 +120,17 @@ async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
         assert_eq!(state["workStatus"], "1");
         assert_eq!(a.count("invite"), 3);
     }
-    // A second SIGTERM would end it at once.
+    // Only wait: a second SIGTERM would stop the node at once.
     while world.node.exited().is_none() {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     assert!(world.node.exited().unwrap().success());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_dead_homes_agents_work_on_and_none_gets_a_second_call() {
+async fn agents_survive_their_home_node_and_get_no_second_call() {
     let server = Server::start().await;
-    let (TalkWorld { mut world, _library }, second) = two_nodes(&server).await;
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
     {
         let a = A.answering_phone(&world).await;
         Agent::login(&world, A).await;
@@ -138,10 +139,10 @@ async fn a_dead_homes_agents_work_on_and_none_gets_a_second_call() {
         Agent::login(&world, B).await;
     }
     world.node.kill_9();
-    let deadline = std::time::Instant::now() + PATIENCE;
+    let deadline = std::time::Instant::now() + TIMEOUT;
     while Page::open(&second, B).await.is_none() {
         assert!(std::time::Instant::now() < deadline, "the account got no new home");
-        tokio::time::sleep(LOOK * 10).await;
+        tokio::time::sleep(POLL_INTERVAL * 10).await;
     }
     let (a, b) = (A.answering_phone(&world).await, B.answering_phone(&world).await);
     let caller = dial(&world, 1, json!({ "address": second.sip() })).await;
@@ -154,17 +155,17 @@ async fn a_dead_homes_agents_work_on_and_none_gets_a_second_call() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_node_starts_and_stops_a_media_stream() {
     let (server, bot) = (Server::start().await, Bot::start().await);
-    let (TalkWorld { world, .. }, _second) = &two_nodes(&server).await;
+    let (ConversationWorld { world, .. }, _second) = &two_nodes(&server).await;
     let caller = dial(world, 0, json!({})).await;
     caller.has_heard(MUSIC.hz).await;
-    let talk = conversation(world, "from", CUSTOMERS[0]).await;
-    let streams = format!("/api/v1/conversations/{}/streams", talk.sid);
+    let call = wait_for_conversation(world, "from", CUSTOMERS[0]).await;
+    let streams = format!("/api/v1/conversations/{}/streams", call.sid);
 
     let started = world.api.send(Method::POST, &streams, Some(&json!({ "url": bot.url() }))).await;
     assert_eq!(started.status, 201, "{started:?}");
     let session = bot.session(0).await;
     session.hears("inbound", CALLER_HZ).await;
-    session.say(100, "long");
+    session.send_tone(100, "long");
     caller.hears_only(&[BOT_HZ]).await;
 
     session.send(json!({ "event": "clear" }));

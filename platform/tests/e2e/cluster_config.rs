@@ -1,6 +1,6 @@
-//! A change made through one node is in force on the other at once.
+//! A change made through one node takes effect on the other at once.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -9,14 +9,18 @@ use yunling_assets::{ImportOptions, import};
 use crate::support::carrier::Carrier;
 use crate::support::node::Node;
 use crate::support::postgres::Server;
-use crate::support::sound::{Law, Listener};
+use crate::support::sound::{Law, RecordingCursor};
 use crate::support::tenant::{ACCOUNT, APPID};
-use crate::support::world::{Plan, World};
+use crate::support::world::{World, WorldConfig};
 use crate::support::{batch, campaign, media};
 
 async fn two_nodes(server: &Server) -> (World, Node) {
     let settings = json!({ "database": { "url": server.database().await } });
-    let plan = Plan { settings, tenant: Some(&campaign::lines(200)), ..Plan::default() };
+    let plan = WorldConfig {
+        settings,
+        tenant: Some(&campaign::limit_lines(200)),
+        ..WorldConfig::default()
+    };
     let world = World::start(plan).await;
     let tenant = std::fs::read(world.node.folder().join("tenant.yaml")).unwrap();
     let tenant: Value = serde_json::from_slice(&tenant).unwrap();
@@ -51,7 +55,7 @@ async fn every_callee_hears_the_file_that_was_just_uploaded() {
         let expected = Law::Pcma.decode(&import(&file, ImportOptions::default()).unwrap().alaw);
         for number in &to {
             let heard = Carrier::recording(&world.carrier().wait_for(number, "ended").await);
-            Listener::new(&heard, Law::Pcma).expect(number, &expected);
+            RecordingCursor::new(&heard, Law::Pcma).expect(number, &expected);
         }
     }
     assert!(other.metrics().await.contains("yunling_calls_ended_total"), "the other node dialled");
@@ -66,8 +70,8 @@ async fn a_new_key_and_file_work_on_the_other_node() {
         let fields = upload(&world, &format!("{round}.wav"), &file).await;
         other.api().notice("13800000013", &fields).await;
         let key = json!({ "label": "new", "scopes": ["calls:read"] });
-        let minted = world.api.send(Method::POST, "/api/v1/api-keys", Some(&key)).await;
-        let api = other.api().of_account(ACCOUNT, minted.body["key"].as_str().unwrap());
+        let created = world.api.send(Method::POST, "/api/v1/api-keys", Some(&key)).await;
+        let api = other.api().as_account(ACCOUNT, created.body["key"].as_str().unwrap());
         assert_eq!(api.get("/api/v1/overview").await.status, 200);
     }
 }

@@ -1,27 +1,27 @@
-//! A client cannot tell which node of a cluster answered.
+//! A client gets the same response from any node of a cluster.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use futures_util::future::{join, join_all};
 use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::support::api::{Api, notice_body};
-use crate::support::ear::{Ear as _, connected};
+use crate::support::audio_receiver::{AudioReceiver as _, connected};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
 use crate::support::node::{Node, write};
 use crate::support::postgres::Server;
 use crate::support::records::text;
-use crate::support::talks::{Talk, TalkWorld};
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::World;
-use crate::support::{LOOK, PATIENCE};
+use crate::support::{POLL_INTERVAL, TIMEOUT};
 
-async fn two_nodes(server: &Server, change: impl Fn(&mut Value)) -> (TalkWorld, Node) {
+async fn two_nodes(server: &Server, change: impl Fn(&mut Value)) -> (ConversationWorld, Node) {
     let settings = json!({ "database": { "url": server.database().await } });
-    let talks = TalkWorld::start(settings, change).await;
-    let second = talks.world.node.add_second().await;
-    (talks, second)
+    let setup = ConversationWorld::start(settings, change).await;
+    let second = setup.world.node.add_second().await;
+    (setup, second)
 }
 
 async fn phone(world: &World, n: usize, hz: u16) -> Handset<'_> {
@@ -29,7 +29,7 @@ async fn phone(world: &World, n: usize, hz: u16) -> Handset<'_> {
 }
 
 async fn click(api: &Api, caller: &Handset<'_>, callee: &Handset<'_>, fields: Value) -> String {
-    let sid = api.click(&caller.number, &callee.number, &fields).await;
+    let sid = api.click_to_call(&caller.number, &callee.number, &fields).await;
     connected((caller, CALLER_HZ), (callee, CALLEE_HZ)).await;
     sid
 }
@@ -45,7 +45,7 @@ fn get(url: &str) -> reqwest::RequestBuilder {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_node() {
     let server = Server::start().await;
-    let (TalkWorld { world, .. }, second) = &two_nodes(&server, |_| {}).await;
+    let (ConversationWorld { world, .. }, second) = &two_nodes(&server, |_| {}).await;
     let (caller, callee) = (phone(world, 0, CALLER_HZ).await, phone(world, 1, CALLEE_HZ).await);
     let sid = click(&world.api, &caller, &callee, json!({ "record": 2 })).await;
     let other = second.api();
@@ -63,30 +63,31 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
     let added = other.ctc_command(&sid, "addCall", &json!({ "callee": third.number })).await;
     assert_eq!(added.body["statusCode"], "00000", "{added:?}");
     caller.hears_only(&[CALLEE_HZ, THIRD_HZ]).await;
-    // The conversation is still running, so these cannot come from its stored record.
+    // The conversation is still running, so these events cannot come from its stored record.
     let mut streamed = String::new();
     while streamed.matches("\"answered\"").count() < 3 {
-        let chunk = tokio::time::timeout(PATIENCE, stream.chunk()).await;
+        let chunk = tokio::time::timeout(TIMEOUT, stream.chunk()).await;
         streamed += &String::from_utf8_lossy(&chunk.expect(&streamed).unwrap().unwrap());
     }
 
     other.ctc_command(&sid, "cancelCall", &Value::Null).await;
-    let link = text(&Talk::of(world, &sid).record().await, "recordingUrl").to_owned();
+    let link =
+        text(&Conversation::from_sid(world, &sid).wait_for_cdr().await, "recordingUrl").to_owned();
     let whole = get(&link).send().await.unwrap().bytes().await.unwrap();
-    let elsewhere = link.replace(&world.node.url(), &second.url());
-    assert_ne!(elsewhere, link);
-    assert_eq!(get(&elsewhere).send().await.unwrap().bytes().await.unwrap(), whole);
-    let part = get(&elsewhere).header("range", "bytes=100-199").send().await.unwrap();
-    assert_eq!(part.status(), 206);
-    assert_eq!(part.bytes().await.unwrap(), whole[100..200]);
+    let other_link = link.replace(&world.node.url(), &second.url());
+    assert_ne!(other_link, link);
+    assert_eq!(get(&other_link).send().await.unwrap().bytes().await.unwrap(), whole);
+    let partial = get(&other_link).header("range", "bytes=100-199").send().await.unwrap();
+    assert_eq!(partial.status(), 206);
+    assert_eq!(partial.bytes().await.unwrap(), whole[100..200]);
 
-    let order = json!({ "format": "csv" });
-    let ordered = other.send(Method::POST, "/api/v1/cdr-exports", Some(&order)).await;
-    let id = text(&ordered.body, "id");
+    let export_request = json!({ "format": "csv" });
+    let created = other.send(Method::POST, "/api/v1/cdr-exports", Some(&export_request)).await;
+    let id = text(&created.body, "id");
     let path = format!("/api/v1/cdr-exports/{id}");
     let export = other.poll(&path, |body| body["state"] == "ready").await;
     let link = &text(&export, "url")[text(&export, "url").find("/export/").unwrap()..];
-    // Either node may have written it.
+    // Either node may have written the file.
     let nodes = [&world.node, second];
     let files = nodes.map(|node| std::fs::read(node.data_dir().join(format!("exports/{id}.csv"))));
     let [file] = <[Vec<u8>; 1]>::try_from(files.into_iter().flatten().collect::<Vec<_>>()).unwrap();
@@ -98,9 +99,9 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
             assert_eq!(request.send().await.unwrap().bytes().await.unwrap(), file);
         }
         for request in [by_link(), by_token()] {
-            let part = request.header("range", "bytes=10-19").send().await.unwrap();
-            assert_eq!(part.status(), 206);
-            assert_eq!(part.bytes().await.unwrap(), file[10..20]);
+            let partial = request.header("range", "bytes=10-19").send().await.unwrap();
+            assert_eq!(partial.status(), 206);
+            assert_eq!(partial.bytes().await.unwrap(), file[10..20]);
         }
         assert_eq!(get(&format!("{url}{path}/file")).send().await.unwrap().status(), 401);
     }
@@ -109,8 +110,9 @@ async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_n
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_limit_is_exact_wherever_calls_start() {
     let server = Server::start().await;
-    let six = |document: &mut Value| document["accounts"][0]["limits"]["max_calls"] = json!(6);
-    let (TalkWorld { world, .. }, second) = &two_nodes(&server, six).await;
+    let six_calls =
+        |document: &mut Value| document["accounts"][0]["limits"]["max_calls"] = json!(6);
+    let (ConversationWorld { world, .. }, second) = &two_nodes(&server, six_calls).await;
     let (apis, mut sids) = ([world.node.api(), second.api()], Vec::new());
     for n in 0..3 {
         let caller = phone(world, 2 * n, CALLER_HZ).await;
@@ -121,16 +123,16 @@ async fn a_limit_is_exact_wherever_calls_start() {
     let seventh =
         json!({ "action": "click2call", "caller": caller.number, "callee": callee.number });
     for api in &apis {
-        assert_ne!(api.post_click(&seventh).await.body["statusCode"], "00000");
+        assert_ne!(api.post_click_to_call(&seventh).await.body["statusCode"], "00000");
     }
     assert_eq!(caller.count("invite"), 0);
-    // The first node's channels go to the second.
-    Talk::of(world, &sids[0]).cancel().await;
-    Talk::of(world, &sids[0]).record().await;
-    let deadline = std::time::Instant::now() + PATIENCE;
-    while apis[1].post_click(&seventh).await.body["statusCode"] != "00000" {
+    // Channels freed on the first node become available to the second.
+    Conversation::from_sid(world, &sids[0]).cancel().await;
+    Conversation::from_sid(world, &sids[0]).wait_for_cdr().await;
+    let deadline = std::time::Instant::now() + TIMEOUT;
+    while apis[1].post_click_to_call(&seventh).await.body["statusCode"] != "00000" {
         assert!(std::time::Instant::now() < deadline, "the freed channels are not available");
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
 }
@@ -138,7 +140,7 @@ async fn a_limit_is_exact_wherever_calls_start() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     let server = Server::start().await;
-    let (TalkWorld { mut world, _library }, mut second) = two_nodes(&server, |_| {}).await;
+    let (ConversationWorld { mut world, _library }, mut second) = two_nodes(&server, |_| {}).await;
     let (apis, path) =
         ([world.node.api(), second.api()], format!("/Accounts/{ACCOUNT}/VoiceNotices"));
     for n in 0..20 {
@@ -154,13 +156,19 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     let bearer = format!("Bearer {}", token.trim());
     let trunks = async || {
         let headers = [("authorization", bearer.as_str())];
-        let reply = apis[1].try_send_bare(Method::GET, "/api/v1/trunks", &headers).await.unwrap();
+        let reply = apis[1]
+            .try_send_unauthenticated(Method::GET, "/api/v1/trunks", &headers)
+            .await
+            .unwrap();
         assert_eq!(reply.status, 200, "the first node's token on the second: {reply:?}");
         reply.body.to_string()
     };
     for header in ["", "00 1"] {
         let headers = [("yunling-node", header)];
-        let reply = apis[1].try_send_bare(Method::POST, "/internal/sip", &headers).await.unwrap();
+        let reply = apis[1]
+            .try_send_unauthenticated(Method::POST, "/internal/sip", &headers)
+            .await
+            .unwrap();
         assert_eq!(reply.status, 404);
     }
 
@@ -174,11 +182,12 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     world.node.restart().await;
     assert!(world.node.log().contains("unchanged files differ from the database"));
     // The second node reads the first one's profile within a second.
-    tokio::time::timeout(PATIENCE, async {
+    tokio::time::timeout(TIMEOUT, async {
         let headers = [("authorization", bearer.as_str())];
-        let ask = || apis[1].try_send_bare(Method::GET, "/api/v1/trunks", &headers);
-        while ask().await.unwrap().status != 200 {
-            tokio::time::sleep(LOOK).await;
+        let list_trunks =
+            || apis[1].try_send_unauthenticated(Method::GET, "/api/v1/trunks", &headers);
+        while list_trunks().await.unwrap().status != 200 {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     })
     .await
@@ -189,7 +198,7 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
     let server = Server::start().await;
-    let (TalkWorld { mut world, _library }, second) = two_nodes(&server, |_| {}).await;
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server, |_| {}).await;
     let first = world.node.api();
     world.api = second.api();
     let sid = {
@@ -198,7 +207,7 @@ async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
         let sid = click(&first, &caller, &callee, json!({ "record": 2 })).await;
         world.node.process().signal("TERM");
         while world.node.healthz().await.unwrap().0 == 200 {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         let (caller, callee) =
             (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
@@ -211,7 +220,7 @@ async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
 
     world.node.kill_9();
     phone(&world, 0, CALLER_HZ).await.wait_for("ended").await;
-    Talk::of(&world, &sid).record().await;
+    Conversation::from_sid(&world, &sid).wait_for_cdr().await;
     let timeline = world.api.get(&format!("/api/v1/conversations/{sid}/timeline")).await.body;
     assert_eq!(timeline["recordings"][0]["state"], "failed", "its file is on the dead node's disk");
     let (caller, callee) = (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);

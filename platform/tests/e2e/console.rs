@@ -1,7 +1,8 @@
-//! The console's journeys in a real browser, against `yunling dev` (docs/development/console.md). Each is a file in
-//! console/tests/journeys/; `cargo xtask test console` installs what it needs.
+//! The console's user journeys in a real browser, against `yunling dev`
+//! (docs/development/console.md). Each is a file in console/tests/journeys/. `cargo xtask test
+//! console` installs the dependencies.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::path::Path;
 use std::process::Command;
@@ -20,7 +21,7 @@ macro_rules! journeys {
     ($($name:ident)+) => {$(
         #[test]
         fn $name() {
-            travel(stringify!($name));
+            run_journey(stringify!($name));
         }
     )+};
 }
@@ -47,20 +48,20 @@ journeys! {
     every_page_looks_right
 }
 
-/// The tests of what needs no browser. The console is a workspace of its own, with a target directory of
-/// its own.
+/// Runs the console's tests that need no browser. The console is a separate workspace, with its own
+/// target directory.
 #[test]
 fn what_needs_no_browser() {
     let console = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console");
-    let tested = Command::new(env!("CARGO"))
+    let output = Command::new(env!("CARGO"))
         .args(["test", "--locked", "--package", "yunling-console-pure"])
         .current_dir(console)
         .env("CARGO_TARGET_DIR", Path::new(env!("CARGO_TARGET_TMPDIR")).join("console-pure"))
         .output()
         .unwrap();
     let (stdout, stderr) =
-        (String::from_utf8_lossy(&tested.stdout), String::from_utf8_lossy(&tested.stderr));
-    assert!(tested.status.success(), "{stdout}{stderr}");
+        (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{stdout}{stderr}");
 }
 
 #[tokio::test]
@@ -71,7 +72,7 @@ async fn everything_works_under_a_path_prefix() {
     });
     let settings = json!({ "http": { "public_url": "http://127.0.0.1/voice" } });
     let node = Node::start(&settings, &json!({ "accounts": [account] })).await;
-    travel_to(&node.url(), "everything_works_under_a_path_prefix");
+    run_journey_at(&node.url(), "everything_works_under_a_path_prefix");
 }
 
 #[test]
@@ -79,47 +80,52 @@ fn a_text_is_heard_and_saved() {
     let folder = tempfile::tempdir().unwrap();
     let dev = Dev::start_with(&["--speech", &command_provider(folder.path()).to_string()]);
     let texts = folder.path().join("texts");
-    travel_with(&dev.url, "a_text_is_heard_and_saved", &[("TEXTS", texts.to_str().unwrap())]);
+    run_journey_with_env(
+        &dev.url,
+        "a_text_is_heard_and_saved",
+        &[("TEXTS", texts.to_str().unwrap())],
+    );
 }
 
 #[tokio::test]
 async fn the_checklist_leads_to_a_first_call() {
-    let (place, carrier) = (Installation::new(), Carrier::start(&[]).await);
-    let password = printed_password(&succeeds(&mut place.init()));
-    let _server = place.serve().await;
-    let (url, trunk) = (format!("http://{}", place.http()), format!("sip:{}", carrier.address()));
+    let (installation, carrier) = (Installation::new(), Carrier::start(&[]).await);
+    let password = printed_password(&succeeds(&mut installation.init()));
+    let _server = installation.serve().await;
+    let (url, trunk) =
+        (format!("http://{}", installation.http()), format!("sip:{}", carrier.address()));
     let env = [("EMAIL", EMAIL), ("PASSWORD", password.as_str()), ("TRUNK", trunk.as_str())];
-    travel_with(&url, "the_checklist_leads_to_a_first_call", &env);
+    run_journey_with_env(&url, "the_checklist_leads_to_a_first_call", &env);
 
     let ended = carrier.wait_for("13800100000", "ended").await;
     assert_hears_902("the test call", &Carrier::recording(&ended));
 }
 
-/// Runs a journey with a product and a browser of its own.
-fn travel(journey: &str) {
+/// Runs a journey with its own server and browser.
+fn run_journey(journey: &str) {
     let dev = Dev::start();
-    travel_to(&dev.url, journey);
+    run_journey_at(&dev.url, journey);
 }
 
-fn travel_to(url: &str, journey: &str) {
-    travel_with(url, journey, &[]);
+fn run_journey_at(url: &str, journey: &str) {
+    run_journey_with_env(url, journey, &[]);
 }
 
-/// `env` tells the journey what it cannot know, such as a generated password.
-fn travel_with(url: &str, journey: &str, env: &[(&str, &str)]) {
+/// Runs a journey. `env` passes it values such as a generated password.
+fn run_journey_with_env(url: &str, journey: &str, env: &[(&str, &str)]) {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console/tests");
-    let pictures = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
-    let travelled = Command::new("node")
+    let screenshots = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
+    let output = Command::new("node")
         .args(["run.mjs", journey, url])
-        .arg(&pictures)
+        .arg(&screenshots)
         .envs(env.iter().copied())
         .current_dir(tests)
         .output()
         .expect("node is there: `cargo xtask test console` installs it");
     assert!(
-        travelled.status.success(),
+        output.status.success(),
         "{}{}",
-        String::from_utf8_lossy(&travelled.stdout),
-        String::from_utf8_lossy(&travelled.stderr)
+        String::from_utf8_lossy(&output.stdout),
+        String::from_utf8_lossy(&output.stderr)
     );
 }

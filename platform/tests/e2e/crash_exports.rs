@@ -1,37 +1,37 @@
-//! `kill -9` in the midst of exports and pushes: whoever is started next goes on where the last
-//! checkpoint was, the file is the same to the byte, and every record is pushed in exactly one
-//! callback.
+//! `kill -9` during exports and pushes. The next process resumes from the last checkpoint, the file
+//! is byte-identical, and every record is pushed in exactly one callback.
 //!
 //! `YUNLING_SOAK=1` kills more often.
 
-#![expect(clippy::unwrap_used, reason = "a failed look-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use crate::support::api::Api;
-use crate::support::customer::Customer;
-use crate::support::dice::soak;
+use crate::support::customer::CustomerServer;
 use crate::support::node::Node;
-use crate::support::{LOOK, PATIENCE, legs, tenant};
+use crate::support::rng::is_soak;
+use crate::support::{POLL_INTERVAL, TIMEOUT, legs, tenant};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Legs that are exported for some seconds; three of four are of a conversation of their own.
+/// Enough legs for an export to take several seconds. There are three conversations for every four
+/// legs.
 const LEGS: u64 = 60_000;
-/// Legs that are pushed.
+/// Number of legs in the push test.
 const PUSHED: u64 = 10_000;
 
-/// A node with call records, and the receiver of what is pushed.
+/// A node with CDRs, and the receiver of its pushes.
 struct World {
     node: Node,
-    customer: Customer,
+    customer: CustomerServer,
     api: Api,
 }
 
 impl World {
     async fn start(count: u64) -> Self {
-        let customer = Customer::start().await;
+        let customer = CustomerServer::start().await;
         let mut document = tenant::document(&[], &customer.url("/result"));
         document["accounts"][0]["caller_ids"] = json!([]);
         document["accounts"][0]["applications"][0]["cdr_url"] = json!(customer.url("/cdr"));
@@ -42,8 +42,8 @@ impl World {
         Self { node, customer, api }
     }
 
-    /// Orders an export; gives its identifier.
-    async fn order(&self, path: &str, body: &Value) -> String {
+    /// Requests an export and returns its ID.
+    async fn create_export(&self, path: &str, body: &Value) -> String {
         let reply = self.api.send(Method::POST, path, Some(body)).await;
         let export =
             if reply.body["export"].is_null() { &reply.body } else { &reply.body["export"] };
@@ -54,17 +54,22 @@ impl World {
         self.api.get(&format!("/api/v1/cdr-exports/{id}")).await.body
     }
 
-    /// Waits until an export is so far.
-    async fn until(&self, id: &str, what: &str, is_so: impl Fn(&Value) -> bool) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+    /// Waits until an export satisfies `condition`.
+    async fn until(
+        &self,
+        id: &str,
+        description: &str,
+        condition: impl Fn(&Value) -> bool,
+    ) -> Value {
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let export = self.export(id).await;
             assert_ne!(export["state"], "failed", "{export}");
-            if is_so(&export) {
+            if condition(&export) {
                 return export;
             }
-            assert!(Instant::now() < deadline, "not within {PATIENCE:?}: {what}: {export}");
-            tokio::time::sleep(LOOK).await;
+            assert!(Instant::now() < deadline, "not within {TIMEOUT:?}: {description}: {export}");
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -87,22 +92,23 @@ fn records(export: &Value) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_killed_export_goes_on_to_the_same_file() {
+async fn killed_export_resumes_and_produces_the_same_file() {
     let mut world = World::start(LEGS).await;
-    // Lines are the simplest of the three.
-    let formats = if soak() { &["csv", "xlsx", "jsonl"][..] } else { &["csv", "xlsx"] };
-    let kills = if soak() { 5 } else { 1 };
-    let (mut wholes, mut killed_in_midst) = (Vec::new(), 0);
+    // JSON Lines is the simplest format, so only a soak run covers it.
+    let formats = if is_soak() { &["csv", "xlsx", "jsonl"][..] } else { &["csv", "xlsx"] };
+    let kills = if is_soak() { 5 } else { 1 };
+    let (mut baselines, mut kills_during_export) = (Vec::new(), 0);
     for format in formats {
-        wholes.push(world.order("/api/v1/cdr-exports", &json!({ "format": format })).await);
+        baselines
+            .push(world.create_export("/api/v1/cdr-exports", &json!({ "format": format })).await);
     }
     let mut killed = Vec::new();
-    for (format, whole) in formats.iter().zip(&wholes) {
-        let export = world.ready(whole).await;
+    for (format, baseline) in formats.iter().zip(&baselines) {
+        let export = world.ready(baseline).await;
         assert_eq!(records(&export), LEGS * 3 / 4, "{format}: {export}");
-        killed.push(world.order("/api/v1/cdr-exports", &json!({ "format": format })).await);
+        killed.push(world.create_export("/api/v1/cdr-exports", &json!({ "format": format })).await);
     }
-    for ((format, whole), killed) in formats.iter().zip(&wholes).zip(&killed) {
+    for ((format, baseline), killed) in formats.iter().zip(&baselines).zip(&killed) {
         let mut reached = 0;
         for _ in 0..kills {
             let is_further =
@@ -112,47 +118,50 @@ async fn a_killed_export_goes_on_to_the_same_file() {
                 break;
             }
             world.kill_and_restart().await;
-            killed_in_midst += 1;
+            kills_during_export += 1;
             let again = world.export(killed).await;
             reached = records(&again);
             assert!(reached >= records(&seen), "{format}: {again} after {seen}");
         }
         let export = world.ready(killed).await;
         assert_eq!(records(&export), LEGS * 3 / 4, "{format}: {export}");
-        let same = world.file(killed, format) == world.file(whole, format);
+        let same = world.file(killed, format) == world.file(baseline, format);
         assert!(same, "{format}: the file is another");
     }
-    assert!(killed_in_midst > 0, "no export was killed in its midst");
+    assert!(kills_during_export > 0, "no export was killed in its midst");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_push_sends_each_record_in_exactly_one_callback() {
     let mut world = World::start(PUSHED).await;
-    let kills = if soak() { 10 } else { 2 };
-    // All but the first hundred.
+    let kills = if is_soak() { 10 } else { 2 };
+    // Push all but the first hundred legs.
     let first = 100;
-    let push = world.order("/api/v1/cdrs/push", &json!({ "since": legs::stamp(first) })).await;
+    let push = world
+        .create_export("/api/v1/cdrs/push", &json!({ "since": legs::start_time(first) }))
+        .await;
     for kill in 1..=kills {
-        let some = world.customer.wait_for_count(kill, PATIENCE).await;
-        assert!(some.len() >= kill);
+        let received = world.customer.wait_for_count(kill, TIMEOUT).await;
+        assert!(received.len() >= kill);
         world.kill_and_restart().await;
     }
     let export = world.ready(&push).await;
     assert_eq!(records(&export), (PUSHED - first) * 3 / 4);
     let expected: BTreeSet<String> = legs::conversations(first, PUSHED).collect();
-    let told = world
+    let pushed = world
         .customer
         .wait_until("every record", Duration::from_secs(30), |callbacks| {
-            // A callback that comes again is the same.
+            // A repeated callback has the same body.
             let mut bodies = BTreeMap::new();
             for callback in callbacks {
                 let before = bodies.insert(callback.id().to_owned(), callback.body.clone());
                 assert!(before.is_none_or(|before| before == callback.body));
             }
-            let told: Vec<String> = bodies.values().flat_map(|body| legs::told(body)).collect();
-            (told.len() >= expected.len()).then_some(told)
+            let pushed: Vec<String> =
+                bodies.values().flat_map(|body| legs::conversation_sids(body)).collect();
+            (pushed.len() >= expected.len()).then_some(pushed)
         })
         .await;
-    assert_eq!(told.len(), expected.len(), "no record is in two callbacks");
-    assert!(told.into_iter().collect::<BTreeSet<_>>() == expected, "each is in one");
+    assert_eq!(pushed.len(), expected.len(), "no record is in two callbacks");
+    assert!(pushed.into_iter().collect::<BTreeSet<_>>() == expected, "each is in one");
 }

@@ -1,6 +1,6 @@
-//! A node among the programs that operators run around it: systemd, Prometheus and nginx.
+//! Integration with systemd, Prometheus and nginx.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::process::Command;
 use std::time::Instant;
@@ -13,15 +13,15 @@ use tokio::time::timeout;
 
 use crate::support::agent::Agent;
 use crate::support::centre::{self, A, call_in};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset};
 use crate::support::nginx::Nginx;
 use crate::support::node::Node;
 use crate::support::ports::Ports;
 use crate::support::process::Process;
-use crate::support::talks::{Talk, TalkWorld};
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::World;
-use crate::support::{LOOK, PATIENCE, batch, command, until};
+use crate::support::{POLL_INTERVAL, TIMEOUT, batch, command, until};
 
 const PASSWORD: &str = "a-long-enough-password";
 
@@ -30,14 +30,14 @@ async fn bare_node(settings: Value) -> Node {
 }
 
 #[tokio::test]
-async fn systemd_is_told_when_the_node_is_ready_and_when_it_stops() {
+async fn systemd_is_notified_of_readiness_and_shutdown() {
     let mut node = bare_node(json!({})).await;
     assert!(node.terminate().await.success());
     let path = node.folder().join("notify");
     let systemd = UnixDatagram::bind(&path).unwrap();
     let next_state = async || {
         let mut bytes = [0; 64];
-        let length = timeout(PATIENCE, systemd.recv(&mut bytes)).await.unwrap().unwrap();
+        let length = timeout(TIMEOUT, systemd.recv(&mut bytes)).await.unwrap().unwrap();
         String::from_utf8_lossy(&bytes[..length]).into_owned()
     };
     let mut command = Command::new(env!("CARGO_BIN_EXE_yunling"));
@@ -55,10 +55,10 @@ async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
     let address = format!("127.0.0.1:{}", ports.named(0));
     let node = bare_node(json!({ "http": { "metrics_listen": address } })).await;
     assert_eq!(node.api().get("/metrics").await.status, 404);
-    // A refusal must keep its route label too.
+    // A refused request must have its route label too.
     assert_ne!(node.api().get("/api/v1/calls/CA1").await.status, 200);
     let client = Client::builder().no_proxy().build().unwrap();
-    let text = text_at(&client, &format!("http://{address}/metrics")).await;
+    let text = get_text(&client, &format!("http://{address}/metrics")).await;
     for series in [
         "yunling_endpoints_disabled_total{why=\"gone\"} 0\n",
         "yunling_conversation_panics_total 0\n",
@@ -77,26 +77,32 @@ async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
 
 #[tokio::test]
 async fn metrics_show_waiting_callers_and_agents() {
-    let TalkWorld { world, .. } = &centre::start(json!({ "agents": [A.with(json!({}))] })).await;
-    let shows = async |lines: &[&str]| {
-        let deadline = Instant::now() + PATIENCE;
+    let ConversationWorld { world, .. } =
+        &centre::start(json!({ "agents": [A.document(json!({}))] })).await;
+    let wait_for_metrics = async |lines: &[&str]| {
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let text = world.node.metrics().await;
             match lines.iter().find(|line| !text.contains(&format!("\nyunling_{line}\n"))) {
                 Some(line) => assert!(Instant::now() < deadline, "no {line} in {text}"),
                 None => return,
             }
-            tokio::time::sleep(LOOK * 10).await;
+            tokio::time::sleep(POLL_INTERVAL * 10).await;
         }
     };
     let (_first, (second, _)) = (call_in(world, 0).await, call_in(world, 1).await);
-    shows(&["queue_waiting_callers 2", "queue_unstaffed_callers 2"]).await;
+    wait_for_metrics(&["queue_waiting_callers 2", "queue_unstaffed_callers 2"]).await;
     assert!(world.node.metric("yunling_queue_longest_wait_seconds").await > 0.0);
     let (_phone, _agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
-    shows(&["queue_waiting_callers 1", "queue_unstaffed_callers 0", "agents{state=\"talking\"} 1"])
-        .await;
+    wait_for_metrics(&[
+        "queue_waiting_callers 1",
+        "queue_unstaffed_callers 0",
+        "agents{state=\"talking\"} 1",
+    ])
+    .await;
     second.hang_up().await;
-    shows(&["queue_longest_wait_seconds 0", "queue_visits_total{exit=\"abandoned\"} 1"]).await;
+    wait_for_metrics(&["queue_longest_wait_seconds 0", "queue_visits_total{exit=\"abandoned\"} 1"])
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -114,14 +120,14 @@ async fn through_nginx(prefix: &str) {
     let origin = format!("https://127.0.0.1:{}", ports.named(0));
     let base = format!("{origin}{prefix}");
     let settings = json!({ "http": { "public_url": base, "trusted_proxies": ["127.0.0.1/32"] } });
-    let talks = Box::pin(TalkWorld::start(settings, |document| {
+    let setup = Box::pin(ConversationWorld::start(settings, |document| {
         let account = &mut document["accounts"][0];
         account["users"] =
             json!([{ "email": "li@example.com", "password": PASSWORD, "role": "owner" }]);
         account["agents"] = json!([{ "number": "1001", "password": PASSWORD }]);
     }))
     .await;
-    let nginx = Nginx::start(ports.named(0), prefix, &talks.world.node).await;
+    let nginx = Nginx::start(ports.named(0), prefix, &setup.world.node).await;
     let client = &nginx.client;
 
     for url in [format!("{origin}/metrics"), format!("{base}/metrics")] {
@@ -130,7 +136,7 @@ async fn through_nginx(prefix: &str) {
     check_pages(client, &origin, prefix).await;
     check_cookie(client, &base, prefix).await;
     check_websockets(client, &origin, &base).await;
-    check_event_stream(client, &base, &talks.world).await;
+    check_event_stream(client, &base, &setup.world).await;
 
     // 1.2 MB. The entries are duplicates, so only one call is made.
     let body = batch::body(&vec!["13800770000".to_owned(); 100_000], &json!({}));
@@ -141,21 +147,21 @@ async fn through_nginx(prefix: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn https_and_wss_are_served_from_certificate_files() {
-    let mut talks = Box::pin(TalkWorld::start(json!({}), |document| {
+    let mut setup = Box::pin(ConversationWorld::start(json!({}), |document| {
         let account = &mut document["accounts"][0];
         account["users"] =
             json!([{ "email": "li@example.com", "password": PASSWORD, "role": "owner" }]);
         account["agents"] = json!([{ "number": "1001", "password": PASSWORD }]);
     }))
     .await;
-    let node = &mut talks.world.node;
+    let node = &mut setup.world.node;
     assert!(node.terminate().await.success());
-    let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-    std::fs::write(node.folder().join("own.pem"), own.cert.pem()).unwrap();
-    std::fs::write(node.folder().join("own.key"), own.signing_key.serialize_pem()).unwrap();
+    let self_signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    std::fs::write(node.folder().join("own.pem"), self_signed.cert.pem()).unwrap();
+    std::fs::write(node.folder().join("own.key"), self_signed.signing_key.serialize_pem()).unwrap();
     let tls = json!({ "certificate": "own.pem", "key": "own.key" });
     node.change_settings(&json!({ "http": { "tls": tls } }));
-    node.start_again();
+    node.respawn();
     let address = node.url().replace("http://", "");
     until("the node listens", || std::net::TcpStream::connect(&address).is_ok()).await;
 
@@ -163,9 +169,9 @@ async fn https_and_wss_are_served_from_certificate_files() {
     let _silent = std::net::TcpStream::connect(&address).unwrap();
     let client = Client::builder()
         .no_proxy()
-        .tls_certs_only([Certificate::from_pem(own.cert.pem().as_bytes()).unwrap()])
+        .tls_certs_only([Certificate::from_pem(self_signed.cert.pem().as_bytes()).unwrap()])
         .redirect(redirect::Policy::none())
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .build()
         .unwrap();
     let origin = format!("https://{address}");
@@ -177,8 +183,8 @@ async fn https_and_wss_are_served_from_certificate_files() {
     check_websockets(&client, &origin, &origin).await;
 
     let config = node.config();
-    let said = command::run(&["doctor", "--json", "--config", config.to_str().unwrap()]).await;
-    let report: Value = serde_json::from_str(&said.text()).unwrap();
+    let output = command::run(&["doctor", "--json", "--config", config.to_str().unwrap()]).await;
+    let report: Value = serde_json::from_str(&output.text()).unwrap();
     // The SIP port passes only if `doctor` recognises the running node.
     for name in ["certificate http.tls".to_owned(), format!("sip udp:{}", node.sip())] {
         let mut checks = report["checks"].as_array().unwrap().iter();
@@ -187,22 +193,23 @@ async fn https_and_wss_are_served_from_certificate_files() {
     }
 }
 
-async fn text_at(client: &Client, url: &str) -> String {
+async fn get_text(client: &Client, url: &str) -> String {
     client.get(url).send().await.unwrap().error_for_status().unwrap().text().await.unwrap()
 }
 
 async fn check_pages(client: &Client, origin: &str, prefix: &str) {
     let base = format!("{origin}{prefix}");
     for page in ["/", "/docs", "/docs/errors", "/docs/guides/en/first-notice"] {
-        let html = text_at(client, &format!("{base}{page}")).await;
+        let html = get_text(client, &format!("{base}{page}")).await;
         for attribute in html.split("=\"/").skip(1) {
             let path = format!("/{}", attribute.split('"').next().unwrap());
             assert!(path.starts_with(&format!("{prefix}/")), "{page} links to {path}");
         }
     }
     let redirect = client.get(format!("{base}/docs/guides")).send().await.unwrap();
-    text_at(client, &format!("{origin}{}", redirect.headers()["location"].to_str().unwrap())).await;
-    let document = text_at(client, &format!("{base}/docs/openapi.json")).await;
+    get_text(client, &format!("{origin}{}", redirect.headers()["location"].to_str().unwrap()))
+        .await;
+    let document = get_text(client, &format!("{base}/docs/openapi.json")).await;
     let document: Value = serde_json::from_str(&document).unwrap();
     assert_eq!(document["servers"][0]["url"], format!("{prefix}/"));
 }
@@ -239,7 +246,7 @@ async fn check_websockets(client: &Client, origin: &str, base: &str) {
     cti.write_all(&[0x81, 0xfe, high, low, 0, 0, 0, 0]).await.unwrap();
     cti.write_all(auth.as_bytes()).await.unwrap();
     cti.flush().await.unwrap();
-    let length = match timeout(PATIENCE, cti.read_u16()).await.unwrap().unwrap() & 0x7f {
+    let length = match timeout(TIMEOUT, cti.read_u16()).await.unwrap().unwrap() & 0x7f {
         126 => cti.read_u16().await.unwrap(),
         short => short,
     };
@@ -251,19 +258,19 @@ async fn check_websockets(client: &Client, origin: &str, base: &str) {
     open_websocket(client, origin, sip).await;
 }
 
-/// An event arrives while the conversation, and so the stream, is still open.
+/// Checks that an event arrives while the conversation, and so the stream, is still open.
 async fn check_event_stream(client: &Client, base: &str, world: &World) {
     let caller = Handset::new(world.carrier(), "13800100051", CALLER_HZ, json!({})).await;
     let callee = Handset::new(world.carrier(), "13800100052", CALLEE_HZ, json!({})).await;
-    let talk = Talk::start(world, &caller, &callee, &json!({})).await;
-    let url = format!("{base}/api/v1/conversations/{}/events", talk.sid);
+    let conversation = Conversation::start(world, &caller, &callee, &json!({})).await;
+    let url = format!("{base}/api/v1/conversations/{}/events", conversation.sid);
     let mut stream = client.get(url).basic_auth(ACCOUNT, Some(TOKEN)).send().await.unwrap();
     let mut events = String::new();
     while !events.contains("data:") {
         let chunk = stream.chunk().await.unwrap().expect("the stream is open");
         events += &String::from_utf8_lossy(&chunk);
     }
-    assert_eq!(talk.cancel().await.body["statusCode"], "00000");
+    assert_eq!(conversation.cancel().await.body["statusCode"], "00000");
     events += &stream.text().await.unwrap();
     assert!(events.contains("event: end"), "{events}");
 }

@@ -1,6 +1,6 @@
-//! `yunling doctor` over good settings, beside a running node, and over every kind of broken ones.
+//! `yunling doctor` with valid settings, with a running node, and with each kind of broken setting.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::net::{SocketAddr, UdpSocket};
 use std::os::unix::fs::PermissionsExt as _;
@@ -16,15 +16,15 @@ use crate::support::world::World;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-/// A folder with settings and a tenant.
-struct Place {
+/// A folder with node settings and a tenant document.
+struct Installation {
     folder: TempDir,
     _ports: Ports,
     sip: u16,
 }
 
-impl Place {
-    fn new(carrier: SocketAddr, over: &Value, change: impl FnOnce(&mut Value)) -> Self {
+impl Installation {
+    fn new(carrier: SocketAddr, overrides: &Value, change: impl FnOnce(&mut Value)) -> Self {
         let (folder, ports) = (tempfile::tempdir().unwrap(), Ports::claim());
         let (http, sip) = (ports.named(0), ports.named(2));
         let mut settings = json!({
@@ -37,7 +37,7 @@ impl Place {
             "callbacks": { "allow": ["127.0.0.0/8"] },
             "resources": ["./tenant.yaml"],
         });
-        merge(&mut settings, over);
+        merge(&mut settings, overrides);
         let mut tenant = tenant::document(&[carrier], &format!("http://127.0.0.1:{http}/cdr"));
         tenant["trunks"][0]["max_calls"] = json!(5);
         change(&mut tenant);
@@ -61,21 +61,21 @@ impl Place {
 }
 
 async fn doctor(config: &str) -> (bool, Value) {
-    let said = command::run(&["doctor", "--json", "--config", config]).await;
-    let report = serde_json::from_str(&said.text());
-    (said.success, report.unwrap_or_else(|_| panic!("{}", said.stderr)))
+    let output = command::run(&["doctor", "--json", "--config", config]).await;
+    let report = serde_json::from_str(&output.text());
+    (output.success, report.unwrap_or_else(|_| panic!("{}", output.stderr)))
 }
 
 fn checks(report: &Value) -> &Vec<Value> {
     report["checks"].as_array().unwrap()
 }
 
-fn failed(report: &Value) -> Vec<&str> {
+fn failed_checks(report: &Value) -> Vec<&str> {
     let failed = checks(report).iter().filter(|check| check["verdict"] == "fail");
     failed.map(|check| check["name"].as_str().unwrap()).collect()
 }
 
-fn check<'a>(report: &'a Value, name: &str) -> &'a Value {
+fn find_check<'a>(report: &'a Value, name: &str) -> &'a Value {
     let mut all = checks(report).iter();
     all.find(|check| check["name"].as_str().unwrap().starts_with(name))
         .unwrap_or_else(|| panic!("no check {name}: {report:#}"))
@@ -91,56 +91,57 @@ fn files(folder: &Path) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_sound_node_is_found_sound_before_its_first_start_and_nothing_is_left_behind() {
+async fn valid_setup_passes_before_first_start_and_leaves_no_files() {
     let carrier = Carrier::start(&[]).await;
-    let place = Place::new(carrier.address(), &json!({}), |_| {});
-    let (success, report) = doctor(&place.config()).await;
+    let installation = Installation::new(carrier.address(), &json!({}), |_| {});
+    let (success, report) = doctor(&installation.config()).await;
     assert!(success, "{report:#}");
     assert_eq!(report["well"], true);
-    let trunk = check(&report, "trunk carrier-a");
+    let trunk = find_check(&report, "trunk carrier-a");
     assert_eq!(trunk["verdict"], "ok", "{trunk}");
     assert!(trunk["found"]["en"].as_str().unwrap().contains("answers 200 over udp"), "{trunk}");
-    let media = check(&report, "media");
+    let media = find_check(&report, "media");
     assert!(media["found"]["en"].as_str().unwrap().contains("packets sent"), "{media}");
-    assert_eq!(files(place.folder.path()), ["tenant.yaml", "yunling.yaml"]);
+    assert_eq!(files(installation.folder.path()), ["tenant.yaml", "yunling.yaml"]);
 
-    let said = command::run(&["doctor", "--lang", "zh", "--config", &place.config()]).await;
-    assert!(said.success, "{}", said.stderr);
-    assert!(said.text().contains("正常  settings"), "{}", said.text());
+    let output =
+        command::run(&["doctor", "--lang", "zh", "--config", &installation.config()]).await;
+    assert!(output.success, "{}", output.stderr);
+    assert!(output.text().contains("正常  settings"), "{}", output.text());
 }
 
 #[tokio::test]
 async fn resource_files_are_validated_after_a_failed_start() {
     let carrier = Carrier::start(&[]).await;
     let settings = json!({ "http": { "public_url": "https://voice.example.com" } });
-    let place = Place::new(carrier.address(), &settings, |tenant| {
+    let installation = Installation::new(carrier.address(), &settings, |tenant| {
         tenant["operators"] = json!([{ "email": "ops@example.com", "password_env": "YL_UNSET" }]);
     });
-    let (_, output) = refused_start(Path::new(&place.config())).await;
+    let (_, output) = refused_start(Path::new(&installation.config())).await;
     assert!(output.contains("YL_UNSET"), "{output}");
-    let (success, report) = doctor(&place.config()).await;
+    let (success, report) = doctor(&installation.config()).await;
     assert!(!success, "{report:#}");
-    for (name, verdict, words) in [
+    for (name, verdict, expected) in [
         ("resources", "fail", "YL_UNSET"),
         ("operator", "warn", "no operator can sign in"),
         ("placeholders", "warn", "http.public_url: voice.example.com"),
     ] {
-        let check = check(&report, name);
+        let check = find_check(&report, name);
         assert_eq!(check["verdict"], verdict, "{check}");
-        assert!(check["found"]["en"].as_str().unwrap().contains(words), "{check}");
+        assert!(check["found"]["en"].as_str().unwrap().contains(expected), "{check}");
     }
 }
 
 #[tokio::test]
-async fn a_running_node_is_asked_and_not_disturbed() {
-    let world = World::usual().await;
+async fn running_node_is_checked_without_disruption() {
+    let world = World::start_default().await;
     let config = world.node.config().to_str().unwrap().to_owned();
     let before = world.node.healthz().await.unwrap().0;
     let (success, report) = doctor(&config).await;
-    // The claimed range of a test holds fewer calls than its carrier takes.
-    assert_eq!(failed(&report), ["rtp_ports"], "{report:#}");
+    // The test's RTP port range holds fewer calls than its trunk allows.
+    assert_eq!(failed_checks(&report), ["rtp_ports"], "{report:#}");
     assert!(!success);
-    for (name, words) in [
+    for (name, expected) in [
         ("node", "running and healthy"),
         ("sip udp", "bound by the running node"),
         ("sip tcp", "bound by the running node"),
@@ -150,8 +151,8 @@ async fn a_running_node_is_asked_and_not_disturbed() {
         ("trunk carrier-a", "answers 200"),
         ("callback 127.0.0.1", "is reachable"),
     ] {
-        let found = &check(&report, name)["found"]["en"];
-        assert!(found.as_str().unwrap().contains(words), "{name}: {found}");
+        let found = &find_check(&report, name)["found"]["en"];
+        assert!(found.as_str().unwrap().contains(expected), "{name}: {found}");
     }
     assert_eq!((before, world.node.healthz().await.unwrap().0), (200, 200));
     world.api.notice("13800000000", &json!({})).await;
@@ -159,47 +160,51 @@ async fn a_running_node_is_asked_and_not_disturbed() {
 }
 
 #[tokio::test]
-async fn each_fault_is_named_with_what_to_do() {
+async fn each_fault_is_reported_with_advice() {
     let carrier = Carrier::start(&[]).await;
-    let deaf = Carrier::start(&["--options", "silent"]).await;
+    let silent = Carrier::start(&["--options", "silent"]).await;
     let refusing = Carrier::start(&["--options", "refuse"]).await;
-    type Break = fn(&Place);
-    let nothing: Break = |_| {};
+    type Damage = fn(&Installation);
+    let no_damage: Damage = |_| {};
     let no_change: fn(&mut Value) = |_| {};
     let large: fn(&mut Value) = |tenant| tenant["trunks"][0]["max_calls"] = json!(50_000);
-    let closed: fn(&mut Value) = |tenant| {
+    let blocked_url: fn(&mut Value) = |tenant| {
         tenant["accounts"][0]["applications"][0]["notice_url"] = json!("http://10.0.0.1:9/cdr");
     };
-    let nowhere: fn(&mut Value) = |tenant| {
+    let unresolvable_url: fn(&mut Value) = |tenant| {
         tenant["accounts"][0]["applications"][0]["notice_url"] =
             json!("http://nowhere.invalid/cdr");
     };
-    let typing_error: fn(&mut Value) = |tenant| tenant["trunks"][0]["uri"] = json!("sip:");
-    let open_key: Break = |place| {
-        let key = place.data().join("secret.key");
+    let bad_uri: fn(&mut Value) = |tenant| tenant["trunks"][0]["uri"] = json!("sip:");
+    let readable_key: Damage = |installation| {
+        let key = installation.data().join("secret.key");
         std::fs::write(&key, "test 00\n").unwrap();
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
     };
-    let no_database: Break = |place| {
-        std::fs::write(place.data().join("yunling.db"), "this is no database at all".repeat(99))
-            .unwrap();
+    let corrupt_database: Damage = |installation| {
+        std::fs::write(
+            installation.data().join("yunling.db"),
+            "this is no database at all".repeat(99),
+        )
+        .unwrap();
     };
-    let run_out: Break = |place| {
+    let expired_certificate: Damage = |installation| {
         let pem = include_str!("../fixtures/run_out.pem");
-        std::fs::write(place.folder.path().join("own.pem"), pem).unwrap();
+        std::fs::write(installation.folder.path().join("own.pem"), pem).unwrap();
     };
     let over_tls = json!({ "sip": {
         "listen": ["udp:127.0.0.1:0", "tls:127.0.0.1:0"],
         "tls": { "certificate": "own.pem", "key": "own.pem" },
     }});
-    // name, carrier, settings, tenant, what else is broken, check, words of what was found and advised
-    let cases: [(&str, SocketAddr, Value, fn(&mut Value), Break, &str, &str, &str); 17] = [
+    // (name, carrier, settings, tenant change, other damage, check, expected finding, expected
+    // advice)
+    let cases: [(&str, SocketAddr, Value, fn(&mut Value), Damage, &str, &str, &str); 17] = [
         (
             "a wrong key",
             carrier.address(),
             json!({ "htpp": {} }),
             no_change,
-            nothing,
+            no_damage,
             "settings",
             "htpp",
             "deploy/yunling.yaml",
@@ -208,8 +213,8 @@ async fn each_fault_is_named_with_what_to_do() {
             "a wrong document",
             carrier.address(),
             json!({}),
-            typing_error,
-            nothing,
+            bad_uri,
+            no_damage,
             "configuration",
             "trunks[0].uri",
             "fix the reported documents",
@@ -219,7 +224,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "data_dir": "/proc/nothing" }),
             no_change,
-            nothing,
+            no_damage,
             "data_dir",
             "cannot be created",
             "change data_dir",
@@ -229,7 +234,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({}),
             no_change,
-            open_key,
+            readable_key,
             "secret_key",
             "mode 644",
             "chmod 600",
@@ -239,7 +244,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({}),
             no_change,
-            no_database,
+            corrupt_database,
             "database",
             "database",
             "database.url",
@@ -249,7 +254,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "sip": { "listen": ["udp:203.0.113.5:5060"] } }),
             no_change,
-            nothing,
+            no_damage,
             "sip udp",
             "cannot be bound",
             "address of this machine",
@@ -259,7 +264,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "rtp": { "address": "203.0.113.5" } }),
             no_change,
-            nothing,
+            no_damage,
             "rtp_address",
             "cannot be bound",
             "rtp.public_address",
@@ -269,7 +274,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({}),
             large,
-            nothing,
+            no_damage,
             "rtp_ports",
             "the trunks allow 50000",
             "widen rtp.ports",
@@ -279,17 +284,17 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "rtp": { "address": "0.0.0.0" } }),
             no_change,
-            nothing,
+            no_damage,
             "address rtp",
             "advertised address 0.0.0.0",
             "rtp.public_address",
         ),
         (
             "a deaf carrier",
-            deaf.address(),
+            silent.address(),
             json!({}),
             no_change,
-            nothing,
+            no_damage,
             "trunk carrier-a",
             "does not answer",
             "firewalls",
@@ -299,7 +304,7 @@ async fn each_fault_is_named_with_what_to_do() {
             refusing.address(),
             json!({}),
             no_change,
-            nothing,
+            no_damage,
             "trunk carrier-a",
             "answers 503",
             "contact the carrier",
@@ -308,8 +313,8 @@ async fn each_fault_is_named_with_what_to_do() {
             "a closed receiver",
             carrier.address(),
             json!({}),
-            closed,
-            nothing,
+            blocked_url,
+            no_damage,
             "callback 10.0.0.1",
             "private",
             "callbacks.allow",
@@ -318,8 +323,8 @@ async fn each_fault_is_named_with_what_to_do() {
             "an unknown receiver",
             carrier.address(),
             json!({}),
-            nowhere,
-            nothing,
+            unresolvable_url,
+            no_damage,
             "callback nowhere.invalid",
             "cannot be resolved",
             "DNS servers",
@@ -329,7 +334,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "mail": { "server": "smtp://127.0.0.1:9", "from": "voice@example.com" } }),
             no_change,
-            nothing,
+            no_damage,
             "mail",
             "cannot be used",
             "port and certificate",
@@ -339,7 +344,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             json!({ "mail": { "server_env": "YL_NO_SUCH_MAIL", "from": "voice@example.com" } }),
             no_change,
-            nothing,
+            no_damage,
             "mail",
             "YL_NO_SUCH_MAIL",
             "doctor needs the environment variable",
@@ -349,7 +354,7 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             over_tls.clone(),
             no_change,
-            run_out,
+            expired_certificate,
             "certificate sip.tls",
             "expired on 2021-01-01",
             "restart the node",
@@ -359,27 +364,31 @@ async fn each_fault_is_named_with_what_to_do() {
             carrier.address(),
             over_tls,
             no_change,
-            nothing,
+            no_damage,
             "certificate sip.tls",
             "No such file",
             "sip.tls.certificate",
         ),
     ];
-    for (what, carrier, over, change, break_it, name, found, advice) in cases {
-        let place = Place::new(carrier, &over, change);
-        break_it(&place);
-        let (success, report) = doctor(&place.config()).await;
-        assert!(!success, "{what}: {report:#}");
-        let check = check(&report, name);
-        assert_eq!(check["verdict"], "fail", "{what}: {check}");
-        let said = |field: &str| check[field]["en"].as_str().unwrap().to_owned();
-        assert!(said("found").contains(found), "{what}: {}", said("found"));
-        assert!(said("advice").contains(advice), "{what}: {}", said("advice"));
+    for (case, carrier, overrides, change, damage, name, found, advice) in cases {
+        let installation = Installation::new(carrier, &overrides, change);
+        damage(&installation);
+        let (success, report) = doctor(&installation.config()).await;
+        assert!(!success, "{case}: {report:#}");
+        let check = find_check(&report, name);
+        assert_eq!(check["verdict"], "fail", "{case}: {check}");
+        let text_of = |field: &str| check[field]["en"].as_str().unwrap().to_owned();
+        assert!(text_of("found").contains(found), "{case}: {}", text_of("found"));
+        assert!(text_of("advice").contains(advice), "{case}: {}", text_of("advice"));
         assert!(!check["advice"]["zh"].as_str().unwrap().is_empty());
     }
 
-    let place = Place::new(carrier.address(), &json!({}), |_| {});
-    let _another = UdpSocket::bind(("127.0.0.1", place.sip)).unwrap();
-    let (_, report) = doctor(&place.config()).await;
-    assert_eq!(failed(&report), [format!("sip udp:127.0.0.1:{}", place.sip)], "{report:#}");
+    let installation = Installation::new(carrier.address(), &json!({}), |_| {});
+    let _another = UdpSocket::bind(("127.0.0.1", installation.sip)).unwrap();
+    let (_, report) = doctor(&installation.config()).await;
+    assert_eq!(
+        failed_checks(&report),
+        [format!("sip udp:127.0.0.1:{}", installation.sip)],
+        "{report:#}"
+    );
 }

@@ -1,6 +1,6 @@
 //! From an empty folder to a signed-in operator.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::path::PathBuf;
 use std::process::{Command, Output};
@@ -12,7 +12,7 @@ use tempfile::TempDir;
 
 use crate::support::ports::Ports;
 use crate::support::process::Process;
-use crate::support::{LOOK, PATIENCE, until};
+use crate::support::{POLL_INTERVAL, TIMEOUT, until};
 
 pub(crate) const EMAIL: &str = "ops@example.com";
 
@@ -25,7 +25,7 @@ pub(crate) struct Installation {
 
 impl Installation {
     pub(crate) fn new() -> Self {
-        let client = Client::builder().no_proxy().timeout(PATIENCE).build().unwrap();
+        let client = Client::builder().no_proxy().timeout(TIMEOUT).build().unwrap();
         Self { folder: tempfile::tempdir().unwrap(), ports: Ports::claim(), client }
     }
 
@@ -63,7 +63,7 @@ impl Installation {
         server
     }
 
-    /// The access token, if the password is accepted.
+    /// Returns the access token, if the password is accepted.
     async fn sign_in(&self, password: &str) -> Option<String> {
         let request = self.client.post(format!("http://{}/api/v1/sessions", self.http()));
         let reply = request.json(&json!({ "email": EMAIL, "password": password })).send().await;
@@ -73,15 +73,15 @@ impl Installation {
 
     /// Waits until the running node has reloaded the users.
     async fn wait_for_sign_in(&self, password: &str) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.sign_in(password).await.is_none() {
             assert!(Instant::now() < deadline, "the password is not accepted");
             // Faster attempts would be throttled.
-            tokio::time::sleep(LOOK * 50).await;
+            tokio::time::sleep(POLL_INTERVAL * 50).await;
         }
     }
 
-    /// The status of a request that only operators may make.
+    /// Returns the HTTP status of a request that only operators may make.
     async fn list_jobs(&self, token: &str) -> u16 {
         let request = self.client.get(format!("http://{}/api/v1/jobs", self.http()));
         request.bearer_auth(token).send().await.unwrap().status().as_u16()
@@ -107,64 +107,68 @@ pub(crate) fn printed_password(output: &str) -> String {
 
 #[tokio::test]
 async fn init_and_serve_are_enough_to_sign_in_and_apply() {
-    let place = Installation::new();
-    let password = printed_password(&succeeds(&mut place.init()));
-    let config = std::fs::read_to_string(place.file("yunling.yaml")).unwrap();
-    let server = place.serve().await;
-    let token = place.sign_in(&password).await.unwrap();
-    assert_eq!(place.list_jobs(&token).await, 200);
+    let installation = Installation::new();
+    let password = printed_password(&succeeds(&mut installation.init()));
+    let config = std::fs::read_to_string(installation.file("yunling.yaml")).unwrap();
+    let server = installation.serve().await;
+    let token = installation.sign_in(&password).await.unwrap();
+    assert_eq!(installation.list_jobs(&token).await, 200);
     assert!(!config.contains(&password) && !server.output().contains(&password));
 
-    fails(&mut place.init(), "already exists");
-    fails(&mut place.command("init"), "already has an operator");
-    assert_eq!(std::fs::read_to_string(place.file("yunling.yaml")).unwrap(), config);
+    fails(&mut installation.init(), "already exists");
+    fails(&mut installation.command("init"), "already has an operator");
+    assert_eq!(std::fs::read_to_string(installation.file("yunling.yaml")).unwrap(), config);
 
-    std::fs::write(place.file("tenant.yaml"), "accounts: [{ sid: acme }]").unwrap();
-    let apply = || place.command("apply --plan -f tenant.yaml");
+    std::fs::write(installation.file("tenant.yaml"), "accounts: [{ sid: acme }]").unwrap();
+    let apply = || installation.command("apply --plan -f tenant.yaml");
     succeeds(apply().env("YUNLING_TOKEN", "a-tenant-token"));
     fails(apply().env("YUNLING_OPERATOR_TOKEN", "ylo_wrong"), "401");
 }
 
 #[test]
 fn a_failed_init_can_be_repeated() {
-    let place = Installation::new();
-    fails(place.init().args(["--tls-cert", "a.pem", "--tls-key", "a.key"]), "http.tls.certificate");
-    fails(place.init().env("YUNLING_OPERATOR_PASSWORD", "short"), "password");
-    let output = succeeds(place.init().env("YUNLING_OPERATOR_PASSWORD", "a-long-enough-password"));
+    let installation = Installation::new();
+    fails(
+        installation.init().args(["--tls-cert", "a.pem", "--tls-key", "a.key"]),
+        "http.tls.certificate",
+    );
+    fails(installation.init().env("YUNLING_OPERATOR_PASSWORD", "short"), "password");
+    let output =
+        succeeds(installation.init().env("YUNLING_OPERATOR_PASSWORD", "a-long-enough-password"));
     assert!(!output.contains("a-long-enough-password"), "{output}");
 }
 
 #[tokio::test]
 async fn a_reset_replaces_the_password_and_ends_sessions_while_the_node_runs() {
-    let place = Installation::new();
-    let old = printed_password(&succeeds(&mut place.init()));
-    let _server = place.serve().await;
-    let token = place.sign_in(&old).await.unwrap();
+    let installation = Installation::new();
+    let old = printed_password(&succeeds(&mut installation.init()));
+    let _server = installation.serve().await;
+    let token = installation.sign_in(&old).await.unwrap();
 
-    fails(&mut place.command("reset-password --email other@example.com"), "no operator");
-    let mut reset = place.command("reset-password --email OPS@example.com --disable-2fa");
+    fails(&mut installation.command("reset-password --email other@example.com"), "no operator");
+    let mut reset = installation.command("reset-password --email OPS@example.com --disable-2fa");
     let new = printed_password(&succeeds(&mut reset));
-    place.wait_for_sign_in(&new).await;
-    assert_eq!(place.sign_in(&old).await, None);
-    let deadline = Instant::now() + PATIENCE;
-    while place.list_jobs(&token).await != 401 {
+    installation.wait_for_sign_in(&new).await;
+    assert_eq!(installation.sign_in(&old).await, None);
+    let deadline = Instant::now() + TIMEOUT;
+    while installation.list_jobs(&token).await != 401 {
         assert!(Instant::now() < deadline, "the old session is still valid");
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 #[tokio::test]
 async fn the_sample_configuration_starts_and_asks_for_an_operator() {
-    let place = Installation::new();
+    let installation = Installation::new();
     let sample = include_str!("../../../deploy/yunling.yaml")
         .replace("/var/lib/yunling", "./data")
-        .replace("127.0.0.1:8080", &place.http())
-        .replace(":5060", &format!(":{}", place.ports.named(2)))
-        .replace("20000-29999", &place.ports.rtp());
-    std::fs::write(place.file("yunling.yaml"), sample).unwrap();
-    let server = place.serve().await;
+        .replace("127.0.0.1:8080", &installation.http())
+        .replace(":5060", &format!(":{}", installation.ports.named(2)))
+        .replace("20000-29999", &installation.ports.rtp());
+    std::fs::write(installation.file("yunling.yaml"), sample).unwrap();
+    let server = installation.serve().await;
     let log = server.output();
     assert!(log.contains("no operator can sign in") && !log.contains("sample value"), "{log}");
-    let output = succeeds(&mut place.command(&format!("init --email {EMAIL}")));
-    place.wait_for_sign_in(&printed_password(&output)).await;
+    let output = succeeds(&mut installation.command(&format!("init --email {EMAIL}")));
+    installation.wait_for_sign_in(&printed_password(&output)).await;
 }

@@ -1,6 +1,6 @@
-//! What revoked credentials, the agent role and single clients cannot do.
+//! Limits on revoked credentials, the agent role and individual clients.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod own_calls;
 mod revocation;

@@ -1,7 +1,7 @@
 //! Inbound calls, one real call per feature. The IVR and ACD rules are tested on simulated time in
 //! `yunling-domain`.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod callers;
 mod crash;

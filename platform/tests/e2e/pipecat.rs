@@ -1,6 +1,6 @@
 //! The example voice agent, on the real pipecat.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::path::Path;
 use std::process::Command;
@@ -8,11 +8,11 @@ use std::process::Command;
 use serde_json::json;
 
 use crate::support::agent::Agent;
+use crate::support::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{self, A, GOODBYE, call_in, flow, say};
-use crate::support::ear::{Ear, connected};
+use crate::support::conversations::ConversationWorld;
 use crate::support::handsets::CALLER_HZ;
 use crate::support::process::Process;
-use crate::support::talks::TalkWorld;
 use crate::support::until;
 
 /// The tone of the bot's long announcement.
@@ -38,20 +38,20 @@ async fn the_echo_bot_hears_is_heard_is_interrupted_and_hands_over() {
         "start": { "stream": { "url": url, "wait_s": 15, "next": ["end"], "otherwise": "end" } },
         "end": { "hang_up": { "say": say(GOODBYE) } },
     });
-    let account = json!({ "flows": [flow(steps)], "agents": [A.with(json!({}))] });
-    let TalkWorld { world, .. } = &centre::start(account).await;
+    let account = json!({ "flows": [flow(steps)], "agents": [A.document(json!({}))] });
+    let ConversationWorld { world, .. } = &centre::start(account).await;
     let (phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
-    let (caller, talk) = call_in(world, 0).await;
+    let (caller, conversation) = call_in(world, 0).await;
     caller.hears_only(&[CALLER_HZ]).await;
-    caller.tell(json!({ "press": "1" })).await;
+    caller.command(json!({ "press": "1" })).await;
     caller.hears_only(&[ANNOUNCEMENT_HZ]).await;
-    // The announcement outlasts the test's patience, so only an interruption brings the echo back.
-    caller.tell(json!({ "press": "2" })).await;
+    // The announcement outlasts the test's timeout, so only an interruption brings the echo back.
+    caller.command(json!({ "press": "2" })).await;
     caller.hears_only(&[CALLER_HZ]).await;
-    caller.tell(json!({ "press": "0" })).await;
+    caller.command(json!({ "press": "0" })).await;
     connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
     assert_eq!(agent.expect("up/2").await["variables"], r#"{"keys":"120"}"#);
     caller.hang_up().await;
-    talk.record().await;
-    assert!(talk.timeline("stream_ended").await[0]["failure"].is_null());
+    conversation.wait_for_cdr().await;
+    assert!(conversation.timeline("stream_ended").await[0]["failure"].is_null());
 }

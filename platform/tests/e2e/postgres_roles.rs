@@ -1,15 +1,15 @@
 //! PostgreSQL as administrators provide it: restricted roles, prepared extensions, other encodings.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::support::command::{Said, run};
+use crate::support::command::{CommandOutput, run};
 use crate::support::ports::Ports;
 use crate::support::postgres::Server;
-use crate::support::world::{Plan, World};
+use crate::support::world::{World, WorldConfig};
 
 fn psql(url: &str, sql: &str) {
     let output = Command::new("psql").args(["-XqAt", "-d", url, "-c", sql]).output().unwrap();
@@ -17,7 +17,7 @@ fn psql(url: &str, sql: &str) {
 }
 
 /// Runs a command with settings that name this database.
-async fn with_database(url: &str, arguments: &[&str]) -> Said {
+async fn with_database(url: &str, arguments: &[&str]) -> CommandOutput {
     let (folder, ports) = (tempfile::tempdir().unwrap(), Ports::claim());
     let settings = json!({
         "node": "10000",
@@ -34,10 +34,10 @@ async fn with_database(url: &str, arguments: &[&str]) -> Said {
     run(&arguments).await
 }
 
-/// The database checks that fail, as JSON.
+/// Returns the failed database checks, as JSON.
 async fn failed_checks(url: &str) -> String {
-    let said = with_database(url, &["doctor", "--json"]).await;
-    let report: Value = serde_json::from_str(&said.text()).unwrap();
+    let output = with_database(url, &["doctor", "--json"]).await;
+    let report: Value = serde_json::from_str(&output.text()).unwrap();
     let is_failed = |check: &&Value| {
         check["verdict"] == "fail" && check["name"].as_str().unwrap().starts_with("database")
     };
@@ -46,7 +46,7 @@ async fn failed_checks(url: &str) -> String {
 
 async fn assert_starts(database: Value) {
     let settings = json!({ "database": database });
-    let mut world = World::start(Plan { settings, ..Plan::default() }).await;
+    let mut world = World::start(WorldConfig { settings, ..WorldConfig::default() }).await;
     assert!(world.node.terminate().await.success());
 }
 
@@ -55,8 +55,8 @@ async fn a_role_without_create_runs_a_current_schema() {
     let server = Server::start().await;
     for migrate in ["manual", "automatic"] {
         let admin = server.database().await;
-        let said = with_database(&admin, &["migrate"]).await;
-        assert!(said.success, "{said:?}");
+        let output = with_database(&admin, &["migrate"]).await;
+        assert!(output.success, "{output:?}");
         let role = format!("runs_{migrate}");
         let url = admin.replace("postgres@", &format!("{role}@"));
         psql(&admin, &format!("CREATE ROLE {role} LOGIN"));
@@ -92,8 +92,8 @@ async fn a_role_migrates_what_an_administrator_prepared() {
     ] {
         let failed = failed_checks(&url).await;
         assert!(failed.contains(missing), "{missing}: {failed}");
-        let said = with_database(&url, &["migrate"]).await;
-        assert!(!said.success && said.stderr.contains(missing), "{missing}: {said:?}");
+        let output = with_database(&url, &["migrate"]).await;
+        assert!(!output.success && output.stderr.contains(missing), "{missing}: {output:?}");
         psql(&admin, grant);
     }
     assert_eq!(failed_checks(&url).await, "");
@@ -106,15 +106,15 @@ async fn another_encoding_is_refused_only_while_the_database_is_empty() {
     let used = server.database().await;
     let (base, name) = used.rsplit_once('/').unwrap();
     psql(&used, "CREATE DATABASE latin ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
-    let said = with_database(&format!("{base}/latin"), &["migrate"]).await;
-    assert!(!said.success && said.stderr.contains("expected UTF8"), "{said:?}");
+    let output = with_database(&format!("{base}/latin"), &["migrate"]).await;
+    assert!(!output.success && output.stderr.contains("expected UTF8"), "{output:?}");
 
-    // As if an earlier release had filled it.
+    // Simulate a database that an earlier release filled.
     assert!(with_database(&used, &["migrate"]).await.success);
     let latin1 = "encoding = pg_char_to_encoding('LATIN1'), datcollate = 'C', datctype = 'C'";
     psql(&used, &format!("UPDATE pg_database SET {latin1} WHERE datname = '{name}'"));
-    let said = with_database(&used, &["migrate"]).await;
-    assert!(said.success, "{said:?}");
+    let output = with_database(&used, &["migrate"]).await;
+    assert!(output.success, "{output:?}");
     let failed = failed_checks(&used).await;
     assert!(failed.contains("database_encoding") && failed.contains("LATIN1"), "{failed}");
 }

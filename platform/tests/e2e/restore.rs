@@ -1,18 +1,18 @@
 //! `restore --force` on PostgreSQL, by a role that owns the database and is not a superuser.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
 use serde_json::json;
 
-use crate::support::command::{Said, run, run_with};
+use crate::support::command::{CommandOutput, run, run_with};
 use crate::support::postgres::{self, Server};
-use crate::support::world::{Plan, World};
+use crate::support::world::{World, WorldConfig};
 
 /// A stopped node whose database and files have changed since its backup.
-struct Stopped {
+struct StoppedNode {
     world: World,
     admin_url: String,
     server: Server,
@@ -24,7 +24,8 @@ fn psql(url: &str, sql: &str) -> String {
     String::from_utf8_lossy(&output.stdout).trim().to_owned()
 }
 
-/// A database with an administrator's extensions and table: the administrator's URL and the owner's.
+/// Creates a database with an administrator's extensions and table. Returns the administrator's URL
+/// and the owner's.
 async fn shared_database(server: &Server, role: &str) -> (String, String) {
     let url = server.database().await;
     let name = url.rsplit('/').next().unwrap();
@@ -38,19 +39,19 @@ async fn shared_database(server: &Server, role: &str) -> (String, String) {
     (url.clone(), url.replace("postgres@", &format!("{role}@")))
 }
 
-impl Stopped {
+impl StoppedNode {
     async fn new() -> Self {
         let server = Server::start().await;
         let (admin_url, url) = shared_database(&server, "first").await;
         let settings = json!({ "database": { "url": url } });
-        let mut world = World::start(Plan { settings, ..Plan::default() }).await;
+        let mut world = World::start(WorldConfig { settings, ..WorldConfig::default() }).await;
         assert!(world.node.terminate().await.success());
         let stopped = Self { world, admin_url, server };
         std::fs::create_dir_all(stopped.path("data/recordings")).unwrap();
         stopped.mark("1");
         let (config, archive) = (stopped.path("yunling.yaml"), stopped.path("backup.tar"));
-        let said = run(&["backup", "--config", &config, "--to", &archive]).await;
-        assert!(said.success, "{said:?}");
+        let output = run(&["backup", "--config", &config, "--to", &archive]).await;
+        assert!(output.success, "{output:?}");
         stopped.mark("2");
         stopped
     }
@@ -59,7 +60,7 @@ impl Stopped {
         self.world.node.folder().join(name).display().to_string()
     }
 
-    /// Writes a value into a file, one of Yunling's tables and the administrator's.
+    /// Writes a value to a file, to one of Yunling's tables and to the administrator's table.
     fn mark(&self, value: &str) {
         std::fs::write(self.path("data/recordings/mark"), value).unwrap();
         psql(
@@ -76,7 +77,7 @@ impl Stopped {
         ]
     }
 
-    /// Every definition in the database, and the positions of the sequences.
+    /// Dumps every definition in the database, and the sequence positions.
     fn schema(&self) -> String {
         let dump =
             Command::new("pg_dump").args(["--inserts", "-d", &self.admin_url]).output().unwrap();
@@ -84,17 +85,17 @@ impl Stopped {
         let text = String::from_utf8_lossy(&dump.stdout);
         let lines =
             text.lines().filter(|line| !line.starts_with('\\') && !line.starts_with("INSERT"));
-        // The server prints a restored CHECK or index condition with other parentheses.
+        // The server prints a restored CHECK or index condition with different parentheses.
         lines.collect::<Vec<_>>().join("\n").replace(['(', ')'], "")
     }
 
     /// Restores with one client program wrapped in a script, or missing if the script is empty.
-    async fn restore(&self, program: &str, script: &str) -> Said {
+    async fn restore(&self, program: &str, script: &str) -> CommandOutput {
         let bin = tempfile::tempdir().unwrap();
         for name in ["psql", "pg_restore"] {
             let script = if name == program { script } else { "exec REAL" };
             if !script.is_empty() {
-                let real = format!("{} \"$@\"", postgres::find(name).display());
+                let real = format!("{} \"$@\"", postgres::find_program(name).display());
                 let text =
                     format!("#!/bin/sh\nPATH=/usr/bin:/bin\n{}", script.replace("REAL", &real));
                 std::fs::write(bin.path().join(name), text).unwrap();
@@ -110,7 +111,7 @@ impl Stopped {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_failed_restore_changes_nothing() {
-    let stopped = Stopped::new().await;
+    let stopped = StoppedNode::new().await;
     let schema = stopped.schema();
     let cases = [
         ("pg_restore", "", "pg_restore: cannot be started"),
@@ -118,38 +119,38 @@ async fn a_failed_restore_changes_nothing() {
         ("pg_restore", "echo unsupported version >&2; exit 1", "unsupported version"),
         ("pg_restore", "REAL | sed '/^COPY public.audit/q1'", "pg_restore: exit status: 1"),
         ("pg_restore", "REAL | sed 's/^CREATE INDEX/CREATE NONSENSE/'", "NONSENSE"),
-        // The files have been replaced by then.
+        // This failure comes after the files have been replaced.
         ("psql", "sed -u 's|^COMMIT;|SELECT 1/0;|' | REAL", "division by zero"),
     ];
     for (program, script, cause) in cases {
-        let said = stopped.restore(program, script).await;
-        assert!(!said.success && said.stderr.contains(cause), "{script}: {said:?}");
+        let output = stopped.restore(program, script).await;
+        assert!(!output.success && output.stderr.contains(cause), "{script}: {output:?}");
         assert_eq!(stopped.marks(), ["2", "2", "2"], "{program}: {script}");
         assert_eq!(stopped.schema(), schema, "{program}: {script}");
     }
     psql(&stopped.admin_url, "CREATE VIEW monthly_report AS SELECT * FROM call");
-    let said = stopped.restore("", "").await;
-    assert!(!said.success && said.stderr.contains("monthly_report"), "{said:?}");
+    let output = stopped.restore("", "").await;
+    assert!(!output.success && output.stderr.contains("monthly_report"), "{output:?}");
     assert_eq!(stopped.marks(), ["2", "2", "2"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restore_replaces_only_our_own_objects() {
-    let mut stopped = Stopped::new().await;
+    let mut stopped = StoppedNode::new().await;
     let schema = stopped.schema();
-    let of_a_later_release = "SET ROLE first; CREATE TABLE later (id text REFERENCES request); \
+    let later_release_sql = "SET ROLE first; CREATE TABLE later (id text REFERENCES request); \
                               COMMENT ON TABLE later IS 'Managed by Yunling'";
-    psql(&stopped.admin_url, of_a_later_release);
+    psql(&stopped.admin_url, later_release_sql);
     let newer_client = "REAL | sed '/^SET lock_timeout/a SET transaction_timeout = 0;'";
-    let said = stopped.restore("pg_restore", newer_client).await;
-    assert!(said.success, "{said:?}");
+    let output = stopped.restore("pg_restore", newer_client).await;
+    assert!(output.success, "{output:?}");
     assert_eq!(stopped.marks(), ["1", "1", "2"]);
     assert_eq!(stopped.schema(), schema);
 
     let (_, url) = shared_database(&stopped.server, "second").await;
     stopped.world.node.change_settings(&json!({ "database": { "url": url } }));
-    let said = stopped.restore("", "").await;
-    assert!(said.success, "{said:?}");
+    let output = stopped.restore("", "").await;
+    assert!(output.success, "{output:?}");
     stopped.world.node.restart().await;
     let call = stopped.world.api.notice("13800000013", &json!({})).await;
     stopped.world.customer.wait_for_result(&call.request_id).await;

@@ -1,46 +1,46 @@
-//! The SIP messages of conversations: gathered while a call runs, kept when it fails, shown to the
-//! tenant without the carrier, to the operator with everything but credentials.
+//! SIP traces are collected while a call runs and stored if it fails. The tenant sees them without
+//! the carrier's address, and the operator sees everything but credentials.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use crate::support::tenant::{ACCOUNT, line};
-use crate::support::world::{Plan, World};
-use crate::support::{LOOK, PATIENCE};
+use crate::support::tenant::{ACCOUNT, carrier_caller_id};
+use crate::support::world::{World, WorldConfig};
+use crate::support::{POLL_INTERVAL, TIMEOUT};
 use serde_json::{Value, json};
 use tokio::net::UdpSocket;
 
-/// The line over the trunk that asks for a password.
+/// The caller ID of the trunk that requires a password.
 const CHALLENGED: &str = "01080001401";
 const USER: &str = "trunk-user";
 const PASSWORD: &str = "trunk-password";
 const REALM: &str = "gateway.example";
 
-/// Reads a text from the node, with these credentials.
-async fn read(world: &World, path: &str, authorization: &str) -> (u16, Vec<u8>) {
+/// Sends a GET with this Authorization header. Returns the status and body.
+async fn get(world: &World, path: &str, authorization: &str) -> (u16, Vec<u8>) {
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
     let url = format!("{}{path}", world.node.url());
-    let answer = client.get(url).header("authorization", authorization).send().await.unwrap();
-    (answer.status().as_u16(), answer.bytes().await.unwrap().to_vec())
+    let response = client.get(url).header("authorization", authorization).send().await.unwrap();
+    (response.status().as_u16(), response.bytes().await.unwrap().to_vec())
 }
 
-fn operator(world: &World) -> String {
+fn operator_auth(world: &World) -> String {
     let token = std::fs::read_to_string(world.node.data_dir().join("operator.token")).unwrap();
     format!("Bearer {}", token.trim())
 }
 
-async fn as_operator(world: &World, conversation: &str, format: &str) -> Vec<u8> {
+async fn read_as_operator(world: &World, conversation: &str, format: &str) -> Vec<u8> {
     let path =
         format!("/api/v1/accounts/{ACCOUNT}/conversations/{conversation}/sip?format={format}");
-    let (status, body) = read(world, &path, &operator(world)).await;
+    let (status, body) = get(world, &path, &operator_auth(world)).await;
     assert_eq!(status, 200, "{}", String::from_utf8_lossy(&body));
     body
 }
 
-/// Calls a number, waits for its result, and gives its conversation.
-async fn called(world: &World, from: &str, to: &str) -> String {
+/// Calls a number, waits for the result and returns the conversation ID.
+async fn place_call(world: &World, from: &str, to: &str) -> String {
     let accepted = world.api.notice(to, &json!({ "from": from, "times": 1 })).await;
     let callback = world.customer.wait_for_result(&accepted.request_id).await;
     assert_eq!(callback.header("traceparent"), "", "no traces are exported");
@@ -52,22 +52,22 @@ async fn conversation_of(world: &World, call_id: &str) -> String {
     reply.body["conversationId"].as_str().unwrap().to_owned()
 }
 
-/// Waits until the trace of a conversation is stored, and gives it as the tenant sees it.
-async fn kept(world: &World, conversation: &str) -> Value {
-    let deadline = Instant::now() + PATIENCE;
+/// Waits until a conversation's trace is stored, and returns the tenant's view of it.
+async fn wait_for_trace(world: &World, conversation: &str) -> Value {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
-        let story = world.api.get(&format!("/api/v1/conversations/{conversation}")).await.body;
-        if let Some(path) = story["sip"].as_str() {
+        let body = world.api.get(&format!("/api/v1/conversations/{conversation}")).await.body;
+        if let Some(path) = body["sip"].as_str() {
             let reply = world.api.get(path).await;
             assert_eq!(reply.status, 200, "{:?}", reply.body);
             return reply.body;
         }
-        assert!(Instant::now() < deadline, "not kept within {PATIENCE:?}: {story}");
-        tokio::time::sleep(LOOK).await;
+        assert!(Instant::now() < deadline, "not kept within {TIMEOUT:?}: {body}");
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-fn starts(trace: &Value) -> Vec<String> {
+fn start_lines(trace: &Value) -> Vec<String> {
     let messages = trace["messages"].as_array().unwrap();
     let start = |message: &Value| match message["status"].as_u64() {
         Some(status) => status.to_string(),
@@ -76,8 +76,8 @@ fn starts(trace: &Value) -> Vec<String> {
     messages.iter().map(start).collect()
 }
 
-/// A gateway that asks for a password, and is busy for whoever has one.
-async fn challenger() -> SocketAddr {
+/// Starts a gateway that challenges each INVITE, and responds with 486 to one that has credentials.
+async fn start_challenger() -> SocketAddr {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let address = socket.local_addr().unwrap();
     tokio::spawn(async move {
@@ -100,7 +100,7 @@ async fn challenger() -> SocketAddr {
                     }
                 })
                 .collect::<String>();
-            let answer = if request.contains("Proxy-Authorization:") {
+            let response = if request.contains("Proxy-Authorization:") {
                 format!("SIP/2.0 486 Busy Here\r\n{head}Content-Length: 0\r\n\r\n")
             } else {
                 let challenge = format!(
@@ -110,14 +110,14 @@ async fn challenger() -> SocketAddr {
                     "SIP/2.0 407 Proxy Authentication Required\r\n{head}Proxy-Authenticate: {challenge}\r\nContent-Length: 0\r\n\r\n"
                 )
             };
-            socket.send_to(answer.as_bytes(), from).await.unwrap();
+            socket.send_to(response.as_bytes(), from).await.unwrap();
         }
     });
     address
 }
 
-async fn world() -> World {
-    let gateway = challenger().await;
+async fn start_world() -> World {
+    let gateway = start_challenger().await;
     let tenant = |document: &mut Value| {
         let trunk = json!({
             "name": "challenger", "uri": format!("sip:{gateway}"), "username": USER, "password": PASSWORD,
@@ -130,24 +130,32 @@ async fn world() -> World {
             .unwrap()
             .push(json!({ "sid": "other", "token": "f".repeat(32) }));
     };
-    World::start(Plan { tenant: Some(&tenant), carriers: &[&[], &[]], ..Plan::default() }).await
+    World::start(WorldConfig {
+        tenant: Some(&tenant),
+        carriers: &[&[], &[]],
+        ..WorldConfig::default()
+    })
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_call_that_fails_keeps_its_messages() {
-    let world = world().await;
-    let conversation = called(&world, &line(0), "13800660010").await;
-    let trace = kept(&world, &conversation).await;
-    let starts = starts(&trace);
+async fn failed_call_stores_its_trace() {
+    let world = start_world().await;
+    let conversation = place_call(&world, &carrier_caller_id(0), "13800660010").await;
+    let trace = wait_for_trace(&world, &conversation).await;
+    let starts = start_lines(&trace);
     assert_eq!(starts.first().map(String::as_str), Some("INVITE"), "{starts:?}");
-    let place = |wanted: &str| starts.iter().position(|start| start == wanted);
-    assert!(place("486") > place("INVITE") && place("ACK") > place("486"), "{starts:?}");
+    let position = |wanted: &str| starts.iter().position(|start| start == wanted);
+    assert!(
+        position("486") > position("INVITE") && position("ACK") > position("486"),
+        "{starts:?}"
+    );
     assert_eq!(trace["legs"][0]["attempts"], json!([0]));
     let first = &trace["messages"][0];
     assert_eq!((&first["direction"], &first["cseq"]), (&json!("sent"), &json!("1 INVITE")));
     assert!(first["text"].as_str().unwrap().contains("m=audio"), "{first}");
 
-    // The tenant is not told where the carrier is, in no form.
+    // No format reveals the carrier's address to the tenant.
     let carrier = world.carrier().address();
     let path = format!("/api/v1/conversations/{conversation}/sip");
     let ladder = read_as_tenant(&world, &format!("{path}?format=ladder")).await;
@@ -157,24 +165,25 @@ async fn a_call_that_fails_keeps_its_messages() {
     for text in
         [ladder, read_as_tenant(&world, &format!("{path}?format=text")).await, trace.to_string()]
     {
-        // As a number of its own: an identifier has digits enough to hold any port by chance.
+        // Match whole numbers only: a long ID may contain the port's digits by chance.
         let port = carrier.port().to_string();
-        let has_port = text.split(|letter: char| !letter.is_ascii_digit()).any(|run| run == port);
+        let has_port = text.split(|ch: char| !ch.is_ascii_digit()).any(|run| run == port);
         assert!(!text.contains("127.0.0.1") && !has_port, "{text}");
     }
 
-    // The operator is.
-    let ladder = String::from_utf8(as_operator(&world, &conversation, "ladder").await).unwrap();
+    // The operator does see the address.
+    let ladder =
+        String::from_utf8(read_as_operator(&world, &conversation, "ladder").await).unwrap();
     assert!(ladder.contains(&carrier.to_string()), "{ladder}");
-    let capture = as_operator(&world, &conversation, "pcap").await;
+    let capture = read_as_operator(&world, &conversation, "pcap").await;
     assert_eq!(packets(&capture).len(), starts.len());
     let sent = String::from_utf8_lossy(packets(&capture)[0]).into_owned();
     assert!(sent.contains("INVITE sip:"), "{sent}");
 
-    // And nobody else has such a conversation.
-    let foreign = world.api.of_account("other", &"f".repeat(32)).get(&path).await;
+    // Other accounts cannot see the conversation.
+    let foreign = world.api.as_account("other", &"f".repeat(32)).get(&path).await;
     assert_eq!((foreign.status, &foreign.body["code"]), (404, &json!("not_found")));
-    let (status, _) = read(&world, &path, &operator(&world)).await;
+    let (status, _) = get(&world, &path, &operator_auth(&world)).await;
     assert_eq!(status, 403, "the operator's token belongs to no account");
 }
 
@@ -182,12 +191,12 @@ async fn read_as_tenant(world: &World, path: &str) -> String {
     use base64::Engine as _;
     let token = crate::support::tenant::TOKEN;
     let basic = base64::engine::general_purpose::STANDARD.encode(format!("{ACCOUNT}:{token}"));
-    let (status, body) = read(world, path, &format!("Basic {basic}")).await;
+    let (status, body) = get(world, path, &format!("Basic {basic}")).await;
     assert_eq!(status, 200, "{path}");
     String::from_utf8(body).unwrap()
 }
 
-/// The packets of a capture, by its own lengths.
+/// Splits a pcap capture into packets, by its length fields.
 fn packets(capture: &[u8]) -> Vec<&[u8]> {
     let mut packets = Vec::new();
     let mut rest = &capture[24..];
@@ -201,12 +210,12 @@ fn packets(capture: &[u8]) -> Vec<&[u8]> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn passwords_are_not_in_a_trace() {
-    let world = world().await;
-    let conversation = called(&world, CHALLENGED, "13800660100").await;
-    let trace = kept(&world, &conversation).await;
+    let world = start_world().await;
+    let conversation = place_call(&world, CHALLENGED, "13800660100").await;
+    let trace = wait_for_trace(&world, &conversation).await;
     let expected = ["INVITE", "407", "ACK", "INVITE", "486", "ACK"];
-    assert_eq!(starts(&trace), expected);
-    let text = String::from_utf8(as_operator(&world, &conversation, "text").await).unwrap();
+    assert_eq!(start_lines(&trace), expected);
+    let text = String::from_utf8(read_as_operator(&world, &conversation, "text").await).unwrap();
     assert!(text.contains("Proxy-Authorization: Digest …"), "{text}");
     assert!(text.contains(&format!("Proxy-Authenticate: Digest realm=\"{REALM}\"")), "{text}");
     for secret in [PASSWORD, USER, "response=", "cnonce="] {
@@ -217,31 +226,32 @@ async fn passwords_are_not_in_a_trace() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_live_is_shown_and_what_went_well_is_not_kept() {
-    let world = world().await;
-    // Nobody replies: the INVITE is repeated.
-    let silent = world.api.notice("13800660019", &json!({ "from": line(1) })).await;
+async fn live_trace_is_shown_but_not_stored_after_success() {
+    let world = start_world().await;
+    // This number never responds, so the INVITE is retransmitted.
+    let silent = world.api.notice("13800660019", &json!({ "from": carrier_caller_id(1) })).await;
     // Rings for 8 s.
-    let ringing = world.api.notice("13800660018", &json!({ "from": line(0), "times": 1 })).await;
+    let ringing =
+        world.api.notice("13800660018", &json!({ "from": carrier_caller_id(0), "times": 1 })).await;
     world.carrier().wait_for("13800660018", "ringing").await;
     let live = conversation_of(&world, &ringing.call_id).await;
     let path = format!("/api/v1/conversations/{live}/sip");
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let reply = world.api.get(&path).await;
-        if reply.status == 200 && starts(&reply.body).contains(&"180".to_owned()) {
+        if reply.status == 200 && start_lines(&reply.body).contains(&"180".to_owned()) {
             break;
         }
         assert!(Instant::now() < deadline, "{reply:?}");
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 
-    let silent_one = conversation_of(&world, &silent.call_id).await;
-    let trace = kept(&world, &silent_one).await;
+    let silent_id = conversation_of(&world, &silent.call_id).await;
+    let trace = wait_for_trace(&world, &silent_id).await;
     let repeated = trace["messages"].as_array().unwrap().iter();
     let repeated = repeated.filter(|message| message["repeated"] == true).count();
-    assert!(repeated >= 2, "{:?}", starts(&trace));
-    let ladder = as_operator(&world, &silent_one, "ladder").await;
+    assert!(repeated >= 2, "{:?}", start_lines(&trace));
+    let ladder = read_as_operator(&world, &silent_id, "ladder").await;
     assert!(String::from_utf8(ladder).unwrap().contains("|  again\n"));
 
     world.customer.wait_for_result(&ringing.request_id).await;

@@ -1,42 +1,44 @@
-//! What calls do while commits stall. Another process holds SQLite's write lock.
+//! Calls while commits stall because another process holds SQLite's write lock.
 
 use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use crate::support::carrier_calls::carrier_calls;
 use crate::support::handsets::{CALLEE_HZ, Handset};
-use crate::support::lock::Lock;
-use crate::support::phones::phones;
+use crate::support::lock::SqliteWriteLock;
 use crate::support::states::wait_for_state;
-use crate::support::world::{Plan, World};
-use crate::support::{PATIENCE, batch};
+use crate::support::world::{World, WorldConfig};
+use crate::support::{TIMEOUT, batch};
 
-fn stall(world: &World) -> Lock {
-    Lock::take(&world.node.data_dir().join("yunling.db"))
+fn stall(world: &World) -> SqliteWriteLock {
+    SqliteWriteLock::acquire(&world.node.data_dir().join("yunling.db"))
 }
 
 #[tokio::test]
-async fn the_calls_that_one_slow_commit_releases_keep_to_max_cps() {
-    let five_a_second = |document: &mut Value| document["trunks"][0]["max_cps"] = json!(5);
-    let world = World::start(Plan { tenant: Some(&five_a_second), ..Plan::default() }).await;
+async fn calls_released_by_a_slow_commit_respect_max_cps() {
+    let five_cps = |document: &mut Value| document["trunks"][0]["max_cps"] = json!(5);
+    let world =
+        World::start(WorldConfig { tenant: Some(&five_cps), ..WorldConfig::default() }).await;
     let to: Vec<String> = (0..25).map(|index| format!("138{index:06}10")).collect();
     let id = batch::send(&world.api, &to, &json!({})).await;
     world.carrier().wait_for(&to[0], "invite").await;
     let lock = stall(&world);
     tokio::time::sleep(Duration::from_secs(3)).await;
     drop(lock);
-    batch::wait_until(&world.api, &id, "finished", PATIENCE, |it| it["state"] == "finished").await;
+    batch::wait_until(&world.api, &id, "finished", TIMEOUT, |item| item["state"] == "finished")
+        .await;
 
     let times: Vec<i64> =
-        phones(&world.carrier().events()).iter().map(|it| it.invited_us).collect();
+        carrier_calls(&world.carrier().events()).iter().map(|item| item.invited_us).collect();
     assert_eq!(times.len(), to.len());
-    // Ten INVITEs span 1.8 s. The margin is for a pause of the machine.
-    assert!(times.windows(10).all(|ten| ten[9] - ten[0] > 1_000_000), "{times:?}");
+    // Ten INVITEs span 1.8 s. The margin allows for a machine stall.
+    assert!(times.windows(10).all(|window| window[9] - window[0] > 1_000_000), "{times:?}");
 }
 
 #[tokio::test]
 async fn a_handset_whose_answer_was_not_stored_before_a_crash_gets_a_bye() {
-    let mut world = World::usual().await;
+    let mut world = World::start_default().await;
     let number = "13800100071";
     let lock = {
         let callee = Handset::new(world.carrier(), number, CALLEE_HZ, json!({})).await;
@@ -52,6 +54,6 @@ async fn a_handset_whose_answer_was_not_stored_before_a_crash_gets_a_bye() {
     assert_eq!(world.carrier().count(number, "ended"), 0);
     world.node.restart().await;
     assert_eq!(world.carrier().wait_for(number, "ended").await["by"], "caller");
-    let results = world.customer.wait_for_count(1, PATIENCE).await;
+    let results = world.customer.wait_for_count(1, TIMEOUT).await;
     assert_eq!(results[0].field("result"), "0", "the call is recorded as answered");
 }

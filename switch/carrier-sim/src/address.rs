@@ -1,10 +1,10 @@
-//! The parts of SIP addresses (RFC 3261 §19.1, §20.10) and of Via that a carrier looks at.
+//! Minimal parsing of SIP addresses (RFC 3261 §19.1, §20.10) and Via headers.
 
 use std::net::{IpAddr, SocketAddr};
 
 /// The URI inside a From, To, Contact or Route value.
 pub(crate) fn uri(value: &str) -> &str {
-    // A display name may hold anything between quotes, angle brackets too.
+    // A quoted display name may contain anything, including angle brackets.
     let after_name = match value.trim_start().strip_prefix('"') {
         Some(quoted) => quoted.split_once('"').map_or(quoted, |(_, rest)| rest),
         None => value,
@@ -23,14 +23,14 @@ pub(crate) fn tag(value: &str) -> Option<&str> {
 
 /// A `;name=value` parameter; the value of a bare `;name` is empty.
 pub(crate) fn parameter<'a>(text: &'a str, name: &str) -> Option<&'a str> {
-    text.split(';').skip(1).find_map(|part| {
-        let (found, value) = part.split_once('=').unwrap_or((part, ""));
+    text.split(';').skip(1).find_map(|pair| {
+        let (found, value) = pair.split_once('=').unwrap_or((pair, ""));
         found.trim().eq_ignore_ascii_case(name).then(|| value.trim())
     })
 }
 
-/// The user part of a `sip:`, `sips:` or `tel:` URI, without its own parameters; a password is
-/// cut off. Empty where there is none.
+/// The user part of a `sip:`, `sips:` or `tel:` URI, without parameters or password. Empty if
+/// absent.
 pub(crate) fn user(uri: &str) -> &str {
     let (scheme, rest) = uri.split_once(':').unwrap_or(("", uri));
     let user = match rest.rsplit_once('@') {
@@ -41,8 +41,8 @@ pub(crate) fn user(uri: &str) -> &str {
     user.split([';', ':']).next().unwrap_or(user)
 }
 
-/// Where a URI points. Only addresses and `localhost` are known: a fake network on loopback asks
-/// no name server. The port defaults to 5060 (RFC 3261 §19.1.2).
+/// The socket address of a URI. Only IP addresses and `localhost` are supported, because the
+/// simulator uses no DNS. The port defaults to 5060 (RFC 3261 §19.1.2).
 pub(crate) fn socket_address(uri: &str) -> Option<SocketAddr> {
     let rest = uri.split_once(':').map_or(uri, |(_, rest)| rest);
     let rest = rest.rsplit_once('@').map_or(rest, |(_, host)| host);
@@ -60,7 +60,7 @@ pub(crate) fn sent_by(via: &str) -> &str {
     before_parameters.rsplit(char::is_whitespace).next().unwrap_or(before_parameters)
 }
 
-/// The port of a Via's `sent-by`, 5060 where it names none (RFC 3261 §18.1.1).
+/// The port of a Via's `sent-by`, 5060 by default (RFC 3261 §18.1.1).
 pub(crate) fn sent_by_port(via: &str) -> u16 {
     host_port(sent_by(via)).map_or_else(
         || sent_by(via).rsplit_once(':').and_then(|(_, port)| port.parse().ok()).unwrap_or(5060),
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn finds_where_a_uri_points() {
+    fn finds_the_socket_address() {
         let cases = [
             ("sip:a@127.0.0.1:5070;transport=tcp", Some("127.0.0.1:5070"), true),
             ("sip:127.0.0.1", Some("127.0.0.1:5060"), false),

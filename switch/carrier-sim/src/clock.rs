@@ -1,21 +1,18 @@
-//! The one place that reads the time.
+//! The simulator's only source of time.
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use crate::g711::RATE_HZ;
 
-/// Wall time, anchored once and carried on by the monotonic clock: a step of the system's clock
-/// never disorders the event log.
+/// Wall time, read once and then advanced by the monotonic clock, so that a system clock step never
+/// reorders the event log.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Clock {
     anchor: Instant,
     anchor_us: i64,
 }
 
-#[expect(
-    clippy::disallowed_methods,
-    reason = "a program of its own, without the platform's Clock port: this file is its port"
-)]
+#[expect(clippy::disallowed_methods, reason = "the simulator's only clock")]
 impl Clock {
     pub(crate) fn start() -> Self {
         let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -29,7 +26,7 @@ impl Clock {
         Instant::now()
     }
 
-    /// Samples of 8 kHz since the network began: the same for all telephones.
+    /// The number of 8 kHz samples since the simulator started, shared by all handsets.
     pub(crate) fn samples(&self, at: Instant) -> u64 {
         let since = at.saturating_duration_since(self.anchor).as_micros();
         u64::try_from(since * u128::from(RATE_HZ) / 1_000_000).unwrap_or(u64::MAX)

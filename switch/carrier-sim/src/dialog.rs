@@ -1,5 +1,4 @@
-//! The dialog as the handset sees it (RFC 3261 §12.1): who we are to each other, and the
-//! requests that the handset sends within it.
+//! The handset's dialog state (RFC 3261 §12.1), and its in-dialog requests.
 
 use crate::address;
 use crate::message::Message;
@@ -8,9 +7,9 @@ use crate::message::Message;
 #[derive(Debug, Clone)]
 pub(crate) struct Dialog {
     call_id: String,
-    /// From of our requests, with our tag.
+    /// The From header of our requests, with our tag.
     local: String,
-    /// To of our requests.
+    /// The To header of our requests.
     remote: String,
     remote_target: String,
     routes: Vec<String>,
@@ -27,25 +26,25 @@ pub(crate) struct Via {
 }
 
 impl Dialog {
-    /// From the INVITE; `tag` is ours, `contact` the URI under which we are reached.
+    /// Creates the UAS dialog from an INVITE, with our `tag` and `contact` URI.
     pub(crate) fn accept(invite: &Message, tag: &str, contact: &str) -> Self {
         let to = invite.header("To").unwrap_or_default();
         let remote = invite.header("From").unwrap_or_default();
-        // Without a Contact the caller cannot be reached but by its From.
+        // Without a Contact, From is the only way to reach the caller.
         let target = invite.header("Contact").unwrap_or(remote);
         Self {
             call_id: invite.call_id().to_owned(),
             local: format!("{to};tag={tag}"),
             remote: remote.to_owned(),
             remote_target: address::uri(target).to_owned(),
-            // A UAS keeps the order of Record-Route (§12.1.1).
+            // A UAS preserves the order of Record-Route (§12.1.1).
             routes: record_route(invite),
             contact: format!("<{contact}>"),
             next_cseq: 1,
         }
     }
 
-    /// For a first request of ours to `target`; `from` includes our tag.
+    /// Creates the dialog for an initial request to `target`. `from` includes our tag.
     pub(crate) fn originate(call_id: &str, from: &str, target: &str, contact: &str) -> Self {
         Self {
             call_id: call_id.to_owned(),
@@ -72,7 +71,7 @@ impl Dialog {
         &self.contact
     }
 
-    /// A re-INVITE or UPDATE may have moved the caller (§12.2.2).
+    /// Updates the remote target from a re-INVITE or UPDATE (§12.2.2).
     pub(crate) fn refresh_target(&mut self, request: &Message) {
         if let Some(contact) = request.header("Contact") {
             self.remote_target = address::uri(contact).to_owned();
@@ -84,20 +83,19 @@ impl Dialog {
         self.routes.first().map_or(&self.remote_target, |route| address::uri(route))
     }
 
-    /// The next request of ours (§12.2.1.1; only loose routers are known).
+    /// Builds our next request (§12.2.1.1). Only loose routing is supported.
     pub(crate) fn request(&mut self, method: &str, via: &Via) -> Message {
         let cseq = self.next_cseq;
         self.next_cseq += 1;
-        self.numbered(method, cseq, via)
+        self.request_with_cseq(method, cseq, via)
     }
 
-    /// The ACK of our INVITE with this number (§13.2.2.4).
+    /// Builds the ACK for our INVITE with this CSeq (§13.2.2.4).
     pub(crate) fn ack(&self, cseq: u32, via: &Via) -> Message {
-        self.numbered("ACK", cseq, via)
+        self.request_with_cseq("ACK", cseq, via)
     }
 
-    /// A request with a given sequence number.
-    pub(crate) fn numbered(&self, method: &str, cseq: u32, via: &Via) -> Message {
+    pub(crate) fn request_with_cseq(&self, method: &str, cseq: u32, via: &Via) -> Message {
         let mut request = Message::request(method, &self.remote_target);
         let Via { transport, sent_by, branch } = via;
         request.push("Via", &format!("SIP/2.0/{transport} {sent_by};branch={branch};rport"));
@@ -116,19 +114,19 @@ impl Dialog {
     }
 }
 
-/// Several routes may share a line.
+/// Returns the Record-Route values. Several may share a line.
 fn record_route(message: &Message) -> Vec<String> {
-    let routes = message.all("Record-Route").flat_map(|line| line.split(','));
+    let routes = message.header_values("Record-Route").flat_map(|line| line.split(','));
     routes.map(|route| route.trim().to_owned()).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a failed parse is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     #[test]
-    fn its_requests_follow_the_dialog() {
+    fn requests_use_the_dialog_state() {
         let invite = "INVITE sip:2@h SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=z9hG4bK\r\n\
             Record-Route: <sip:p1:1;lr>, <sip:p2;lr>\r\nRecord-Route: <sip:p3;lr>\r\n\
             From: \"A\" <sip:1@x>;tag=theirs\r\nTo: <sip:2@h>\r\nCall-ID: c@h\r\nCSeq: 9 INVITE\r\n\

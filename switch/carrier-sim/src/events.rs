@@ -1,8 +1,8 @@
-//! The event log: JSON Lines of everything that happens, for tests and for the curious.
+//! The event log, in JSON Lines, for tests and debugging.
 //!
-//! A thread of its own writes, so that a slow disk or a full pipe never delays a call. Its queue
-//! holds [`QUEUE`] lines; when it is full, lines are dropped, and the next line that gets through
-//! says how many (`lines_dropped`).
+//! A dedicated thread writes it, so that a slow disk or a full pipe never delays a call. When its
+//! queue of [`QUEUE_CAPACITY`] lines is full, lines are dropped, and the next line written reports
+//! how many (`lines_dropped`).
 
 use std::fs::OpenOptions;
 use std::io::{self, Write};
@@ -15,15 +15,14 @@ use std::time::Instant;
 use serde::Serialize;
 
 use crate::clock::Clock;
-use crate::media::Figures;
-use crate::orders::Order;
+use crate::commands::Command;
+use crate::media::RtpStats;
 
-/// Lines that may wait for the writer.
-const QUEUE: usize = 20_000;
+const QUEUE_CAPACITY: usize = 20_000;
 
-/// Whom an event is about.
+/// The call that an event belongs to.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(crate) struct Who {
+pub(crate) struct CallInfo {
     /// Call-ID.
     pub(crate) call: String,
     /// The simulated party's number: the callee of a received call, the caller of a placed one.
@@ -36,28 +35,46 @@ pub(crate) struct Who {
     pub(crate) identity: Option<String>,
 }
 
-/// What happened; the variant's name in snake case is the line's `kind`.
+/// An event. The variant's serialised name is the line's `kind`.
 #[derive(Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
-pub(crate) enum What {
-    /// The network is up.
-    Ready { listen: SocketAddr },
-    /// A first INVITE came.
-    Invite { uri: String, transport: &'static str, source: SocketAddr },
+pub(crate) enum Event {
+    /// The simulator is listening.
+    Ready {
+        listen: SocketAddr,
+    },
+    /// An initial INVITE arrived.
+    Invite {
+        uri: String,
+        transport: &'static str,
+        source: SocketAddr,
+    },
     /// The handset placed a call.
-    InviteSent { uri: String },
+    InviteSent {
+        uri: String,
+    },
     /// The handset cancelled the call that it placed.
     CancelSent,
-    /// Its CANCEL was answered.
-    CancelAnswered { code: u16 },
-    /// The same INVITE came again.
+    /// The handset's CANCEL got a response.
+    CancelAnswered {
+        code: u16,
+    },
+    /// The INVITE was retransmitted.
     InviteRepeated,
-    /// An INVITE (or its CANCEL) that this number never replies to.
-    Ignored { method: String },
+    /// An INVITE or CANCEL arrived for a number that never responds.
+    Ignored {
+        method: String,
+    },
     /// 180 or 183 was sent, or received in a placed call.
-    Ringing { code: u16, early_media: bool },
+    Ringing {
+        code: u16,
+        early_media: bool,
+    },
     /// A final response other than 2xx was sent, or received in a placed call.
-    Refused { code: u16, why: String },
+    Refused {
+        code: u16,
+        why: String,
+    },
     /// 200 was sent, or received in a placed call.
     Answered {
         codec: &'static str,
@@ -67,64 +84,114 @@ pub(crate) enum What {
         after_ms: u64,
     },
     /// The final response was acknowledged.
-    Acked { code: u16, after_ms: u64 },
+    Acked {
+        code: u16,
+        after_ms: u64,
+    },
     /// The handset pressed a key.
-    Key { key: char, by: &'static str },
+    Key {
+        key: char,
+        by: &'static str,
+    },
     /// The peer pressed a key.
-    KeyHeard { key: String, by: &'static str },
-    /// CANCEL came; late ones find an answered or ended call.
-    Cancel { in_time: bool, reason: Option<String> },
-    /// The peer's BYE came.
-    ByeReceived { reason: Option<String> },
+    KeyHeard {
+        key: String,
+        by: &'static str,
+    },
+    /// A CANCEL arrived. It is late if the call is already answered or ended.
+    Cancel {
+        in_time: bool,
+        reason: Option<String>,
+    },
+    ByeReceived {
+        reason: Option<String>,
+    },
     /// The handset sent BYE.
-    ByeSent { why: &'static str },
-    /// Its BYE was answered.
-    ByeAnswered { code: u16 },
-    /// The handset's INFO (a key) was answered.
-    InfoAnswered { code: u16 },
-    /// Its BYE was never answered.
+    ByeSent {
+        why: &'static str,
+    },
+    /// The handset's BYE got a response.
+    ByeAnswered {
+        code: u16,
+    },
+    /// The handset's DTMF INFO got a response.
+    InfoAnswered {
+        code: u16,
+    },
+    /// The handset's BYE timed out.
     ByeUnanswered,
-    /// Somebody has told the handset what to do.
-    Told { order: Order },
-    /// The handset asked for a change of the session by re-INVITE.
-    ChangeOffered { direction: &'static str },
-    /// What became of it.
-    ChangeAnswered { code: u16, direction: &'static str },
+    /// The handset accepted a command.
+    #[serde(rename = "told")]
+    CommandReceived {
+        order: Command,
+    },
+    /// The handset sent a re-INVITE.
+    ChangeOffered {
+        direction: &'static str,
+    },
+    /// The handset's re-INVITE got a final response.
+    ChangeAnswered {
+        code: u16,
+        direction: &'static str,
+    },
     /// The caller changed the session by re-INVITE or UPDATE.
-    SessionChanged { method: String, direction: &'static str },
+    SessionChanged {
+        method: String,
+        direction: &'static str,
+    },
     /// A 200 was never acknowledged.
     NoAck,
-    /// The call is over: the last event of its media (BYE and ACK may still be answered).
+    /// The call and its media ended. A BYE response or an ACK may still follow.
     Ended {
         by: &'static str,
         rang_ms: u64,
         talked_ms: u64,
         wav: Option<PathBuf>,
-        rtp: Option<Figures>,
+        rtp: Option<RtpStats>,
     },
     /// The recording could not be written.
-    RecordingFailed { error: String },
-    /// The network itself could not carry the call.
-    Fault { error: String },
-    /// A REGISTER was taken.
-    Registered { user: String, contact: String, expires_s: u32, registrations: usize },
-    /// A user's registrations were removed at its wish.
-    Unregistered { user: String },
+    RecordingFailed {
+        error: String,
+    },
+    /// The simulator itself could not handle the call.
+    Fault {
+        error: String,
+    },
+    /// A REGISTER was accepted.
+    Registered {
+        user: String,
+        contact: String,
+        expires_s: u32,
+        registrations: usize,
+    },
+    /// A user removed its registrations.
+    Unregistered {
+        user: String,
+    },
     /// A REGISTER was challenged or refused.
-    RegisterRefused { user: String, code: u16 },
-    /// An OPTIONS outside of any call came; without a code it got no reply.
-    OptionsReceived { source: SocketAddr, code: Option<u16> },
-    /// Bytes that are no SIP message, or a message that fits nowhere.
-    Malformed { source: SocketAddr, error: String },
+    RegisterRefused {
+        user: String,
+        code: u16,
+    },
+    /// An out-of-dialog OPTIONS arrived. `code` is `None` if it got no response.
+    OptionsReceived {
+        source: SocketAddr,
+        code: Option<u16>,
+    },
+    /// The bytes are not a valid SIP message, or the message matches nothing.
+    Malformed {
+        source: SocketAddr,
+        error: String,
+    },
 }
 
 #[derive(Serialize)]
 struct Line<'a> {
     at_us: i64,
     #[serde(flatten)]
-    what: &'a What,
+    event: &'a Event,
     #[serde(flatten)]
-    who: Option<&'a Who>,
+    call_info: Option<&'a CallInfo>,
     #[serde(skip_serializing_if = "is_zero")]
     lines_dropped: u64,
 }
@@ -134,16 +201,16 @@ fn is_zero(count: &u64) -> bool {
     *count == 0
 }
 
-/// Where events go.
-pub(crate) struct Events {
+pub(crate) struct EventLog {
     clock: Clock,
     lines: Option<SyncSender<Vec<u8>>>,
     writer: Option<JoinHandle<()>>,
     dropped: u64,
 }
 
-impl Events {
-    /// `target` is a file to append to, `-` for standard output, or nothing.
+impl EventLog {
+    /// Opens the log. `target` is a file to append to, `-` for standard output, or `None` for no
+    /// log.
     ///
     /// # Errors
     /// If the file cannot be opened.
@@ -156,19 +223,20 @@ impl Events {
         } else {
             Box::new(OpenOptions::new().create(true).append(true).open(target)?)
         };
-        let (lines, waiting) = sync_channel::<Vec<u8>>(QUEUE);
+        let (lines, queue) = sync_channel::<Vec<u8>>(QUEUE_CAPACITY);
         let writer = std::thread::Builder::new().name("events".into()).spawn(move || {
-            for line in waiting {
-                // Nobody may be reading any more: calls go on all the same.
+            for line in queue {
+                // Calls continue even if the reader has gone.
                 let _ = out.write_all(&line).and_then(|()| out.flush());
             }
         })?;
         Ok(Self { clock, lines: Some(lines), writer: Some(writer), dropped: 0 })
     }
 
-    pub(crate) fn emit(&mut self, at: Instant, who: Option<&Who>, what: &What) {
+    pub(crate) fn emit(&mut self, at: Instant, call_info: Option<&CallInfo>, event: &Event) {
         let Some(lines) = &self.lines else { return };
-        let line = Line { at_us: self.clock.unix_us(at), what, who, lines_dropped: self.dropped };
+        let line =
+            Line { at_us: self.clock.unix_us(at), event, call_info, lines_dropped: self.dropped };
         let Ok(mut bytes) = serde_json::to_vec(&line) else {
             self.dropped += 1;
             return;
@@ -180,11 +248,11 @@ impl Events {
         }
     }
 
-    /// Waits until everything is written; blocks.
+    /// Blocks until every line is written.
     pub(crate) fn close(mut self) {
         self.lines = None;
         if let Some(writer) = self.writer.take() {
-            // The writer does not panic; if it did, there would be nothing to wait for.
+            // If the writer panicked, there is nothing to wait for.
             let _ = writer.join();
         }
     }
@@ -192,25 +260,25 @@ impl Events {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a failed file is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     #[test]
-    fn a_line_says_when_what_and_who() {
+    fn a_line_has_time_event_and_call() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("events.jsonl");
         let clock = Clock::start();
         let now = clock.now();
-        let mut events = Events::open(Some(&path), clock).unwrap();
-        let who = Who {
+        let mut events = EventLog::open(Some(&path), clock).unwrap();
+        let call_info = CallInfo {
             call: "c@h".into(),
             handset: "13800138001".into(),
             to: "13800138001".into(),
             from: "010".into(),
             identity: None,
         };
-        events.emit(now, Some(&who), &What::Key { key: '1', by: "rfc4733" });
-        events.emit(now, None, &What::InviteRepeated);
+        events.emit(now, Some(&call_info), &Event::Key { key: '1', by: "rfc4733" });
+        events.emit(now, None, &Event::InviteRepeated);
         events.close();
         let text = std::fs::read_to_string(path).unwrap();
         let lines: Vec<serde_json::Value> =

@@ -1,5 +1,5 @@
-//! The telephone exchange: gives each message to its call, answers what belongs to none, and
-//! moves all calls on every few milliseconds from one timer.
+//! Routes each message to its call, responds to out-of-dialog requests, and drives all calls from
+//! one timer.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -7,28 +7,28 @@ use std::time::Instant;
 
 use crate::address;
 use crate::call::Call;
-use crate::events::What;
-use crate::message::{Message, Start};
+use crate::commands::Command;
+use crate::events::Event;
+use crate::message::{Message, StartLine};
 use crate::network::{ALLOW, Network};
-use crate::options::Mood;
-use crate::orders::Order;
-use crate::transaction::{Answered, TransactionKey};
-use crate::wire::{Inbound, Route};
+use crate::options::ResponseMode;
+use crate::transaction::{ResponseCache, TransactionKey};
+use crate::transport::{Inbound, Route};
 
-/// Call-ID and the caller's tag, by direction: a call to our own address has one of each.
+/// The Call-ID and the caller's tag, by direction. A call to our own address has one key of each
+/// kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 enum CallKey {
     Received((String, String)),
     Placed((String, String)),
 }
 
-/// All calls.
 pub(crate) struct Exchange {
     network: Network,
     calls: HashMap<CallKey, Call>,
-    /// Which call an INVITE's transaction began.
+    /// The call that each INVITE transaction started.
     invites: HashMap<TransactionKey, CallKey>,
-    answered: Answered,
+    responses: ResponseCache,
 }
 
 impl Exchange {
@@ -37,7 +37,7 @@ impl Exchange {
             network,
             calls: HashMap::new(),
             invites: HashMap::new(),
-            answered: Answered::default(),
+            responses: ResponseCache::default(),
         }
     }
 
@@ -45,12 +45,12 @@ impl Exchange {
         &mut self.network
     }
 
-    /// Takes what came from the wire.
-    pub(crate) fn take(&mut self, now: Instant, inbound: Inbound) {
+    /// Handles input from the transport.
+    pub(crate) fn receive(&mut self, now: Instant, inbound: Inbound) {
         let (bytes, source, connection) = match inbound {
             Inbound::Message { bytes, source, connection } => (bytes, source, connection),
             Inbound::Broken { source, error } => {
-                return self.malformed(now, source, &error.to_string());
+                return self.report_malformed(now, source, &error.to_string());
             }
         };
         if bytes.iter().all(|byte| matches!(byte, b'\r' | b'\n' | 0)) {
@@ -58,45 +58,45 @@ impl Exchange {
         }
         let mut message = match Message::parse(&bytes) {
             Ok(message) => message,
-            Err(error) => return self.malformed(now, source, &error.to_string()),
+            Err(error) => return self.report_malformed(now, source, &error.to_string()),
         };
         match message.start.clone() {
-            Start::Response { .. } => {
-                let key = self.key_of(&message);
+            StartLine::Response { .. } => {
+                let key = self.call_key(&message);
                 if let Some(call) = self.calls.get_mut(&key) {
-                    call.take_response(&mut self.network, now, &message);
+                    call.on_response(&mut self.network, now, &message);
                 }
             }
-            Start::Request { method, uri } => {
-                let route = Route::back(&mut message, source, connection);
+            StartLine::Request { method, uri } => {
+                let route = Route::for_response(&mut message, source, connection);
                 match method.as_str() {
-                    "INVITE" => self.invite(now, message, &uri, route, source),
+                    "INVITE" => self.on_invite(now, message, &uri, route, source),
                     "ACK" => {
-                        if let Some(call) = self.calls.get_mut(&self.key_of(&message)) {
-                            call.acked(&mut self.network, now, &message);
+                        if let Some(call) = self.calls.get_mut(&self.call_key(&message)) {
+                            call.on_ack(&mut self.network, now, &message);
                         }
                     }
-                    _ => self.other(now, &message, &route, source),
+                    _ => self.on_non_invite(now, &message, &route, source),
                 }
             }
         }
     }
 
-    /// Moves every call on.
+    /// Advances every call.
     pub(crate) fn tick(&mut self, now: Instant) {
         let (calls, network) = (&mut self.calls, &mut self.network);
         let before = calls.len();
         calls.retain(|_, call| {
             call.tick(network, now);
-            !call.is_gone(now)
+            !call.can_remove(now)
         });
         if calls.len() < before {
             self.invites.retain(|_, key| calls.contains_key(key));
         }
     }
 
-    /// Ends all recordings and closes the event log; blocks until it is written. Callers are told
-    /// nothing: a network that is switched off says nothing.
+    /// Finishes all recordings and blocks until the event log is written. Peers are not notified,
+    /// as when a real network goes down.
     pub(crate) fn close(mut self, now: Instant) {
         for call in self.calls.values_mut() {
             call.end(&mut self.network, now, "shutdown");
@@ -104,7 +104,7 @@ impl Exchange {
         self.network.events.close();
     }
 
-    fn invite(
+    fn on_invite(
         &mut self,
         now: Instant,
         invite: Message,
@@ -112,74 +112,84 @@ impl Exchange {
         route: Route,
         source: SocketAddr,
     ) {
-        let transaction = TransactionKey::of(&invite, "INVITE");
-        let key = self.key_of(&invite);
+        let transaction = TransactionKey::new(&invite, "INVITE");
+        let key = self.call_key(&invite);
         let in_dialog = invite.header("To").and_then(address::tag).is_some();
         if let Some(call) = self.invites.get(&transaction).and_then(|key| self.calls.get_mut(key)) {
-            call.invited_again(&mut self.network, now);
+            call.on_invite_retransmission(&mut self.network, now);
             return;
         }
         match self.calls.get_mut(&key) {
             Some(call) if in_dialog && !call.has_ended() => {
-                call.invited_to_change(&mut self.network, now, &invite, route);
+                call.on_reinvite(&mut self.network, now, &invite, route);
             }
-            _ if in_dialog => self.reply(&invite, &route, 481, "Call/Transaction Does Not Exist"),
+            _ if in_dialog => {
+                self.reject_invite(&invite, &route, 481, "Call/Transaction Does Not Exist")
+            }
             // The same call over another path (RFC 3261 §8.2.2.2).
-            Some(call) if !call.has_ended() => self.reply(&invite, &route, 482, "Loop Detected"),
+            Some(call) if !call.has_ended() => {
+                self.reject_invite(&invite, &route, 482, "Loop Detected")
+            }
             _ => {
-                let what =
-                    What::Invite { uri: uri.to_owned(), transport: route.transport(), source };
-                let call = Call::start(&mut self.network, now, invite, uri, route, &what);
+                let event =
+                    Event::Invite { uri: uri.to_owned(), transport: route.transport(), source };
+                let call = Call::start(&mut self.network, now, invite, uri, route, &event);
                 self.invites.insert(transaction, key.clone());
                 self.calls.insert(key, call);
             }
         }
     }
 
-    /// Requests that are answered at once; a copy gets the same answer again.
-    fn other(&mut self, now: Instant, request: &Message, route: &Route, source: SocketAddr) {
-        let transaction = TransactionKey::of(request, request.method());
-        if let Some(answer) = self.answered.get(&transaction) {
-            self.network.wire.send(route, answer);
+    /// Responds immediately. A retransmitted request gets the same response.
+    fn on_non_invite(
+        &mut self,
+        now: Instant,
+        request: &Message,
+        route: &Route,
+        source: SocketAddr,
+    ) {
+        let transaction = TransactionKey::new(request, request.method());
+        if let Some(response) = self.responses.get(&transaction) {
+            self.network.transport.send(route, response);
             return;
         }
         if request.method() == "CANCEL" {
-            return self.cancel(now, request, route, transaction);
+            return self.on_cancel(now, request, route, transaction);
         }
-        let answer = match request.method() {
-            "MESSAGE" => Some(self.told(now, request)),
-            _ => self.answer_to(now, request, source),
+        let response = match request.method() {
+            "MESSAGE" => Some(self.on_command(now, request)),
+            _ => self.build_response(now, request, source),
         };
-        let Some(answer) = answer else { return };
-        let answer = answer.to_bytes();
-        self.network.wire.send(route, &answer);
-        self.answered.remember(now, transaction, answer);
+        let Some(response) = response else { return };
+        let response = response.to_bytes();
+        self.network.transport.send(route, &response);
+        self.responses.insert(now, transaction, response);
     }
 
-    /// The CANCEL's own answer goes before the INVITE's 487, as callers expect.
-    fn cancel(
+    /// Handles a CANCEL. Its response precedes the INVITE's 487, as callers expect.
+    fn on_cancel(
         &mut self,
         now: Instant,
         cancel: &Message,
         route: &Route,
         transaction: TransactionKey,
     ) {
-        let key = self.invites.get(&TransactionKey::of(cancel, "INVITE"));
+        let key = self.invites.get(&TransactionKey::new(cancel, "INVITE"));
         let call = key.and_then(|key| self.calls.get_mut(key));
         let (code, reason) =
             if call.is_some() { (200, "OK") } else { (481, "Call/Transaction Does Not Exist") };
-        if !call.as_ref().is_some_and(|call| call.is_dead_number()) {
-            let answer = Message::reply(cancel, code, reason, Some("none")).to_bytes();
-            self.network.wire.send(route, &answer);
-            self.answered.remember(now, transaction, answer);
+        if !call.as_ref().is_some_and(|call| call.never_responds()) {
+            let response = Message::reply(cancel, code, reason, Some("none")).to_bytes();
+            self.network.transport.send(route, &response);
+            self.responses.insert(now, transaction, response);
         }
         if let Some(call) = call {
-            call.cancelled(&mut self.network, now, cancel);
+            call.on_cancel(&mut self.network, now, cancel);
         }
     }
 
-    /// An order to a number, or to whoever holds its telephone: the latest of its calls.
-    fn told(&mut self, now: Instant, request: &Message) -> Message {
+    /// Executes a command for a number, or for the latest of its calls.
+    fn on_command(&mut self, now: Instant, request: &Message) -> Message {
         let (network, calls) = (&mut self.network, &mut self.calls);
         let reply = |code, phrase: &str| Message::reply(request, code, phrase, Some("none"));
         let refusal = |code, phrase: &str, error: &str| {
@@ -194,29 +204,29 @@ impl Exchange {
             reply
         };
         let number = request.uri().map(address::user).unwrap_or_default();
-        let order = serde_json::from_slice::<Order>(&request.body)
+        let command = serde_json::from_slice::<Command>(&request.body)
             .map_err(|error| error.to_string())
-            .and_then(|order| order.validate(number).map(|()| order));
-        match order {
+            .and_then(|command| command.validate(number).map(|()| command));
+        match command {
             Err(error) => refusal(400, "Bad Request", &error),
-            Ok(Order::Behave(behaviour)) => {
+            Ok(Command::Behave(behaviour)) => {
                 network.behaviours.insert(number.to_owned(), behaviour);
                 reply(200, "OK")
             }
-            Ok(Order::Dial(dial)) => match Call::place(network, now, number, &dial) {
+            Ok(Command::Dial(dial)) => match Call::place(network, now, number, &dial) {
                 Ok(call) => {
-                    let key = CallKey::Placed(key_by(call.invite(), "From"));
+                    let key = CallKey::Placed(call_id_and_tag(call.invite(), "From"));
                     status(calls.entry(key).or_insert(call))
                 }
                 Err(error) => refusal(503, "Service Unavailable", &format!("no RTP port: {error}")),
             },
-            Ok(order) => {
-                let own = calls.values_mut().filter(|call| call.number() == number);
-                match own.max_by_key(|call| (!call.has_ended(), call.arrived())) {
-                    Some(call) if order == Order::Status => status(call),
-                    Some(call) if !call.has_ended() => match call.told(network, now, &order) {
+            Ok(command) => {
+                let number_calls = calls.values_mut().filter(|call| call.number() == number);
+                match number_calls.max_by_key(|call| (!call.has_ended(), call.arrived())) {
+                    Some(call) if command == Command::Status => status(call),
+                    Some(call) if !call.has_ended() => match call.execute(network, now, &command) {
                         Ok(()) => reply(200, "OK"),
-                        Err(why) => reply(480, why),
+                        Err(reason) => reply(480, reason),
                     },
                     _ => reply(404, "Not Found"),
                 }
@@ -224,28 +234,28 @@ impl Exchange {
         }
     }
 
-    /// The call that a message from the wire belongs to.
-    fn key_of(&self, message: &Message) -> CallKey {
+    /// Returns the key of the call that a message belongs to.
+    fn call_key(&self, message: &Message) -> CallKey {
         let (ours, theirs) = match message.start {
-            Start::Request { .. } => ("To", "From"),
-            Start::Response { .. } => ("From", "To"),
+            StartLine::Request { .. } => ("To", "From"),
+            StartLine::Response { .. } => ("From", "To"),
         };
-        let placed = CallKey::Placed(key_by(message, ours));
+        let placed = CallKey::Placed(call_id_and_tag(message, ours));
         if self.calls.contains_key(&placed) {
             placed
         } else {
-            CallKey::Received(key_by(message, theirs))
+            CallKey::Received(call_id_and_tag(message, theirs))
         }
     }
 
-    /// Nothing where the network is in the mood to stay silent.
-    fn answer_to(
+    /// Returns `None` if the simulator is configured not to respond.
+    fn build_response(
         &mut self,
         now: Instant,
         request: &Message,
         source: SocketAddr,
     ) -> Option<Message> {
-        let key = self.key_of(request);
+        let key = self.call_key(request);
         let network = &mut self.network;
         let unknown =
             || Message::reply(request, 481, "Call/Transaction Does Not Exist", Some("none"));
@@ -254,25 +264,28 @@ impl Exchange {
         let call = self.calls.get_mut(&key).filter(|call| in_dialog && !call.has_ended());
         Some(match (request.method(), call) {
             ("BYE", Some(call)) => {
-                call.bye(network, now, request);
+                call.on_bye(network, now, request);
                 ok()
             }
             ("INFO", Some(call)) => {
-                call.informed(network, now, request);
+                call.on_info(network, now, request);
                 ok()
             }
-            ("UPDATE", Some(call)) => call.change(network, now, request),
+            ("UPDATE", Some(call)) => call.update_session(network, now, request),
             ("BYE" | "INFO" | "UPDATE", None) => unknown(),
             ("OPTIONS", None) if in_dialog => unknown(),
             ("OPTIONS", in_call) => {
-                let mood =
-                    if in_call.is_some() { Mood::Answer } else { network.options.to_options };
-                let code = match mood {
-                    Mood::Answer => Some(200),
-                    Mood::Silent => None,
-                    Mood::Refuse => Some(503),
+                let mode = if in_call.is_some() {
+                    ResponseMode::Answer
+                } else {
+                    network.options.to_options
                 };
-                network.events.emit(now, None, &What::OptionsReceived { source, code });
+                let code = match mode {
+                    ResponseMode::Answer => Some(200),
+                    ResponseMode::Silent => None,
+                    ResponseMode::Refuse => Some(503),
+                };
+                network.events.emit(now, None, &Event::OptionsReceived { source, code });
                 if code? == 503 {
                     Message::reply(request, 503, "Service Unavailable", Some("none"))
                 } else {
@@ -284,8 +297,8 @@ impl Exchange {
             }
             ("REGISTER", _) => {
                 let Network { registrar, options, seed, events, .. } = network;
-                let (reply, what) = registrar.answer(options, *seed, now, request);
-                events.emit(now, None, &what);
+                let (reply, event) = registrar.on_register(options, *seed, now, request);
+                events.emit(now, None, &event);
                 reply
             }
             _ => {
@@ -296,20 +309,19 @@ impl Exchange {
         })
     }
 
-    /// A final response to an INVITE that begins no call; it is not repeated, the caller's copies
-    /// of the INVITE get it again.
-    fn reply(&mut self, invite: &Message, route: &Route, code: u16, reason: &str) {
+    /// Sends a final response to an INVITE that starts no call. It is resent only when the INVITE
+    /// is retransmitted.
+    fn reject_invite(&mut self, invite: &Message, route: &Route, code: u16, reason: &str) {
         let reply = Message::reply(invite, code, reason, Some("none"));
-        self.network.wire.send(route, &reply.to_bytes());
+        self.network.transport.send(route, &reply.to_bytes());
     }
 
-    fn malformed(&mut self, now: Instant, source: SocketAddr, error: &str) {
-        self.network.events.emit(now, None, &What::Malformed { source, error: error.to_owned() });
+    fn report_malformed(&mut self, now: Instant, source: SocketAddr, error: &str) {
+        self.network.events.emit(now, None, &Event::Malformed { source, error: error.to_owned() });
     }
 }
 
-/// Call-ID and the tag of one header.
-fn key_by(message: &Message, header: &str) -> (String, String) {
+fn call_id_and_tag(message: &Message, header: &str) -> (String, String) {
     let tag = message.header(header).and_then(address::tag).unwrap_or_default();
     (message.call_id().to_owned(), tag.to_owned())
 }

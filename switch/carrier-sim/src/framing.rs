@@ -1,20 +1,19 @@
-//! Cuts a TCP stream into messages by Content-Length (RFC 3261 §18.3).
+//! Splits a TCP stream into messages by Content-Length (RFC 3261 §18.3).
 
-use crate::message::{Malformed, split_head};
+use crate::message::{ParseError, split_head};
 
-/// A longer message than any call needs: its sender has lost the thread.
-const LONGEST: usize = 65_536;
+/// More than any call needs. A longer message means that framing is lost.
+const MAX_MESSAGE_BYTES: usize = 65_536;
 
-/// What a stream holds next.
+/// The next item in a stream.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Frame {
-    /// One whole message.
     Message(Vec<u8>),
-    /// A double CRLF that wants a single one back (RFC 5626 §4.4.1).
+    /// A double CRLF, which expects a single CRLF in response (RFC 5626 §4.4.1).
     Ping,
 }
 
-/// Bytes of one connection that are not yet a message.
+/// Buffers one connection's bytes until they form a message.
 #[derive(Debug, Default)]
 pub(crate) struct Framing {
     pending: Vec<u8>,
@@ -25,11 +24,11 @@ impl Framing {
         self.pending.extend_from_slice(bytes);
     }
 
-    /// The next frame, if it is whole.
+    /// Returns the next frame, if it is complete.
     ///
     /// # Errors
-    /// When the stream cannot be followed any further: close the connection.
-    pub(crate) fn next_frame(&mut self) -> Result<Option<Frame>, Malformed> {
+    /// If framing is lost. The caller must close the connection.
+    pub(crate) fn next_frame(&mut self) -> Result<Option<Frame>, ParseError> {
         let blank = self.pending.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count();
         if self.pending.starts_with(b"\r\n\r\n") {
             self.pending.drain(..4);
@@ -39,21 +38,21 @@ impl Framing {
             self.pending.drain(..blank);
         }
         let Some((head, rest)) = split_head(&self.pending) else {
-            return if self.pending.len() > LONGEST {
-                Err(Malformed::TooLong(LONGEST))
+            return if self.pending.len() > MAX_MESSAGE_BYTES {
+                Err(ParseError::TooLong(MAX_MESSAGE_BYTES))
             } else {
                 Ok(None)
             };
         };
-        let length = declared_length(head).ok_or(Malformed::Missing("Content-Length"))?;
-        if length > LONGEST {
-            return Err(Malformed::TooLong(LONGEST));
+        let length = declared_length(head).ok_or(ParseError::Missing("Content-Length"))?;
+        if length > MAX_MESSAGE_BYTES {
+            return Err(ParseError::TooLong(MAX_MESSAGE_BYTES));
         }
         if rest.len() < length {
             return Ok(None);
         }
-        let whole = self.pending.len() - rest.len() + length;
-        Ok(Some(Frame::Message(self.pending.drain(..whole).collect())))
+        let total = self.pending.len() - rest.len() + length;
+        Ok(Some(Frame::Message(self.pending.drain(..total).collect())))
     }
 }
 
@@ -76,13 +75,13 @@ mod tests {
     }
 
     #[test]
-    fn cuts_whatever_the_pieces_are() {
+    fn frames_messages_at_any_chunk_size() {
         let mut stream = message("first");
         stream.extend_from_slice(b"\r\n\r\n");
         stream.extend_from_slice(&message(""));
-        for piece in 1..stream.len() {
+        for chunk_size in 1..stream.len() {
             let (mut framing, mut frames) = (Framing::default(), Vec::new());
-            for bytes in stream.chunks(piece) {
+            for bytes in stream.chunks(chunk_size) {
                 framing.push(bytes);
                 while let Ok(Some(frame)) = framing.next_frame() {
                     frames.push(frame);
@@ -92,7 +91,7 @@ mod tests {
             assert_eq!(
                 messages,
                 [&Frame::Message(message("first")), &Frame::Message(message(""))],
-                "pieces of {piece}"
+                "pieces of {chunk_size}"
             );
         }
     }
@@ -101,9 +100,9 @@ mod tests {
     fn gives_up_on_a_stream_without_lengths() {
         let mut framing = Framing::default();
         framing.push(b"OPTIONS sip:a SIP/2.0\r\nTo: b\r\n\r\n");
-        assert_eq!(framing.next_frame(), Err(Malformed::Missing("Content-Length")));
+        assert_eq!(framing.next_frame(), Err(ParseError::Missing("Content-Length")));
         let mut framing = Framing::default();
-        framing.push(&vec![b'a'; LONGEST + 1]);
-        assert_eq!(framing.next_frame(), Err(Malformed::TooLong(LONGEST)));
+        framing.push(&vec![b'a'; MAX_MESSAGE_BYTES + 1]);
+        assert_eq!(framing.next_frame(), Err(ParseError::TooLong(MAX_MESSAGE_BYTES)));
     }
 }

@@ -1,15 +1,14 @@
-//! G.711 (ITU-T G.711, tables 1 and 2), written from the standard: a fake network that borrowed
-//! the engine's codec would share its faults.
+//! G.711 (ITU-T G.711, tables 1 and 2), written from the standard so that it does not share the
+//! engine's bugs.
 
 use std::sync::LazyLock;
 
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
-/// Samples a second.
 pub(crate) const RATE_HZ: u32 = 8_000;
 /// Samples, and bytes, of a 20 ms frame.
-pub(crate) const FRAME: usize = 160;
+pub(crate) const FRAME_SAMPLES: usize = 160;
 
 /// One of the two laws.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
@@ -38,7 +37,7 @@ impl Law {
         }
     }
 
-    /// The 16-bit sample of one byte.
+    /// Decodes one byte to a 16-bit sample.
     pub(crate) fn decode(self, byte: u8) -> i16 {
         match self {
             Self::Pcma => DECODE_A[usize::from(byte)],
@@ -46,7 +45,7 @@ impl Law {
         }
     }
 
-    /// The byte whose sample is nearest.
+    /// Returns the byte whose level is nearest to the sample.
     pub(crate) fn encode(self, sample: i16) -> u8 {
         let levels = match self {
             Self::Pcma => &*LEVELS_A,
@@ -78,10 +77,10 @@ const fn table(a_law: bool) -> [i16; 256] {
     samples
 }
 
-/// Every level that a law knows, rising, with its byte.
+/// Returns a law's levels in ascending order, each with its byte.
 fn levels(samples: &[i16; 256]) -> Vec<(i16, u8)> {
     let mut levels: Vec<_> = (0..=u8::MAX).map(|byte| (samples[usize::from(byte)], byte)).collect();
-    // µ-law has two zeros; the positive one (0xFF, which sorts first by its key) is the usual.
+    // µ-law has two zeros. Prefer the usual, positive one (0xFF), which this key sorts first.
     levels.sort_by_key(|&(level, byte)| (level, u8::MAX - byte));
     levels.dedup_by_key(|&mut (level, _)| level);
     levels
@@ -128,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn every_level_comes_back_and_between_levels_the_nearest() {
+    fn levels_round_trip_and_other_samples_round_to_nearest() {
         for law in [Law::Pcma, Law::Pcmu] {
             for byte in 0..=u8::MAX {
                 let sample = law.decode(byte);

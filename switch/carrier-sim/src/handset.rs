@@ -1,133 +1,141 @@
-//! What the called party does: a pure state machine, chosen by the last two digits of the number,
-//! or by what somebody has told it.
-//! It is told the time and what its ear has heard, and says what to do next.
+//! The called party as a pure state machine, selected by the last two digits of the number or by a
+//! `behave` command. It takes the time and the voice activity, and returns the next action.
 
-use crate::options::Mood;
-use crate::orders::{Behaviour, Sign};
+use crate::commands::{Behaviour, RingMode};
+use crate::options::ResponseMode;
 
-/// Milliseconds from the INVITE to the first sign of ringing.
+/// The delay from the INVITE to the start of ringing.
 const ROUTING_MS: u64 = 100;
-/// Milliseconds that a telephone rings before it is picked up, unless its number says otherwise.
+/// The default ringing time before the answer.
 const RING_MS: u64 = 1_000;
-/// Milliseconds of ringback as early media, unless `--answer-after-ms` says otherwise.
+/// The default duration of early-media ringback. `--answer-after-ms` overrides it.
 const EARLY_MEDIA_MS: u64 = 3_000;
-/// A prompt counts as such after so much speech…
+/// The minimum speech that counts as a prompt.
 const PROMPT_SPEECH_MS: u64 = 1_000;
-/// …and as over after so much silence: longer than any gap between a notice's contents (300 ms),
-/// shorter than the window in which keys are taken (5 s).
+/// The silence that ends a prompt: longer than any gap between a notice's contents (300 ms), and
+/// shorter than the DTMF window (5 s).
 const PROMPT_PAUSE_MS: u64 = 1_200;
-/// Speech after which number 16 has heard enough.
-const IMPATIENT_SPEECH_MS: u64 = 1_500;
-/// Milliseconds after which it leaves even if nobody spoke.
-const IMPATIENT_MS: u64 = 5_000;
+/// Number 16 hangs up after this much speech.
+const HANG_UP_AFTER_SPEECH_MS: u64 = 1_500;
+/// Number 16 hangs up after this long even without speech.
+const HANG_UP_AFTER_MS: u64 = 5_000;
 
-/// What a number does when it is called.
+/// A number's behaviour when it is called.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) enum Manner {
-    /// Never replies at all.
-    Dead,
+pub(crate) enum Scenario {
+    NoResponse,
     /// Rings until the caller gives up.
     Rings,
-    /// Refuses, after ringing for so long; 0 without any ringing.
-    Refuses { code: u16, reason: &'static str, ring_ms: u64 },
-    /// Is picked up.
-    Answers(Answers),
-    /// As it was told.
-    Told(Behaviour),
+    /// Refuses after `ring_ms`, or without ringing if that is 0.
+    Refuses {
+        code: u16,
+        reason: &'static str,
+        ring_ms: u64,
+    },
+    Answers(AnswerPlan),
+    /// Follows a `behave` command.
+    Configured(Behaviour),
 }
 
-/// How a number that is picked up goes on.
+/// The behaviour of a number that answers.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Answers {
-    /// Milliseconds of ringing.
+pub(crate) struct AnswerPlan {
     pub(crate) ring_ms: u64,
     /// 183 with SDP and ringback tone instead of 180.
     pub(crate) early_media: bool,
-    /// What it does afterwards.
-    pub(crate) then: Then,
-    /// Share of RTP packets that its line loses.
+    pub(crate) after_answer: AfterAnswer,
+    /// The share of RTP packets lost.
     pub(crate) loss_percent: f32,
 }
 
-/// What a party does once it has answered.
+/// A party's behaviour after answering.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Then {
+pub(crate) enum AfterAnswer {
     /// Listens until the caller hangs up.
     Listens,
     /// Presses these keys, one at each pause.
     Presses(&'static str),
-    /// Hangs up while the prompt still speaks.
+    /// Hangs up during the prompt.
     HangsUp,
     /// Greets like an answering machine, beeps, and listens.
     Machine,
 }
 
-impl Manner {
-    /// The behaviour of every number of a network in a mood; nothing where each has its own.
-    pub(crate) fn in_mood(mood: Mood) -> Option<Self> {
-        match mood {
-            Mood::Answer => None,
-            Mood::Silent => Some(Self::Dead),
-            Mood::Refuse => {
+impl Scenario {
+    /// Returns the scenario that `mode` forces on every number, if any.
+    pub(crate) fn from_mode(mode: ResponseMode) -> Option<Self> {
+        match mode {
+            ResponseMode::Answer => None,
+            ResponseMode::Silent => Some(Self::NoResponse),
+            ResponseMode::Refuse => {
                 Some(Self::Refuses { code: 503, reason: "Service Unavailable", ring_ms: 0 })
             }
         }
     }
 
-    /// The behaviour of `number` (anything that is not a digit is passed over). `ring_ms` stands in
-    /// for the usual ringing times.
-    pub(crate) fn of(number: &str, ring_ms: Option<u64>) -> Self {
+    /// Returns the scenario for `number`, ignoring non-digits. `ring_ms` overrides the default
+    /// ringing times.
+    pub(crate) fn for_number(number: &str, ring_ms: Option<u64>) -> Self {
         let digits: Vec<u8> = number.bytes().filter(u8::is_ascii_digit).collect();
-        let usual = Answers {
+        let defaults = AnswerPlan {
             ring_ms: ring_ms.unwrap_or(RING_MS),
             early_media: false,
-            then: Then::Listens,
+            after_answer: AfterAnswer::Listens,
             loss_percent: 0.0,
         };
         let refuses = |code, reason, ring_ms| Self::Refuses { code, reason, ring_ms };
         match digits.last_chunk::<2>() {
-            Some(b"01") => Self::Answers(Answers { then: Then::Presses("1"), ..usual }),
-            Some(b"02") => Self::Answers(Answers { then: Then::Presses("2"), ..usual }),
-            Some(b"03") => Self::Answers(Answers { then: Then::Presses("21"), ..usual }),
+            Some(b"01") => {
+                Self::Answers(AnswerPlan { after_answer: AfterAnswer::Presses("1"), ..defaults })
+            }
+            Some(b"02") => {
+                Self::Answers(AnswerPlan { after_answer: AfterAnswer::Presses("2"), ..defaults })
+            }
+            Some(b"03") => {
+                Self::Answers(AnswerPlan { after_answer: AfterAnswer::Presses("21"), ..defaults })
+            }
             Some(b"10") => refuses(486, "Busy Here", 0),
             Some(b"11") => Self::Rings,
             Some(b"12") => refuses(603, "Decline", RING_MS),
             Some(b"13") => refuses(404, "Not Found", 0),
             Some(b"14") => refuses(503, "Service Unavailable", 0),
-            Some(b"15") => Self::Answers(Answers {
+            Some(b"15") => Self::Answers(AnswerPlan {
                 early_media: true,
                 ring_ms: ring_ms.unwrap_or(EARLY_MEDIA_MS),
-                ..usual
+                ..defaults
             }),
-            Some(b"16") => Self::Answers(Answers { then: Then::HangsUp, ..usual }),
-            Some(b"17") => Self::Answers(Answers { then: Then::Machine, ..usual }),
-            Some(b"18") => Self::Answers(Answers { ring_ms: 8_000, ..usual }),
-            Some(b"19") => Self::Dead,
-            Some(b"20") => Self::Answers(Answers { loss_percent: 5.0, ..usual }),
-            _ => Self::Answers(usual),
+            Some(b"16") => {
+                Self::Answers(AnswerPlan { after_answer: AfterAnswer::HangsUp, ..defaults })
+            }
+            Some(b"17") => {
+                Self::Answers(AnswerPlan { after_answer: AfterAnswer::Machine, ..defaults })
+            }
+            Some(b"18") => Self::Answers(AnswerPlan { ring_ms: 8_000, ..defaults }),
+            Some(b"19") => Self::NoResponse,
+            Some(b"20") => Self::Answers(AnswerPlan { loss_percent: 5.0, ..defaults }),
+            _ => Self::Answers(defaults),
         }
     }
 }
 
-/// What the ear knows, milliseconds.
+/// The speech and silence received.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Heard {
+pub(crate) struct VoiceActivity {
     /// Speech since the answer or the last key.
     pub(crate) speech_ms: u64,
     /// Silence since the last sound.
     pub(crate) silence_ms: u64,
 }
 
-/// What is to be done now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Action {
-    /// Send this first sign.
-    Ring(Sign),
+    /// Send this provisional response.
+    Ring(RingMode),
     /// Send this final response.
     Refuse { code: u16, reason: &'static str },
-    /// Send 200; a machine speaks its greeting, a person says hello.
+    /// Send 200, then a machine's greeting or a person's hello.
     Answer { machine: bool },
-    /// Press a key; what was heard so far no longer counts.
+    /// Press a key and reset the voice activity.
     Press(char),
     /// Send BYE.
     HangUp,
@@ -144,91 +152,96 @@ enum Stage {
         pressed: usize,
         last_ms: u64,
     },
-    /// Nothing more will be done of its own accord.
-    Settled,
+    /// The handset takes no further action by itself.
+    Done,
 }
 
 /// One called party.
 #[derive(Debug, Clone)]
 pub(crate) struct Handset {
-    manner: Manner,
+    scenario: Scenario,
     press_after_ms: Option<u64>,
     stage: Stage,
 }
 
 impl Handset {
-    pub(crate) fn new(manner: Manner, press_after_ms: Option<u64>) -> Self {
-        Self { manner, press_after_ms, stage: Stage::Arrived }
+    pub(crate) fn new(scenario: Scenario, press_after_ms: Option<u64>) -> Self {
+        Self { scenario, press_after_ms, stage: Stage::Arrived }
     }
 
-    pub(crate) fn manner(&self) -> &Manner {
-        &self.manner
+    pub(crate) fn scenario(&self) -> &Scenario {
+        &self.scenario
     }
 
-    /// The call is over: nothing is to be done any more.
-    pub(crate) fn settle(&mut self) {
-        self.stage = Stage::Settled;
+    /// Stops all further actions.
+    pub(crate) fn stop(&mut self) {
+        self.stage = Stage::Done;
     }
 
-    /// What to do at `at_ms` (since the INVITE). At most one thing; ask again until `None`.
-    pub(crate) fn poll(&mut self, at_ms: u64, heard: Heard) -> Option<Action> {
+    /// Returns the next action due at `at_ms` since the INVITE. Call again until it returns `None`.
+    pub(crate) fn poll(&mut self, at_ms: u64, activity: VoiceActivity) -> Option<Action> {
         match self.stage {
-            Stage::Arrived => self.arrived(at_ms),
-            Stage::Ringing { since_ms } => self.ringing(at_ms, at_ms.saturating_sub(since_ms)),
+            Stage::Arrived => self.poll_arrived(at_ms),
+            Stage::Ringing { since_ms } => self.poll_ringing(at_ms, at_ms.saturating_sub(since_ms)),
             Stage::Talking { since_ms, pressed, last_ms } => {
-                self.talking(at_ms, since_ms, pressed, last_ms, heard)
+                self.poll_talking(at_ms, since_ms, pressed, last_ms, activity)
             }
-            Stage::Settled => None,
+            Stage::Done => None,
         }
     }
 
-    fn arrived(&mut self, at_ms: u64) -> Option<Action> {
+    fn poll_arrived(&mut self, at_ms: u64) -> Option<Action> {
         if at_ms < ROUTING_MS {
             return None;
         }
-        match self.manner {
-            Manner::Dead => {
-                self.stage = Stage::Settled;
+        match self.scenario {
+            Scenario::NoResponse => {
+                self.stage = Stage::Done;
                 None
             }
-            Manner::Refuses { code, reason, ring_ms: 0 } => {
-                self.stage = Stage::Settled;
+            Scenario::Refuses { code, reason, ring_ms: 0 } => {
+                self.stage = Stage::Done;
                 Some(Action::Refuse { code, reason })
             }
-            Manner::Rings | Manner::Refuses { .. } | Manner::Answers(_) | Manner::Told(_) => {
+            Scenario::Rings
+            | Scenario::Refuses { .. }
+            | Scenario::Answers(_)
+            | Scenario::Configured(_) => {
                 self.stage = Stage::Ringing { since_ms: at_ms };
-                match self.sign() {
-                    Sign::Nothing => None,
-                    sign => Some(Action::Ring(sign)),
+                match self.ring_mode() {
+                    RingMode::Nothing => None,
+                    ring_mode => Some(Action::Ring(ring_mode)),
                 }
             }
         }
     }
 
-    fn sign(&self) -> Sign {
-        match self.manner {
-            Manner::Told(behaviour) => behaviour.ring,
-            Manner::Answers(answers) if answers.early_media => Sign::EarlyMedia,
-            _ => Sign::Ringing,
+    fn ring_mode(&self) -> RingMode {
+        match self.scenario {
+            Scenario::Configured(behaviour) => behaviour.ring,
+            Scenario::Answers(plan) if plan.early_media => RingMode::EarlyMedia,
+            _ => RingMode::Ringing,
         }
     }
 
-    /// It has been picked up, by somebody's order.
+    /// Marks the call as answered.
     pub(crate) fn pick_up(&mut self, at_ms: u64) {
         self.stage = Stage::Talking { since_ms: at_ms, pressed: 0, last_ms: at_ms };
     }
 
-    fn ringing(&mut self, at_ms: u64, rung_ms: u64) -> Option<Action> {
-        match self.manner {
-            Manner::Refuses { code, reason, ring_ms } if rung_ms >= ring_ms => {
-                self.stage = Stage::Settled;
+    fn poll_ringing(&mut self, at_ms: u64, rung_ms: u64) -> Option<Action> {
+        match self.scenario {
+            Scenario::Refuses { code, reason, ring_ms } if rung_ms >= ring_ms => {
+                self.stage = Stage::Done;
                 Some(Action::Refuse { code, reason })
             }
-            Manner::Answers(answers) if rung_ms >= answers.ring_ms => {
+            Scenario::Answers(plan) if rung_ms >= plan.ring_ms => {
                 self.pick_up(at_ms);
-                Some(Action::Answer { machine: answers.then == Then::Machine })
+                Some(Action::Answer { machine: plan.after_answer == AfterAnswer::Machine })
             }
-            Manner::Told(behaviour) if behaviour.ring_ms.is_some_and(|ms| rung_ms >= ms) => {
+            Scenario::Configured(behaviour)
+                if behaviour.ring_ms.is_some_and(|ms| rung_ms >= ms) =>
+            {
                 self.pick_up(at_ms);
                 Some(Action::Answer { machine: false })
             }
@@ -236,25 +249,26 @@ impl Handset {
         }
     }
 
-    fn talking(
+    fn poll_talking(
         &mut self,
         at_ms: u64,
         since_ms: u64,
         pressed: usize,
         last_ms: u64,
-        heard: Heard,
+        activity: VoiceActivity,
     ) -> Option<Action> {
-        let Manner::Answers(answers) = self.manner else {
+        let Scenario::Answers(plan) = self.scenario else {
             return None;
         };
-        match answers.then {
-            Then::Listens | Then::Machine => None,
-            Then::Presses(keys) => {
+        match plan.after_answer {
+            AfterAnswer::Listens | AfterAnswer::Machine => None,
+            AfterAnswer::Presses(keys) => {
                 let key = keys.chars().nth(pressed)?;
                 let due = match self.press_after_ms {
                     Some(wait_ms) => at_ms >= last_ms + wait_ms,
                     None => {
-                        heard.speech_ms >= PROMPT_SPEECH_MS && heard.silence_ms >= PROMPT_PAUSE_MS
+                        activity.speech_ms >= PROMPT_SPEECH_MS
+                            && activity.silence_ms >= PROMPT_PAUSE_MS
                     }
                 };
                 due.then(|| {
@@ -262,11 +276,11 @@ impl Handset {
                     Action::Press(key)
                 })
             }
-            Then::HangsUp => {
-                let due =
-                    heard.speech_ms >= IMPATIENT_SPEECH_MS || at_ms >= since_ms + IMPATIENT_MS;
+            AfterAnswer::HangsUp => {
+                let due = activity.speech_ms >= HANG_UP_AFTER_SPEECH_MS
+                    || at_ms >= since_ms + HANG_UP_AFTER_MS;
                 due.then(|| {
-                    self.stage = Stage::Settled;
+                    self.stage = Stage::Done;
                     Action::HangUp
                 })
             }
@@ -278,76 +292,78 @@ impl Handset {
 mod tests {
     use super::*;
 
-    /// Lives through a call in steps of 20 ms; `speech` are the stretches in which the platform
-    /// speaks, milliseconds since the answer. Gives back what happened and when.
-    fn live(
+    /// Simulates a call in 20 ms steps and returns the actions with their times. `speech` lists the
+    /// spans in which the platform speaks, in milliseconds since the answer.
+    fn simulate(
         number: &str,
         ring_ms: Option<u64>,
         press_after_ms: Option<u64>,
         speech: &[(u64, u64)],
     ) -> Vec<(u64, Action)> {
-        let mut handset = Handset::new(Manner::of(number, ring_ms), press_after_ms);
-        let (mut answered_ms, mut heard, mut done) = (None, Heard::default(), Vec::new());
+        let mut handset = Handset::new(Scenario::for_number(number, ring_ms), press_after_ms);
+        let (mut answered_ms, mut activity, mut actions) =
+            (None, VoiceActivity::default(), Vec::new());
         for at_ms in (0..30_000).step_by(20) {
             if let Some(answered_ms) = answered_ms {
-                let talk_ms = at_ms - answered_ms;
-                if speech.iter().any(|&(from, to)| (from..to).contains(&talk_ms)) {
-                    heard.speech_ms += 20;
-                    heard.silence_ms = 0;
+                let connected_ms = at_ms - answered_ms;
+                if speech.iter().any(|&(from, to)| (from..to).contains(&connected_ms)) {
+                    activity.speech_ms += 20;
+                    activity.silence_ms = 0;
                 } else {
-                    heard.silence_ms += 20;
+                    activity.silence_ms += 20;
                 }
             }
-            while let Some(action) = handset.poll(at_ms, heard) {
+            while let Some(action) = handset.poll(at_ms, activity) {
                 match action {
                     Action::Answer { .. } => answered_ms = Some(at_ms),
-                    Action::Press(_) => heard = Heard::default(),
+                    Action::Press(_) => activity = VoiceActivity::default(),
                     _ => {}
                 }
-                done.push((at_ms, action));
+                actions.push((at_ms, action));
             }
         }
-        done
+        actions
     }
 
     #[test]
-    fn each_number_does_what_the_table_says() {
+    fn each_number_behaves_as_documented() {
         use Action::{Answer, HangUp, Press, Refuse, Ring};
-        const TONE: Action = Ring(Sign::EarlyMedia);
-        const BELL: Action = Ring(Sign::Ringing);
-        const HELLO: Action = Answer { machine: false };
+        const EARLY_MEDIA: Action = Ring(RingMode::EarlyMedia);
+        const RINGING: Action = Ring(RingMode::Ringing);
+        const ANSWER: Action = Answer { machine: false };
         // A prompt of 3 s, then after 300 ms another of 2 s; a replay of it from 10 s on.
         let speech = [(200, 3_200), (3_500, 5_500), (10_000, 15_000)];
         let refuse = |code, reason| Refuse { code, reason };
         let cases: [(&str, Vec<(u64, Action)>); 16] = [
-            ("13800138000", vec![(100, BELL), (1_100, HELLO)]),
-            ("13800138001", vec![(100, BELL), (1_100, HELLO), (7_780, Press('1'))]),
-            ("13800138002", vec![(100, BELL), (1_100, HELLO), (7_780, Press('2'))]),
+            ("13800138000", vec![(100, RINGING), (1_100, ANSWER)]),
+            ("13800138001", vec![(100, RINGING), (1_100, ANSWER), (7_780, Press('1'))]),
+            ("13800138002", vec![(100, RINGING), (1_100, ANSWER), (7_780, Press('2'))]),
             (
                 "13800138003",
-                vec![(100, BELL), (1_100, HELLO), (7_780, Press('2')), (17_280, Press('1'))],
+                vec![(100, RINGING), (1_100, ANSWER), (7_780, Press('2')), (17_280, Press('1'))],
             ),
             ("13800138010", vec![(100, refuse(486, "Busy Here"))]),
-            ("13800138011", vec![(100, BELL)]),
-            ("13800138012", vec![(100, BELL), (1_100, refuse(603, "Decline"))]),
+            ("13800138011", vec![(100, RINGING)]),
+            ("13800138012", vec![(100, RINGING), (1_100, refuse(603, "Decline"))]),
             ("13800138013", vec![(100, refuse(404, "Not Found"))]),
             ("13800138014", vec![(100, refuse(503, "Service Unavailable"))]),
-            ("13800138015", vec![(100, TONE), (3_100, HELLO)]),
-            ("13800138016", vec![(100, BELL), (1_100, HELLO), (2_780, HangUp)]),
-            ("13800138017", vec![(100, BELL), (1_100, Answer { machine: true })]),
-            ("13800138018", vec![(100, BELL), (8_100, HELLO)]),
+            ("13800138015", vec![(100, EARLY_MEDIA), (3_100, ANSWER)]),
+            ("13800138016", vec![(100, RINGING), (1_100, ANSWER), (2_780, HangUp)]),
+            ("13800138017", vec![(100, RINGING), (1_100, Answer { machine: true })]),
+            ("13800138018", vec![(100, RINGING), (8_100, ANSWER)]),
             ("13800138019", vec![]),
-            ("13800138020", vec![(100, BELL), (1_100, HELLO)]),
-            ("+86 138-0013-8099", vec![(100, BELL), (1_100, HELLO)]),
+            ("13800138020", vec![(100, RINGING), (1_100, ANSWER)]),
+            ("+86 138-0013-8099", vec![(100, RINGING), (1_100, ANSWER)]),
         ];
         for (number, expected) in cases {
-            assert_eq!(live(number, None, None, &speech), expected, "{number}");
+            assert_eq!(simulate(number, None, None, &speech), expected, "{number}");
         }
     }
 
     #[test]
     fn ringing_and_pressing_can_be_timed() {
-        let times = |done: Vec<(u64, Action)>| done.iter().map(|(at, _)| *at).collect::<Vec<_>>();
+        let times =
+            |actions: Vec<(u64, Action)>| actions.iter().map(|(at, _)| *at).collect::<Vec<_>>();
         type Case<'a> = (&'a str, Option<u64>, Option<u64>, &'a [u64]);
         let cases: [Case; 5] = [
             ("00", Some(0), None, &[100, 100]),
@@ -357,25 +373,25 @@ mod tests {
             ("03", Some(0), Some(2_000), &[100, 100, 2_100, 4_100]),
         ];
         for (number, ring_ms, press_after_ms, expected) in cases {
-            assert_eq!(times(live(number, ring_ms, press_after_ms, &[])), expected, "{number}");
+            assert_eq!(times(simulate(number, ring_ms, press_after_ms, &[])), expected, "{number}");
         }
     }
 
     #[test]
-    fn a_cough_is_no_prompt_and_a_gap_no_pause() {
-        assert_eq!(live("01", Some(0), None, &[(0, 500)]).len(), 2, "half a second of speech");
+    fn short_speech_or_a_short_gap_triggers_no_key() {
+        assert_eq!(simulate("01", Some(0), None, &[(0, 500)]).len(), 2, "half a second of speech");
         assert_eq!(
-            live("01", Some(0), None, &[(0, 2_000), (3_100, 30_000)]).len(),
+            simulate("01", Some(0), None, &[(0, 2_000), (3_100, 30_000)]).len(),
             2,
             "a gap of 1.1 s"
         );
-        assert_eq!(live("16", Some(0), None, &[]).last(), Some(&(5_100, Action::HangUp)));
+        assert_eq!(simulate("16", Some(0), None, &[]).last(), Some(&(5_100, Action::HangUp)));
     }
 
     #[test]
-    fn only_number_20_has_a_bad_line_and_short_numbers_are_ordinary() {
-        let loss = |number| match Manner::of(number, None) {
-            Manner::Answers(answers) => answers.loss_percent,
+    fn only_number_20_loses_packets() {
+        let loss = |number| match Scenario::for_number(number, None) {
+            Scenario::Answers(plan) => plan.loss_percent,
             _ => f32::NAN,
         };
         assert_eq!(
@@ -385,27 +401,27 @@ mod tests {
     }
 
     #[test]
-    fn a_number_does_as_it_was_told() {
-        let waits = Behaviour { ring: Sign::Progress, ..Behaviour::default() };
+    fn a_number_follows_its_configured_behaviour() {
+        let waits = Behaviour { ring: RingMode::Progress, ..Behaviour::default() };
         let first = |behaviour: Behaviour| {
-            let mut handset = Handset::new(Manner::Told(behaviour), None);
-            let done = (0..5_000).step_by(20).filter_map(|at_ms| {
-                handset.poll(at_ms, Heard::default()).map(|action| (at_ms, action))
+            let mut handset = Handset::new(Scenario::Configured(behaviour), None);
+            let actions = (0..5_000).step_by(20).filter_map(|at_ms| {
+                handset.poll(at_ms, VoiceActivity::default()).map(|action| (at_ms, action))
             });
-            done.collect::<Vec<_>>()
+            actions.collect::<Vec<_>>()
         };
-        assert_eq!(first(waits), [(100, Action::Ring(Sign::Progress))]);
-        let silent = Behaviour { ring: Sign::Nothing, ring_ms: Some(400), ..waits };
+        assert_eq!(first(waits), [(100, Action::Ring(RingMode::Progress))]);
+        let silent = Behaviour { ring: RingMode::Nothing, ring_ms: Some(400), ..waits };
         assert_eq!(first(silent), [(500, Action::Answer { machine: false })]);
-        let mut handset = Handset::new(Manner::Told(waits), None);
+        let mut handset = Handset::new(Scenario::Configured(waits), None);
         handset.pick_up(200);
-        assert_eq!(handset.poll(300, Heard::default()), None, "it rings no more");
+        assert_eq!(handset.poll(300, VoiceActivity::default()), None, "it rings no more");
     }
 
     #[test]
-    fn a_call_that_is_over_does_nothing_more() {
-        let mut handset = Handset::new(Manner::of("00", None), None);
-        handset.settle();
-        assert_eq!(handset.poll(60_000, Heard::default()), None);
+    fn a_stopped_handset_takes_no_action() {
+        let mut handset = Handset::new(Scenario::for_number("00", None), None);
+        handset.stop();
+        assert_eq!(handset.poll(60_000, VoiceActivity::default()), None);
     }
 }

@@ -1,10 +1,10 @@
-//! A fake telephone network on loopback: a SIP carrier with handsets behind it.
+//! A simulated telephone network on loopback: a SIP carrier with handsets behind it.
 //!
-//! `yunling dev` and the tests start it as the carrier, as a process of its own: it outlives a
-//! caller that is killed, as a real network would. Ringing handsets ring until CANCEL, answered
-//! ones listen until BYE, or hang up themselves when no RTP has come for a minute.
+//! `yunling dev` and the tests run it as a separate process, so that it outlives a killed caller,
+//! as a real network would. Ringing handsets ring until CANCEL. Answered ones listen until BYE, or
+//! hang up after a minute without RTP.
 //!
-//! The last two digits of the number called choose what happens:
+//! The last two digits of the called number select the behaviour:
 //!
 //! | digits | behaviour |
 //! |---|---|
@@ -20,37 +20,38 @@
 //! | 16 | answers and hangs up in mid-prompt |
 //! | 17 | an answering machine: a greeting, a beep, then it listens |
 //! | 18 | answers after 8 s |
-//! | 19 | never replies at all |
+//! | 19 | never responds |
 //! | 20 | answers; its line loses 5 % of RTP packets, both ways |
 //! | others | as 00 |
 //!
-//! Whoever tests something else tells a number what to do, by a SIP MESSAGE to it whose body is an
-//! order in JSON (`orders.rs`): how to behave in its next calls (which sign it gives, its tones, its
-//! codec, when it picks up), or what to do in the one that it is in (`"answer"`, `"hang_up"`,
-//! `{"press":"5"}`, `"mute"`, `"hold"`…). The answer is 200 once it is done, 480 where it cannot be
-//! done now, 404 where the number is in no call, 400 for what is no order.
+//! For other behaviour, send the number a SIP MESSAGE with a JSON command (`commands.rs`). A
+//! command configures later calls (provisional response, tones, codec, answer delay) or acts on the
+//! current one (`"answer"`, `"hang_up"`, `{"press":"5"}`, `"mute"`, `"hold"`…). The response is 200
+//! on success, 480 if the call's state does not allow it, 404 if the number has no call, and 400 if
+//! the command is invalid.
 //!
-//! A number also places calls, over UDP from the listening socket:
-//! `{"dial":{"address":"127.0.0.1:5060","to":"4008001234","keys":"1,,2#"}}` ([`Dial`]). Later orders
-//! go to the calling number, which events carry as `handset`. `dial` and `"status"` are answered with
-//! a [`CallStatus`] in JSON. [`Client`] sends orders from Rust.
+//! A number can also place calls, over UDP from the listening socket:
+//! `{"dial":{"address":"127.0.0.1:5060","to":"4008001234","keys":"1,,2#"}}` ([`Dial`]). Later
+//! commands go to the calling number, which events carry as `handset`. `dial` and `"status"` return
+//! a [`CallStatus`] in JSON. [`Client`] sends commands from Rust.
 //!
-//! It shares no SIP, RTP or G.711 code with the call engine, on purpose: a fake network built on
-//! the engine's stack would share its faults and find none of them. It must also misbehave (stay
-//! silent, lose packets, hang up at bad moments) in ways that a correct stack forbids. For the same
-//! reason its parser takes nearly anything, while what it writes follows the RFCs.
+//! The simulator deliberately shares no SIP, RTP or G.711 code with the call engine, because it
+//! would then share the engine's bugs and find none of them. It must also misbehave (stay silent,
+//! lose packets, hang up at bad moments) in ways that a correct stack forbids. Its parser accepts
+//! nearly anything, while its output follows the RFCs.
 //!
-//! Not spoken: TLS, IPv6 names, reliable provisional responses (an INVITE that requires any
-//! extension gets 420), received INVITEs without an offer (488), forking, digest challenges
-//! but for REGISTER, RTCP.
+//! Not supported: TLS, IPv6 names, reliable provisional responses (an INVITE that requires any
+//! extension gets 420), received INVITEs without an offer (488), forking, digest challenges except
+//! for REGISTER, and RTCP.
 
 mod address;
+mod audio_receiver;
+mod audio_sender;
 mod call;
 mod client;
 mod clock;
+mod commands;
 mod dialog;
-mod dice;
-mod ear;
 mod events;
 mod exchange;
 mod framing;
@@ -58,23 +59,22 @@ mod g711;
 mod handset;
 mod media;
 mod message;
-mod mouth;
 mod network;
-mod notes;
 mod options;
-mod orders;
+mod packet_log;
 mod ports;
 mod registrar;
+mod rng;
 mod rtp;
 mod script;
 mod sdp;
 mod sounds;
 mod spacing;
 mod status;
+mod tone;
 mod track;
 mod transaction;
-mod voice;
-mod wire;
+mod transport;
 
 use std::io;
 use std::net::SocketAddr;
@@ -85,48 +85,41 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{MissedTickBehavior, interval};
 
-pub use client::{Client, OrderError};
+pub use client::{Client, CommandError};
+pub use commands::Dial;
 pub use g711::Law;
-pub use options::{Keys, Options};
-pub use orders::Dial;
+pub use options::{DtmfMode, Options};
 pub use status::{CallState, CallStatus};
 
 use clock::Clock;
-use events::{Events, What};
+use events::{Event, EventLog};
 use exchange::Exchange;
 use network::Network;
-use wire::Wire;
+use transport::SipTransport;
 
-/// One timer moves all calls; four steps a frame spread their packets.
+/// One timer drives all calls. Four ticks per frame spread out their packets.
 const TICK: Duration = Duration::from_millis(5);
 
-/// Why the network could not start: the operator's fault, or the machine's.
+/// A start-up failure, caused by the options or the machine.
 #[derive(Debug, thiserror::Error)]
 pub enum CarrierError {
-    /// The address is taken or not ours.
+    /// The address is in use or not local.
     #[error("--listen: cannot bind {address} on UDP and TCP: {source}")]
-    Bind {
-        /// What was asked for.
-        address: SocketAddr,
-        /// What the system said.
-        source: io::Error,
-    },
+    Bind { address: SocketAddr, source: io::Error },
     /// A file or folder cannot be used.
     #[error("{option}: cannot use {}: {source}", path.display())]
     Path {
         /// The option that named it.
         option: &'static str,
-        /// The path.
         path: PathBuf,
-        /// What the system said.
         source: io::Error,
     },
-    /// Signals cannot be awaited.
+    /// The signal handlers cannot be installed.
     #[error("cannot wait for signals: {0}")]
     Signal(io::Error),
 }
 
-/// A fake network that is bound but not yet serving.
+/// A simulator that is bound but not yet serving.
 pub struct Carrier {
     exchange: Exchange,
     clock: Clock,
@@ -142,8 +135,8 @@ impl Carrier {
         raise_file_limit();
         let clock = Clock::start();
         let bind_error = |source| CarrierError::Bind { address: options.listen, source };
-        let wire = Wire::bind(options.listen).await.map_err(bind_error)?;
-        let address = wire.local().map_err(bind_error)?;
+        let transport = SipTransport::bind(options.listen).await.map_err(bind_error)?;
+        let address = transport.local_addr().map_err(bind_error)?;
         if let Some(folder) = &options.record {
             std::fs::create_dir_all(folder).map_err(|source| CarrierError::Path {
                 option: "--record",
@@ -151,7 +144,7 @@ impl Carrier {
                 source,
             })?;
         }
-        let mut events = Events::open(options.events.as_deref(), clock).map_err(|source| {
+        let mut events = EventLog::open(options.events.as_deref(), clock).map_err(|source| {
             CarrierError::Path {
                 option: "--events",
                 path: options.events.clone().unwrap_or_default(),
@@ -159,18 +152,19 @@ impl Carrier {
             }
         })?;
         let now = clock.now();
-        events.emit(now, None, &What::Ready { listen: address });
+        events.emit(now, None, &Event::Ready { listen: address });
         let seed = options.seed.unwrap_or(clock.unix_us(now).unsigned_abs());
-        let exchange = Exchange::new(Network::new(options, wire, (events, clock), address, seed));
+        let exchange =
+            Exchange::new(Network::new(options, transport, (events, clock), address, seed));
         Ok(Self { exchange, clock, address })
     }
 
-    /// Where it listens, with the port that was taken for port 0.
+    /// The bound address, with the actual port if port 0 was requested.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Carries calls until `stop` completes, then finishes recordings and the event log.
+    /// Serves calls until `stop` completes, then finishes the recordings and the event log.
     pub async fn serve(mut self, stop: impl Future<Output = ()>) {
         let mut tick = interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Skip);
@@ -179,19 +173,19 @@ impl Carrier {
             tokio::select! {
                 () = &mut stop => break,
                 _ = tick.tick() => self.exchange.tick(self.clock.now()),
-                inbound = self.exchange.network().wire.next() => {
-                    self.exchange.take(self.clock.now(), inbound);
+                inbound = self.exchange.network().transport.next() => {
+                    self.exchange.receive(self.clock.now(), inbound);
                 }
             }
         }
         let now = self.clock.now();
-        // A panic while closing has been printed already; there is nothing else to end.
+        // A panic during shutdown has already been printed, and nothing else needs closing.
         let _ = tokio::task::spawn_blocking(move || self.exchange.close(now)).await;
     }
 }
 
-/// Runs the fake network until SIGINT or SIGTERM. Prints `carrier-sim ready on ADDRESS` to standard
-/// output once calls can come.
+/// Runs the simulator until SIGINT or SIGTERM. Prints `carrier-sim ready on ADDRESS` to standard
+/// output once it accepts calls.
 ///
 /// # Errors
 /// [`CarrierError`] if it could not start.
@@ -210,15 +204,15 @@ pub async fn run(options: Options) -> Result<(), CarrierError> {
     Ok(())
 }
 
-/// Unlike `println!` it does not panic when nobody reads.
+/// Prints the ready line. Unlike `println!`, this does not panic if standard output is closed.
 fn announce(address: SocketAddr) {
     use io::Write as _;
     let mut out = io::stdout();
     let _ = writeln!(out, "carrier-sim ready on {address}").and_then(|()| out.flush());
 }
 
-/// A socket and a recording a call: more than the usual soft limit. Where it cannot be raised, the
-/// calls beyond it get 500.
+/// Raises the open-file limit, because each call needs a socket and a recording. If that fails,
+/// calls beyond the limit get 500.
 fn raise_file_limit() {
     if let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_NOFILE)
         && soft < hard

@@ -1,4 +1,4 @@
-//! The fake telephone network as a program of its own.
+//! The carrier simulator as a standalone program.
 
 use clap::Parser;
 use yunling_carrier_sim::{Options, run};

@@ -1,7 +1,8 @@
-//! One call's RTP: its socket, sent frames, received packets and their figures.
+//! One call's RTP: its socket, sent frames, received packets and statistics.
 //!
-//! The kernel stamps each packet as it arrives, so spacing is measured exactly although the socket
-//! is only read every 20 ms: no wake-up per packet, hundreds of calls on a small share of a core.
+//! The kernel timestamps each packet on arrival, so spacing is exact although the socket is read
+//! only every 20 ms. Without a wake-up per packet, hundreds of calls need only a small share of a
+//! core.
 
 use std::io::{self, IoSliceMut};
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -15,18 +16,18 @@ use nix::sys::socket::{
 use nix::sys::time::TimeSpec;
 use serde::Serialize;
 
+use crate::audio_receiver::AudioReceiver;
+use crate::audio_sender::{self, AudioSender, PacketContent};
 use crate::clock::Clock;
-use crate::dice::Dice;
-use crate::ear::Ear;
-use crate::g711::FRAME;
-use crate::mouth::{self, Mouth, Utterance};
-use crate::rtp::{self, HEADER, Header};
-use crate::sdp::Agreed;
-use crate::spacing::{Evenness, Spacing};
+use crate::g711::FRAME_SAMPLES;
+use crate::rng::Rng;
+use crate::rtp::{self, HEADER_BYTES, Header};
+use crate::sdp::MediaParams;
+use crate::spacing::{SpacingHistogram, SpacingStats};
 
 const FRAME_TIME: Duration = Duration::from_millis(20);
-/// Frames that may be sent at once to catch up; after a longer stall they are left out.
-const CATCH_UP: u32 = 5;
+/// The most frames sent at once after a stall. The rest are skipped.
+const MAX_CATCH_UP_FRAMES: u32 = 5;
 
 /// Buffers that all calls share.
 pub(crate) struct Scratch {
@@ -40,65 +41,65 @@ impl Default for Scratch {
     }
 }
 
-/// Something in the media that is worth telling.
+/// A media event for the event log.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum News {
+pub(crate) enum MediaEvent {
     /// The caller pressed a key (telephone-event).
     Key(char),
-    /// The recording stopped; the call goes on.
+    /// The recording failed, but the call continues.
     RecordingFailed(String),
 }
 
-/// What one call's media came to.
+/// One call's final RTP statistics.
 #[derive(Debug, Serialize)]
-pub(crate) struct Figures {
-    /// Packets received, copies not counted.
+pub(crate) struct RtpStats {
+    /// Packets received, excluding duplicates.
     packets: u64,
-    /// Packets that never came, by sequence numbers, those that our own bad line dropped included.
+    /// Packets missing by sequence number, including simulated loss.
     lost: u64,
-    /// Received packets that our bad line dropped.
+    /// Received packets dropped by simulated loss.
     dropped: u64,
     late: u64,
     duplicates: u64,
     timestamp_faults: u64,
     restarts: u64,
-    /// Packets from another host than the offer named, and of unknown payload types.
+    /// Packets from a host other than the offer's, or with an unknown payload type.
     foreign: u64,
-    /// RTCP packets that came to the RTP port.
+    /// RTCP packets received on the RTP port.
     rtcp: u64,
     sent: u64,
-    /// Packets of ours that the bad line lost.
+    /// Outgoing packets dropped by simulated loss.
     sent_dropped: u64,
-    /// The latest that a packet of ours was sent after its time: how busy the machine was.
+    /// The maximum lateness of an outgoing packet, which shows how busy the machine was.
     sent_late_max_ms: u64,
     #[serde(flatten)]
-    evenness: Option<Evenness>,
+    evenness: Option<SpacingStats>,
 }
 
 /// One call's media.
 pub(crate) struct Media {
     socket: UdpSocket,
-    agreed: Agreed,
-    ear: Ear,
-    mouth: Mouth,
-    dice: Dice,
+    params: MediaParams,
+    receiver: AudioReceiver,
+    sender: AudioSender,
+    rng: Rng,
     clock: Clock,
     loss_percent: f32,
     next_header: Header,
     sending: bool,
     muted: bool,
     next_due: Instant,
-    last_heard: Instant,
-    spacing: Spacing,
+    last_received: Instant,
+    spacing: SpacingHistogram,
     last_arrival: Option<(u16, i64)>,
     last_key: Option<u32>,
     /// Media time since the first packet of the key that is being sent.
     key_elapsed: u32,
-    counts: SideCounts,
+    counts: Counters,
 }
 
 #[derive(Debug, Default)]
-struct SideCounts {
+struct Counters {
     dropped: u64,
     foreign: u64,
     rtcp: u64,
@@ -108,71 +109,71 @@ struct SideCounts {
 }
 
 impl Media {
-    /// Listens from now on; speaks after [`Media::start_sending`].
+    /// Starts receiving. Sending begins with [`Media::start_sending`].
     ///
     /// # Errors
     /// If the socket cannot be made non-blocking.
     pub(crate) fn new(
         socket: UdpSocket,
-        agreed: Agreed,
-        ear: Ear,
-        mouth: Mouth,
-        mut dice: Dice,
+        params: MediaParams,
+        receiver: AudioReceiver,
+        sender: AudioSender,
+        mut rng: Rng,
         loss_percent: f32,
         (clock, now): (Clock, Instant),
     ) -> io::Result<Self> {
         socket.set_nonblocking(true)?;
-        // Where the kernel cannot stamp packets, they count as having come when they were read.
+        // Without kernel timestamps, the time of reading counts as the arrival time.
         let _ = setsockopt(&socket, sockopt::ReceiveTimestampns, &true);
         let next_header = Header {
             marker: true,
             payload_type: 0,
-            sequence: dice.next_u16(),
-            timestamp: dice.next_u32(),
-            ssrc: dice.next_u32(),
+            sequence: rng.next_u16(),
+            timestamp: rng.next_u32(),
+            ssrc: rng.next_u32(),
         };
         Ok(Self {
             socket,
-            agreed,
-            ear,
-            mouth,
-            dice,
+            params,
+            receiver,
+            sender,
+            rng,
             clock,
             loss_percent,
             next_header,
             sending: false,
             muted: false,
             next_due: now,
-            last_heard: now,
-            spacing: Spacing::default(),
+            last_received: now,
+            spacing: SpacingHistogram::default(),
             last_arrival: None,
             last_key: None,
             key_elapsed: 0,
-            counts: SideCounts::default(),
+            counts: Counters::default(),
         })
     }
 
-    pub(crate) fn local(&self) -> io::Result<SocketAddr> {
+    pub(crate) fn local_addr(&self) -> io::Result<SocketAddr> {
         self.socket.local_addr()
     }
 
-    pub(crate) fn agreed(&self) -> &Agreed {
-        &self.agreed
+    pub(crate) fn params(&self) -> &MediaParams {
+        &self.params
     }
 
-    /// A re-INVITE or UPDATE agreed on something else. The law stays: a handset that is recording
-    /// offers it again, and both laws would not fit one recording's story.
-    pub(crate) fn renew(&mut self, agreed: Agreed, now: Instant) {
-        self.agreed = agreed;
-        self.last_heard = now;
+    /// Applies the parameters of a re-INVITE or UPDATE. The codec must not change, because a
+    /// recording uses one law, so the handset offers only the current one.
+    pub(crate) fn set_params(&mut self, params: MediaParams, now: Instant) {
+        self.params = params;
+        self.last_received = now;
     }
 
-    pub(crate) fn ear(&mut self) -> &mut Ear {
-        &mut self.ear
+    pub(crate) fn receiver(&mut self) -> &mut AudioReceiver {
+        &mut self.receiver
     }
 
-    pub(crate) fn mouth(&mut self) -> &mut Mouth {
-        &mut self.mouth
+    pub(crate) fn sender(&mut self) -> &mut AudioSender {
+        &mut self.sender
     }
 
     pub(crate) fn start_sending(&mut self, now: Instant) {
@@ -180,31 +181,36 @@ impl Media {
             self.sending = true;
             self.next_due = now;
         }
-        self.last_heard = now;
+        self.last_received = now;
     }
 
-    /// Sends nothing from now on, or again.
+    /// Stops or resumes sending.
     pub(crate) fn mute(&mut self, muted: bool) {
         self.muted = muted;
     }
 
-    /// How long nothing has come although something should; `None` while the call is on hold.
-    pub(crate) fn deaf_for(&self, now: Instant) -> Option<Duration> {
-        let expects = self.agreed.direction.receives();
-        expects.then(|| now.saturating_duration_since(self.last_heard))
+    /// Returns the time since the last packet, or `None` while on hold, when none is expected.
+    pub(crate) fn idle_for(&self, now: Instant) -> Option<Duration> {
+        let expects = self.params.direction.receives();
+        expects.then(|| now.saturating_duration_since(self.last_received))
     }
 
-    /// Reads what came and sends what is due, at most every 20 ms.
-    pub(crate) fn tick(&mut self, now: Instant, scratch: &mut Scratch, news: &mut Vec<News>) {
+    /// Receives pending packets and sends due frames, at most every 20 ms.
+    pub(crate) fn tick(
+        &mut self,
+        now: Instant,
+        scratch: &mut Scratch,
+        events: &mut Vec<MediaEvent>,
+    ) {
         if now < self.next_due {
             return;
         }
-        self.receive(now, scratch, news);
+        self.receive(now, scratch, events);
         if self.sending {
             let late = now.saturating_duration_since(self.next_due);
             self.counts.sent_late_max = self.counts.sent_late_max.max(late);
         }
-        for _ in 0..CATCH_UP {
+        for _ in 0..MAX_CATCH_UP_FRAMES {
             if now < self.next_due {
                 return;
             }
@@ -212,7 +218,8 @@ impl Media {
             self.next_due += FRAME_TIME;
         }
         while self.next_due <= now {
-            self.next_header.timestamp = self.next_header.timestamp.wrapping_add(FRAME as u32);
+            self.next_header.timestamp =
+                self.next_header.timestamp.wrapping_add(FRAME_SAMPLES as u32);
             self.next_due += FRAME_TIME;
         }
     }
@@ -221,59 +228,64 @@ impl Media {
         if !self.sending {
             return;
         }
-        if self.muted || !self.agreed.direction.sends() {
-            // Time goes on; what comes after is a new spurt (RFC 3551 §4.1).
-            self.next_header.timestamp = self.next_header.timestamp.wrapping_add(FRAME as u32);
+        if self.muted || !self.params.direction.sends() {
+            // The timestamp advances, and the next packet starts a talk spurt (RFC 3551 §4.1).
+            self.next_header.timestamp =
+                self.next_header.timestamp.wrapping_add(FRAME_SAMPLES as u32);
             self.next_header.marker = true;
             return;
         }
-        let mut packet = [0; HEADER + FRAME];
-        let mut frame = [0; FRAME];
+        let mut packet = [0; HEADER_BYTES + FRAME_SAMPLES];
+        let mut frame = [0; FRAME_SAMPLES];
         let header = self.next_header;
-        let (header, payload_length) =
-            match self.mouth.next_packet(&mut frame, self.clock.samples(self.next_due)) {
-                Utterance::Audio => {
-                    packet[HEADER..].copy_from_slice(&frame);
-                    self.next_header.timestamp = header.timestamp.wrapping_add(FRAME as u32);
-                    self.next_header.marker = false;
-                    (Header { payload_type: self.agreed.payload_type(), ..header }, FRAME)
-                }
-                Utterance::Key { payload, first } => {
-                    packet[HEADER..HEADER + 4].copy_from_slice(&payload);
-                    // All packets of a key carry its first timestamp; the stream's own clock goes on.
-                    let elapsed = if first { 0 } else { self.key_elapsed };
-                    self.key_elapsed = elapsed + FRAME as u32;
-                    self.next_header.timestamp = header.timestamp.wrapping_add(FRAME as u32);
-                    let header = Header {
-                        payload_type: self.agreed.key_payload_type.unwrap_or(101),
-                        timestamp: header.timestamp.wrapping_sub(elapsed),
-                        marker: first,
-                        ..header
-                    };
-                    (header, 4)
-                }
-            };
+        let (header, payload_length) = match self
+            .sender
+            .next_packet(&mut frame, self.clock.samples(self.next_due))
+        {
+            PacketContent::Audio => {
+                packet[HEADER_BYTES..].copy_from_slice(&frame);
+                self.next_header.timestamp = header.timestamp.wrapping_add(FRAME_SAMPLES as u32);
+                self.next_header.marker = false;
+                (Header { payload_type: self.params.payload_type(), ..header }, FRAME_SAMPLES)
+            }
+            PacketContent::Key { payload, first } => {
+                packet[HEADER_BYTES..HEADER_BYTES + 4].copy_from_slice(&payload);
+                // All packets of a key carry its first timestamp, while the stream's clock
+                // advances.
+                let elapsed = if first { 0 } else { self.key_elapsed };
+                self.key_elapsed = elapsed + FRAME_SAMPLES as u32;
+                self.next_header.timestamp = header.timestamp.wrapping_add(FRAME_SAMPLES as u32);
+                let header = Header {
+                    payload_type: self.params.dtmf_payload_type.unwrap_or(101),
+                    timestamp: header.timestamp.wrapping_sub(elapsed),
+                    marker: first,
+                    ..header
+                };
+                (header, 4)
+            }
+        };
         self.next_header.sequence = header.sequence.wrapping_add(1);
-        let mut written = [0; HEADER];
+        let mut written = [0; HEADER_BYTES];
         header.write(&mut written);
-        packet[..HEADER].copy_from_slice(&written);
-        if self.dice.falls_within(self.loss_percent) {
+        packet[..HEADER_BYTES].copy_from_slice(&written);
+        if self.rng.chance_percent(self.loss_percent) {
             self.counts.sent_dropped += 1;
-        } else if let Some(remote) = self.agreed.remote {
-            // A full socket buffer, or a caller that is gone, loses the packet as a network would.
-            if self.socket.send_to(&packet[..HEADER + payload_length], remote).is_ok() {
+        } else if let Some(remote) = self.params.remote {
+            // If the socket buffer is full or the peer has gone, the packet is lost, as on a real
+            // network.
+            if self.socket.send_to(&packet[..HEADER_BYTES + payload_length], remote).is_ok() {
                 self.counts.sent += 1;
             }
         }
     }
 
-    fn receive(&mut self, now: Instant, scratch: &mut Scratch, news: &mut Vec<News>) {
-        // No call needs more at once; what is left comes with the next tick.
+    fn receive(&mut self, now: Instant, scratch: &mut Scratch, events: &mut Vec<MediaEvent>) {
+        // No call needs more per tick. Any excess is read on the next one.
         for _ in 0..64 {
-            let mut parts = [IoSliceMut::new(&mut scratch.packet)];
+            let mut buffers = [IoSliceMut::new(&mut scratch.packet)];
             let received = recvmsg::<SockaddrStorage>(
                 self.socket.as_raw_fd(),
-                &mut parts,
+                &mut buffers,
                 Some(&mut scratch.control),
                 MsgFlags::MSG_DONTWAIT,
             );
@@ -285,26 +297,26 @@ impl Media {
                 })
             });
             let (length, source) = (received.bytes, received.address.and_then(ip_of));
-            self.take(now, &scratch.packet[..length], source, stamp, news);
+            self.on_packet(now, &scratch.packet[..length], source, stamp, events);
         }
     }
 
-    fn take(
+    fn on_packet(
         &mut self,
         now: Instant,
         packet: &[u8],
         source: Option<IpAddr>,
         stamp_us: Option<i64>,
-        news: &mut Vec<News>,
+        events: &mut Vec<MediaEvent>,
     ) {
         if rtp::is_rtcp(packet) {
             self.counts.rtcp += 1;
             return;
         }
-        let expected = self.agreed.remote.map(|remote| remote.ip());
+        let expected = self.params.remote.map(|remote| remote.ip());
         let known = |payload_type| {
-            payload_type == self.agreed.payload_type()
-                || Some(payload_type) == self.agreed.key_payload_type
+            payload_type == self.params.payload_type()
+                || Some(payload_type) == self.params.dtmf_payload_type
         };
         let (header, payload) = match rtp::read(packet) {
             Some((header, payload))
@@ -317,7 +329,7 @@ impl Media {
                 return;
             }
         };
-        self.last_heard = now;
+        self.last_received = now;
         if let Some(stamp_us) = stamp_us {
             if let Some((sequence, before_us)) = self.last_arrival
                 && sequence.wrapping_add(1) == header.sequence
@@ -326,24 +338,24 @@ impl Media {
             }
             self.last_arrival = Some((header.sequence, stamp_us));
         }
-        if self.dice.falls_within(self.loss_percent) {
+        if self.rng.chance_percent(self.loss_percent) {
             self.counts.dropped += 1;
             return;
         }
-        let result = if header.payload_type == self.agreed.payload_type() {
+        let result = if header.payload_type == self.params.payload_type() {
             let at_us = stamp_us.unwrap_or_else(|| self.clock.unix_us(now));
-            self.ear.hear(now, at_us, &header, payload)
+            self.receiver.receive_audio(now, at_us, &header, payload)
         } else {
-            news.extend(self.take_key(&header, payload));
-            self.ear.pass(&header)
+            events.extend(self.on_dtmf_packet(&header, payload));
+            self.receiver.receive_event(&header)
         };
         if let Err(error) = result {
-            news.push(News::RecordingFailed(error.to_string()));
+            events.push(MediaEvent::RecordingFailed(error.to_string()));
         }
     }
 
-    /// A key counts once, at the first packet that says it has ended.
-    fn take_key(&mut self, header: &Header, payload: &[u8]) -> Option<News> {
+    /// Reports a key once, at its first end packet.
+    fn on_dtmf_packet(&mut self, header: &Header, payload: &[u8]) -> Option<MediaEvent> {
         let &[event, flags, ..] = payload else {
             return None;
         };
@@ -351,36 +363,36 @@ impl Media {
             return None;
         }
         self.last_key = Some(header.timestamp);
-        mouth::key_of(event).map(News::Key)
+        audio_sender::key_for_event(event).map(MediaEvent::Key)
     }
 
-    /// Hears what has come so far, ends the recording and sums up.
+    /// Receives pending packets, finishes the recording and returns the statistics.
     pub(crate) fn finish(
         mut self,
         now: Instant,
         scratch: &mut Scratch,
-    ) -> (Figures, Result<Option<PathBuf>, hound::Error>) {
-        // A key or a failed recording that shows only now has nobody left to act on it.
+    ) -> (RtpStats, Result<Option<PathBuf>, hound::Error>) {
+        // The call has ended, so any last media events are discarded.
         self.receive(now, scratch, &mut Vec::new());
-        let recorded = self.ear.finish();
-        let heard = self.ear.track().counts();
-        let figures = Figures {
-            packets: heard.packets,
-            lost: self.ear.track().lost(),
+        let recorded = self.receiver.finish();
+        let received = self.receiver.track().counts();
+        let stats = RtpStats {
+            packets: received.packets,
+            lost: self.receiver.track().lost(),
             dropped: self.counts.dropped,
-            late: heard.late,
-            duplicates: heard.duplicates,
-            timestamp_faults: heard.timestamp_faults,
-            restarts: heard.restarts,
+            late: received.late,
+            duplicates: received.duplicates,
+            timestamp_faults: received.timestamp_faults,
+            restarts: received.restarts,
             foreign: self.counts.foreign,
             rtcp: self.counts.rtcp,
             sent: self.counts.sent,
             sent_dropped: self.counts.sent_dropped,
             sent_late_max_ms: u64::try_from(self.counts.sent_late_max.as_millis())
                 .unwrap_or(u64::MAX),
-            evenness: self.spacing.evenness(),
+            evenness: self.spacing.stats(),
         };
-        (figures, recorded)
+        (stats, recorded)
     }
 }
 

@@ -1,13 +1,11 @@
-//! SIP messages as text (RFC 3261 §7): a small parser that takes what it can make sense of, and
-//! the builder of what we send.
+//! A lenient parser and a builder for SIP messages (RFC 3261 §7).
 
 use std::fmt::Write as _;
 
 use crate::address;
 
-/// The first line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Start {
+pub(crate) enum StartLine {
     Request { method: String, uri: String },
     Response { code: u16, reason: String },
 }
@@ -15,14 +13,14 @@ pub(crate) enum Start {
 /// A request or a response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Message {
-    pub(crate) start: Start,
+    pub(crate) start: StartLine,
     headers: Vec<(String, String)>,
     pub(crate) body: Vec<u8>,
 }
 
-/// Why bytes are not a message: the sender's fault.
+/// A malformed message from the peer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Malformed {
+pub(crate) enum ParseError {
     #[error("no blank line after the headers")]
     NoEnd,
     #[error("the first line {0:?} is neither a SIP/2.0 request nor a response")]
@@ -42,14 +40,14 @@ const MANDATORY: [&str; 5] = ["Via", "From", "To", "Call-ID", "CSeq"];
 impl Message {
     /// A request without headers or body.
     pub(crate) fn request(method: &str, uri: &str) -> Self {
-        let start = Start::Request { method: method.to_owned(), uri: uri.to_owned() };
+        let start = StartLine::Request { method: method.to_owned(), uri: uri.to_owned() };
         Self { start, headers: Vec::new(), body: Vec::new() }
     }
 
-    /// A response with what must be copied from its request (RFC 3261 §8.2.6). `tag` is added to
-    /// To where it has none.
+    /// Builds a response with the headers that must be copied from its request (RFC 3261 §8.2.6).
+    /// `tag` is added to To if it has none.
     pub(crate) fn reply(request: &Self, code: u16, reason: &str, tag: Option<&str>) -> Self {
-        let start = Start::Response { code, reason: reason.to_owned() };
+        let start = StartLine::Response { code, reason: reason.to_owned() };
         let mut reply = Self { start, headers: Vec::new(), body: Vec::new() };
         for (name, value) in &request.headers {
             let copied = matches!(name.as_str(), "Via" | "From" | "Call-ID" | "CSeq")
@@ -68,10 +66,10 @@ impl Message {
         reply
     }
 
-    /// Reads one whole datagram, or one message cut from a stream. Line ends may be bare LF, lines
-    /// may be folded, names compact, bytes not UTF-8; a line without a colon is passed over.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, Malformed> {
-        let (head, rest) = split_head(bytes).ok_or(Malformed::NoEnd)?;
+    /// Parses one datagram or one framed message. Accepts bare LF, folded lines, compact names and
+    /// invalid UTF-8, and skips lines without a colon.
+    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, ParseError> {
+        let (head, rest) = split_head(bytes).ok_or(ParseError::NoEnd)?;
         let head = String::from_utf8_lossy(head);
         let mut lines = head.lines();
         let start = start_line(lines.next().unwrap_or_default())?;
@@ -88,23 +86,23 @@ impl Message {
         }
         let mut message = Self { start, headers, body: rest.to_vec() };
         if let Some(name) = MANDATORY.into_iter().find(|name| message.header(name).is_none()) {
-            return Err(Malformed::Missing(name));
+            return Err(ParseError::Missing(name));
         }
         message.cseq()?;
         if let Some(declared) = message.content_length() {
             if declared > rest.len() {
-                return Err(Malformed::ShortBody { declared, present: rest.len() });
+                return Err(ParseError::ShortBody { declared, present: rest.len() });
             }
             message.body.truncate(declared);
         }
         Ok(message)
     }
 
-    /// As it goes over the wire; Content-Length is always written.
+    /// Serialises the message, always with Content-Length.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let mut text = match &self.start {
-            Start::Request { method, uri } => format!("{method} {uri} SIP/2.0\r\n"),
-            Start::Response { code, reason } => format!("SIP/2.0 {code} {reason}\r\n"),
+            StartLine::Request { method, uri } => format!("{method} {uri} SIP/2.0\r\n"),
+            StartLine::Response { code, reason } => format!("SIP/2.0 {code} {reason}\r\n"),
         };
         for (name, value) in &self.headers {
             // Writing to a String cannot fail.
@@ -134,14 +132,14 @@ impl Message {
     }
 
     /// Every header of that (long) name, in order.
-    pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn header_values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
         self.headers
             .iter()
             .filter(move |(found, _)| found.eq_ignore_ascii_case(name))
             .map(|(_, value)| value.as_str())
     }
 
-    /// Changes the first header of that name; nothing happens without one.
+    /// Replaces the value of the first header of that name, if there is one.
     pub(crate) fn replace_first(&mut self, name: &str, value: String) {
         if let Some((_, old)) =
             self.headers.iter_mut().find(|(found, _)| found.eq_ignore_ascii_case(name))
@@ -150,49 +148,49 @@ impl Message {
         }
     }
 
-    /// The request's method; for a response, that of CSeq.
+    /// The request's method, or a response's CSeq method.
     pub(crate) fn method(&self) -> &str {
         match &self.start {
-            Start::Request { method, .. } => method,
-            Start::Response { .. } => {
+            StartLine::Request { method, .. } => method,
+            StartLine::Response { .. } => {
                 self.header("CSeq").and_then(|cseq| cseq.split_whitespace().nth(1)).unwrap_or("")
             }
         }
     }
 
-    /// The Request-URI; none of a response.
+    /// The Request-URI, or `None` for a response.
     pub(crate) fn uri(&self) -> Option<&str> {
         match &self.start {
-            Start::Request { uri, .. } => Some(uri),
-            Start::Response { .. } => None,
+            StartLine::Request { uri, .. } => Some(uri),
+            StartLine::Response { .. } => None,
         }
     }
 
     /// The status code; 0 for a request.
     pub(crate) const fn code(&self) -> u16 {
         match self.start {
-            Start::Request { .. } => 0,
-            Start::Response { code, .. } => code,
+            StartLine::Request { .. } => 0,
+            StartLine::Response { code, .. } => code,
         }
     }
 
-    /// The number of CSeq.
-    pub(crate) fn cseq(&self) -> Result<u32, Malformed> {
-        let value = self.header("CSeq").ok_or(Malformed::Missing("CSeq"))?;
-        let mut words = value.split_whitespace();
-        let number = words.next().and_then(|number| number.parse().ok());
-        match (number, words.next()) {
+    /// The CSeq number.
+    pub(crate) fn cseq(&self) -> Result<u32, ParseError> {
+        let value = self.header("CSeq").ok_or(ParseError::Missing("CSeq"))?;
+        let mut tokens = value.split_whitespace();
+        let number = tokens.next().and_then(|number| number.parse().ok());
+        match (number, tokens.next()) {
             (Some(number), Some(_)) => Ok(number),
-            _ => Err(Malformed::CSeq(value.to_owned())),
+            _ => Err(ParseError::CSeq(value.to_owned())),
         }
     }
 
-    /// Call-ID; empty only for messages that we are still building.
+    /// The Call-ID, which is empty only while a message is being built.
     pub(crate) fn call_id(&self) -> &str {
         self.header("Call-ID").unwrap_or_default()
     }
 
-    /// The topmost Via, without those that share its line.
+    /// The topmost Via value, without others on the same line.
     pub(crate) fn top_via(&self) -> &str {
         let line = self.header("Via").unwrap_or_default();
         line.split(',').next().unwrap_or(line).trim()
@@ -203,7 +201,7 @@ impl Message {
     }
 }
 
-/// Cuts at the first blank line; the blank line belongs to neither part.
+/// Splits at the first blank line, which belongs to neither half.
 pub(crate) fn split_head(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let find = |end: &[u8]| bytes.windows(end.len()).position(|window| window == end);
     match (find(b"\r\n\r\n"), find(b"\n\n")) {
@@ -214,22 +212,22 @@ pub(crate) fn split_head(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     }
 }
 
-fn start_line(line: &str) -> Result<Start, Malformed> {
-    let malformed = || Malformed::FirstLine(line.chars().take(80).collect());
-    let mut words = line.splitn(3, ' ');
-    match (words.next(), words.next(), words.next()) {
+fn start_line(line: &str) -> Result<StartLine, ParseError> {
+    let malformed = || ParseError::FirstLine(line.chars().take(80).collect());
+    let mut tokens = line.splitn(3, ' ');
+    match (tokens.next(), tokens.next(), tokens.next()) {
         (Some("SIP/2.0"), Some(code), reason) => {
             let code = code.parse().map_err(|_| malformed())?;
-            Ok(Start::Response { code, reason: reason.unwrap_or_default().to_owned() })
+            Ok(StartLine::Response { code, reason: reason.unwrap_or_default().to_owned() })
         }
         (Some(method), Some(uri), Some("SIP/2.0")) if !method.is_empty() && !uri.is_empty() => {
-            Ok(Start::Request { method: method.to_owned(), uri: uri.to_owned() })
+            Ok(StartLine::Request { method: method.to_owned(), uri: uri.to_owned() })
         }
         _ => Err(malformed()),
     }
 }
 
-/// Compact forms (RFC 3261 §7.3.3) spelled out, and one spelling for the names that we copy.
+/// Expands compact forms (RFC 3261 §7.3.3), and normalises the names that we copy.
 fn long_name(name: &str) -> String {
     let long = match name.to_ascii_lowercase().as_str() {
         "v" | "via" => "Via",
@@ -249,7 +247,7 @@ fn long_name(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a failed parse is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     const INVITE: &str = "INVITE sip:13800138000@127.0.0.1:5070 SIP/2.0\r\n\
@@ -267,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn takes_compact_names_folds_bare_line_feeds_and_foreign_bytes() {
+    fn accepts_compact_names_folding_bare_line_feeds_and_non_utf8() {
         let mut bytes = b"BYE sip:a@b SIP/2.0\nv: SIP/2.0/UDP h;branch=z9hG4bKb\nf: \"".to_vec();
         bytes.extend_from_slice(&[0xff, 0xfe]);
         bytes.extend_from_slice(b"\" <sip:1@x>\n ;tag=f\nt: <sip:2@y>;tag=t\ni: c\nCSeq: 2 BYE\n");
@@ -279,32 +277,32 @@ mod tests {
     }
 
     #[test]
-    fn names_what_is_wrong() {
-        let cases: [(&str, Malformed); 5] = [
-            ("INVITE sip:a SIP/2.0\r\nVia: x", Malformed::NoEnd),
-            ("HELLO\r\n\r\n", Malformed::FirstLine("HELLO".into())),
-            ("OPTIONS sip:a SIP/2.0\r\nVia: x\r\n\r\n", Malformed::Missing("From")),
+    fn reports_the_parse_error() {
+        let cases: [(&str, ParseError); 5] = [
+            ("INVITE sip:a SIP/2.0\r\nVia: x", ParseError::NoEnd),
+            ("HELLO\r\n\r\n", ParseError::FirstLine("HELLO".into())),
+            ("OPTIONS sip:a SIP/2.0\r\nVia: x\r\n\r\n", ParseError::Missing("From")),
             (
                 "OPTIONS sip:a SIP/2.0\r\nVia: x\r\nFrom: a\r\nTo: b\r\nCall-ID: c\r\nCSeq: x y\r\n\r\n",
-                Malformed::CSeq("x y".into()),
+                ParseError::CSeq("x y".into()),
             ),
             (
                 "OPTIONS sip:a SIP/2.0\r\nVia: x\r\nFrom: a\r\nTo: b\r\nCall-ID: c\r\nCSeq: 1 OPTIONS\r\nl: 9\r\n\r\nab",
-                Malformed::ShortBody { declared: 9, present: 2 },
+                ParseError::ShortBody { declared: 9, present: 2 },
             ),
         ];
-        for (text, fault) in cases {
-            assert_eq!(Message::parse(text.as_bytes()), Err(fault), "{text:?}");
+        for (text, error) in cases {
+            assert_eq!(Message::parse(text.as_bytes()), Err(error), "{text:?}");
         }
     }
 
     #[test]
-    fn a_reply_copies_what_it_must_and_survives_its_own_parser() {
+    fn a_reply_copies_required_headers_and_round_trips() {
         let request = Message::parse(INVITE.as_bytes()).unwrap();
         let mut reply = Message::reply(&request, 200, "OK", Some("ours"));
         reply.set_body("text/plain", b"hi".to_vec());
         let read = Message::parse(&reply.to_bytes()).unwrap();
-        assert_eq!(read.start, Start::Response { code: 200, reason: "OK".into() });
+        assert_eq!(read.start, StartLine::Response { code: 200, reason: "OK".into() });
         assert_eq!(read.header("To"), Some("<sip:2@y>;tag=ours"));
         assert_eq!(read.header("Record-Route"), Some("<sip:p;lr>"));
         assert_eq!(read.top_via(), request.top_via());

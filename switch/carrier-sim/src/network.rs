@@ -1,45 +1,44 @@
-//! What all calls of the fake network share.
+//! State shared by all calls of the simulator.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use crate::clock::Clock;
-use crate::events::Events;
-use crate::media::{News, Scratch};
+use crate::commands::Behaviour;
+use crate::events::EventLog;
+use crate::media::{MediaEvent, Scratch};
 use crate::options::Options;
-use crate::orders::Behaviour;
 use crate::ports::Ports;
 use crate::registrar::Registrar;
 use crate::sounds::Sounds;
-use crate::wire::{Route, Wire};
+use crate::transport::{Route, SipTransport};
 
-/// Methods that are understood.
+/// The supported methods.
 pub(crate) const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, REGISTER, MESSAGE";
 
-/// The network around the calls.
 pub(crate) struct Network {
     pub(crate) options: Options,
-    pub(crate) wire: Wire,
-    pub(crate) events: Events,
-    /// Where we are reached, for Contact, Via and SDP.
+    pub(crate) transport: SipTransport,
+    pub(crate) events: EventLog,
+    /// Our address in Contact, Via and SDP.
     pub(crate) address: SocketAddr,
     pub(crate) seed: u64,
     pub(crate) ports: Ports,
     pub(crate) scratch: Scratch,
-    /// Empty between calls; kept for its memory.
-    pub(crate) news: Vec<News>,
+    /// Empty between uses; retained for its allocation.
+    pub(crate) media_events: Vec<MediaEvent>,
     pub(crate) sounds: Sounds,
     pub(crate) registrar: Registrar,
     pub(crate) clock: Clock,
-    /// What numbers were told.
+    /// Each number's latest `behave` command.
     pub(crate) behaviours: HashMap<String, Behaviour>,
 }
 
 impl Network {
     pub(crate) fn new(
         options: Options,
-        wire: Wire,
-        (events, clock): (Events, Clock),
+        transport: SipTransport,
+        (events, clock): (EventLog, Clock),
         bound: SocketAddr,
         seed: u64,
     ) -> Self {
@@ -51,12 +50,12 @@ impl Network {
         Self {
             ports: Ports::new(options.rtp.clone()),
             options,
-            wire,
+            transport,
             events,
             address: SocketAddr::new(ip, bound.port()),
             seed,
             scratch: Scratch::default(),
-            news: Vec::new(),
+            media_events: Vec::new(),
             sounds: Sounds::new(),
             registrar: Registrar::default(),
             clock,
@@ -66,8 +65,8 @@ impl Network {
 
     /// The Contact URI of a number that was called over `route`.
     pub(crate) fn contact(&self, user: &str, route: &Route) -> String {
-        let transport = if route.is_reliable() { ";transport=tcp" } else { "" };
+        let transport_param = if route.is_reliable() { ";transport=tcp" } else { "" };
         let at = if user.is_empty() { "" } else { "@" };
-        format!("sip:{user}{at}{}{transport}", self.address)
+        format!("sip:{user}{at}{}{transport_param}", self.address)
     }
 }

@@ -1,4 +1,4 @@
-//! What the command line can ask for.
+//! Command-line options.
 
 use std::net::SocketAddr;
 use std::ops::RangeInclusive;
@@ -19,7 +19,7 @@ pub struct Options {
     #[arg(long, default_value = "40000-49999", value_parser = port_range, value_name = "FIRST-LAST")]
     pub rtp: RangeInclusive<u16>,
 
-    /// Folder for what each call heard, as `<to>-<call-id>.wav` (8 kHz, 16 bits, mono)
+    /// Folder for each call's received audio, as `<to>-<call-id>.wav` (8 kHz, 16 bits, mono)
     #[arg(long, value_name = "DIR")]
     pub record: Option<PathBuf>,
 
@@ -32,15 +32,15 @@ pub struct Options {
     #[arg(long, value_name = "FILE|-")]
     pub events: Option<PathBuf>,
 
-    /// How handsets send their keys
-    #[arg(long, value_enum, default_value_t = Keys::Rfc4733)]
-    pub keys: Keys,
+    /// How handsets send DTMF
+    #[arg(long, value_enum, default_value_t = DtmfMode::Rfc4733)]
+    pub keys: DtmfMode,
 
     /// Milliseconds of ringing before an answer, instead of each number's own (18 keeps its 8 s)
     #[arg(long, value_name = "MS")]
     pub answer_after_ms: Option<u64>,
 
-    /// Press keys so many milliseconds after the answer (and after each key), instead of when the
+    /// Press keys this many milliseconds after the answer (and after each key), instead of when the
     /// prompt has fallen silent
     #[arg(long, value_name = "MS")]
     pub press_after_ms: Option<u64>,
@@ -49,7 +49,7 @@ pub struct Options {
     #[arg(long, default_value_t = 0.0, value_parser = percent, value_name = "PERCENT")]
     pub loss_percent: f32,
 
-    /// Codecs that handsets speak
+    /// Codecs that handsets support
     #[arg(long, value_enum, value_delimiter = ',', default_value = "pcma,pcmu")]
     pub codecs: Vec<Law>,
 
@@ -57,11 +57,11 @@ pub struct Options {
     #[arg(long)]
     pub no_telephone_event: bool,
 
-    /// An answered handset hangs up after so many seconds without RTP
+    /// An answered handset hangs up after this many seconds without RTP
     #[arg(long, default_value_t = 60, value_name = "S")]
     pub media_timeout_s: u64,
 
-    /// User that must prove its password to register; without it everybody may
+    /// User that must authenticate to register; if omitted, any user may register
     #[arg(long, value_name = "USER", requires = "register_password")]
     pub register_user: Option<String>,
 
@@ -69,42 +69,42 @@ pub struct Options {
     #[arg(long, value_name = "PASSWORD", requires = "register_user")]
     pub register_password: Option<String>,
 
-    /// Shortest registration that is taken, seconds; shorter ones get 423
+    /// Shortest registration accepted, in seconds; shorter ones get 423
     #[arg(long = "min-expires", default_value_t = 60, value_name = "S")]
     pub min_expires_s: u32,
 
-    /// What becomes of OPTIONS
-    #[arg(long = "options", value_enum, default_value_t = Mood::Answer)]
-    pub to_options: Mood,
+    /// How to respond to OPTIONS
+    #[arg(long = "options", value_enum, default_value_t = ResponseMode::Answer)]
+    pub to_options: ResponseMode,
 
-    /// What becomes of INVITEs, whatever the number
-    #[arg(long = "invites", value_enum, default_value_t = Mood::Answer)]
-    pub to_invites: Mood,
+    /// How to respond to INVITEs, for every number
+    #[arg(long = "invites", value_enum, default_value_t = ResponseMode::Answer)]
+    pub to_invites: ResponseMode,
 
-    /// Makes tags, streams and losses repeatable
+    /// Seed that makes tags, streams and losses reproducible
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
 }
 
-/// How the network treats requests of a kind.
+/// How the simulator responds to one kind of request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Mood {
-    /// As it should
+pub enum ResponseMode {
+    /// Respond normally
     Answer,
-    /// It never replies
+    /// Never respond
     Silent,
-    /// With 503
+    /// Respond with 503
     Refuse,
 }
 
-/// How a pressed key travels.
+/// How DTMF is sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Keys {
-    /// telephone-event packets (RFC 4733), in-band where the offer has none
+pub enum DtmfMode {
+    /// telephone-event packets (RFC 4733), or in-band if the offer lacks them
     Rfc4733,
     /// SIP INFO with application/dtmf-relay
     Info,
-    /// The tones themselves (ITU-T Q.23)
+    /// In-band tones (ITU-T Q.23)
     Inband,
 }
 
@@ -132,16 +132,16 @@ mod tests {
     #[test]
     fn port_ranges() {
         assert_eq!(port_range("40000-49999"), Ok(40000..=49999));
-        for wrong in ["", "40000", "0-10", "50-40", "1-70000", "a-b"] {
-            assert!(port_range(wrong).is_err(), "{wrong:?}");
+        for invalid in ["", "40000", "0-10", "50-40", "1-70000", "a-b"] {
+            assert!(port_range(invalid).is_err(), "{invalid:?}");
         }
     }
 
     #[test]
     fn percents() {
         assert_eq!(percent("5"), Ok(5.0));
-        for wrong in ["-1", "101", "NaN", "x"] {
-            assert!(percent(wrong).is_err(), "{wrong:?}");
+        for invalid in ["-1", "101", "NaN", "x"] {
+            assert!(percent(invalid).is_err(), "{invalid:?}");
         }
     }
 }

@@ -1,10 +1,10 @@
-//! Ports for RTP.
+//! RTP port allocation.
 
 use std::io;
 use std::net::{IpAddr, UdpSocket};
 use std::ops::RangeInclusive;
 
-/// Hands out RTP ports in turn, so that a port rests as long as possible before its next call.
+/// Allocates RTP ports round-robin, so that each is reused as late as possible.
 #[derive(Debug)]
 pub(crate) struct Ports {
     range: RangeInclusive<u16>,
@@ -42,12 +42,12 @@ impl Ports {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a failed bind is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     #[test]
-    fn even_ports_in_turn_until_none_is_left() {
-        // An address of this test's own: every port of it is free.
+    fn allocates_even_ports_until_exhausted() {
+        // Only this test uses this address, so all its ports are free.
         let ip = IpAddr::from([127, 77, 1, 3]);
         let mut ports = Ports::new(30_001..=30_005);
         let port = |socket: &UdpSocket| socket.local_addr().unwrap().port();

@@ -1,6 +1,6 @@
-//! The carrier's registrar (RFC 3261 §10.3): takes customers' switches, with a digest challenge
-//! where a user is configured, and tells of each try. Bindings are kept until they run out; nothing
-//! is called through them yet.
+//! The carrier's registrar (RFC 3261 §10.3). It registers customers' switches, with a digest
+//! challenge if a user is configured, and logs each attempt. Bindings are stored until they expire,
+//! but no calls are routed to them.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -8,53 +8,55 @@ use std::time::{Duration, Instant};
 use md5::{Digest as _, Md5};
 
 use crate::address;
-use crate::events::What;
+use crate::events::Event;
 use crate::message::Message;
 use crate::options::Options;
 
 const REALM: &str = "carrier-sim";
-/// Where a REGISTER says nothing (RFC 3261 §10.2.1.1).
-const USUAL_EXPIRES_S: u32 = 3_600;
-/// Bindings that are kept; beyond it a new one is refused with 503.
-const MOST_BINDINGS: usize = 10_000;
+/// Used when a REGISTER gives no expiry (RFC 3261 §10.2.1.1).
+const DEFAULT_EXPIRES_S: u32 = 3_600;
+/// A new binding beyond this limit is refused with 503.
+const MAX_BINDINGS: usize = 10_000;
 
-/// Who has registered.
 #[derive(Debug, Default)]
 pub(crate) struct Registrar {
-    /// Until when, by user and contact.
+    /// Expiry times, by user and contact.
     bindings: HashMap<(String, String), Instant>,
     nonces: u64,
 }
 
 impl Registrar {
-    /// Answers a REGISTER; `seed` makes nonces repeatable.
-    pub(crate) fn answer(
+    /// Returns the response to a REGISTER and its event. `seed` makes nonces reproducible.
+    pub(crate) fn on_register(
         &mut self,
         options: &Options,
         seed: u64,
         now: Instant,
         request: &Message,
-    ) -> (Message, What) {
+    ) -> (Message, Event) {
         let user = address::user(address::uri(request.header("To").unwrap_or_default())).to_owned();
         let refuse = |code, reason: &str| {
-            let what = What::RegisterRefused { user: user.clone(), code };
-            (Message::reply(request, code, reason, Some("none")), what)
+            let event = Event::RegisterRefused { user: user.clone(), code };
+            (Message::reply(request, code, reason, Some("none")), event)
         };
         if let Some((username, password)) =
             options.register_user.as_ref().zip(options.register_password.as_ref())
         {
-            match request.header("Authorization").map(|header| proves(header, username, password)) {
+            match request
+                .header("Authorization")
+                .map(|header| verify_digest(header, username, password))
+            {
                 Some(true) => {}
                 Some(false) => return refuse(403, "Forbidden"),
                 None => {
                     self.nonces += 1;
                     let nonce = hex(&Md5::digest(format!("{seed}:{}", self.nonces)));
-                    let (mut reply, what) = refuse(401, "Unauthorized");
+                    let (mut reply, event) = refuse(401, "Unauthorized");
                     let challenge = format!(
                         "Digest realm=\"{REALM}\", nonce=\"{nonce}\", algorithm=MD5, qop=\"auth\""
                     );
                     reply.push("WWW-Authenticate", &challenge);
-                    return (reply, what);
+                    return (reply, event);
                 }
             }
         }
@@ -62,15 +64,18 @@ impl Registrar {
         let contact = request.header("Contact").unwrap_or_default();
         let expires_s = expires_s(request, contact);
         if (1..options.min_expires_s).contains(&expires_s) {
-            let (mut reply, what) = refuse(423, "Interval Too Brief");
+            let (mut reply, event) = refuse(423, "Interval Too Brief");
             reply.push("Min-Expires", &options.min_expires_s.to_string());
-            return (reply, what);
+            return (reply, event);
         }
         if expires_s == 0 {
-            self.bindings.retain(|(of, _), _| *of != user);
-            return (Message::reply(request, 200, "OK", Some("none")), What::Unregistered { user });
+            self.bindings.retain(|(owner, _), _| *owner != user);
+            return (
+                Message::reply(request, 200, "OK", Some("none")),
+                Event::Unregistered { user },
+            );
         }
-        if self.bindings.len() >= MOST_BINDINGS {
+        if self.bindings.len() >= MAX_BINDINGS {
             return refuse(503, "Service Unavailable");
         }
         let uri = address::uri(contact).to_owned();
@@ -80,20 +85,20 @@ impl Registrar {
         reply.push("Contact", &format!("<{uri}>;expires={expires_s}"));
         reply.push("Expires", &expires_s.to_string());
         let registrations = self.bindings.len();
-        (reply, What::Registered { user, contact: uri, expires_s, registrations })
+        (reply, Event::Registered { user, contact: uri, expires_s, registrations })
     }
 }
 
-/// The Contact's own `expires` comes before the header (RFC 3261 §10.2.1.1).
+/// The Contact's `expires` parameter takes precedence over the header (RFC 3261 §10.2.1.1).
 fn expires_s(request: &Message, contact: &str) -> u32 {
     let parameters = contact.rsplit('>').next().unwrap_or_default();
-    let own = address::parameter(parameters, "expires");
-    let text = own.or_else(|| request.header("Expires"));
-    text.and_then(|text| text.parse().ok()).unwrap_or(USUAL_EXPIRES_S)
+    let from_contact = address::parameter(parameters, "expires");
+    let text = from_contact.or_else(|| request.header("Expires"));
+    text.and_then(|text| text.parse().ok()).unwrap_or(DEFAULT_EXPIRES_S)
 }
 
-/// Whether the credentials prove the password (RFC 2617 §3.2.2), for whatever nonce.
-fn proves(header: &str, username: &str, password: &str) -> bool {
+/// Verifies digest credentials (RFC 2617 §3.2.2), accepting any nonce.
+fn verify_digest(header: &str, username: &str, password: &str) -> bool {
     let field = |name: &str| digest_field(header, name).unwrap_or_default();
     let ha1 = hex(&Md5::digest(format!("{username}:{REALM}:{password}")));
     let ha2 = hex(&Md5::digest(format!("REGISTER:{}", field("uri"))));
@@ -107,8 +112,8 @@ fn proves(header: &str, username: &str, password: &str) -> bool {
 
 fn digest_field(header: &str, name: &str) -> Option<String> {
     let fields = header.trim().strip_prefix("Digest")?;
-    fields.split(',').find_map(|part| {
-        let (found, value) = part.split_once('=')?;
+    fields.split(',').find_map(|pair| {
+        let (found, value) = pair.split_once('=')?;
         found.trim().eq_ignore_ascii_case(name).then(|| value.trim().trim_matches('"').to_owned())
     })
 }
@@ -119,7 +124,7 @@ fn hex(bytes: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a failed parse is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use clap::Parser;
 
     use super::*;
@@ -134,17 +139,17 @@ mod tests {
         Cli::parse_from(["sim"].iter().chain(arguments)).options
     }
 
-    fn register(contact: &str, more: &str) -> Message {
+    fn register(contact: &str, headers: &str) -> Message {
         let text = format!(
             "REGISTER sip:x SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=z9hG4bKa\r\nFrom: <sip:line@x>;tag=f\r\n\
-             To: <sip:line@x>\r\nCall-ID: c\r\nCSeq: 1 REGISTER\r\nContact: {contact}\r\n{more}\r\n"
+             To: <sip:line@x>\r\nCall-ID: c\r\nCSeq: 1 REGISTER\r\nContact: {contact}\r\n{headers}\r\n"
         );
         Message::parse(text.as_bytes()).unwrap()
     }
 
     #[test]
     fn intervals() {
-        let usual = options(&[]);
+        let defaults = options(&[]);
         let cases = [
             ("<sip:line@h>", "", 200, 3_600),
             ("<sip:line@h>", "Expires: 120\r\n", 200, 120),
@@ -152,15 +157,16 @@ mod tests {
             ("<sip:line@h>", "Expires: 59\r\n", 423, 0),
             ("*", "Expires: 0\r\n", 200, 0),
         ];
-        for (contact, more, code, expires_s) in cases {
+        for (contact, headers, code, expires_s) in cases {
             let mut registrar = Registrar::default();
             let now = Instant::now();
-            let (reply, what) = registrar.answer(&usual, 1, now, &register(contact, more));
-            assert_eq!(reply.code(), code, "{contact} {more}");
-            match what {
-                What::Registered { expires_s: found, .. } => assert_eq!(found, expires_s),
-                What::Unregistered { user } => assert_eq!((user.as_str(), expires_s), ("line", 0)),
-                What::RegisterRefused { code: found, .. } => {
+            let (reply, event) =
+                registrar.on_register(&defaults, 1, now, &register(contact, headers));
+            assert_eq!(reply.code(), code, "{contact} {headers}");
+            match event {
+                Event::Registered { expires_s: found, .. } => assert_eq!(found, expires_s),
+                Event::Unregistered { user } => assert_eq!((user.as_str(), expires_s), ("line", 0)),
+                Event::RegisterRefused { code: found, .. } => {
                     assert_eq!(found, code);
                     assert_eq!(reply.header("Min-Expires"), Some("60"));
                 }
@@ -170,13 +176,13 @@ mod tests {
     }
 
     #[test]
-    fn a_password_is_asked_for_and_proven() {
+    fn challenges_and_verifies_the_password() {
         let guarded = options(&["--register-user", "line", "--register-password", "secret"]);
         let (mut registrar, now) = (Registrar::default(), Instant::now());
-        let (reply, _) = registrar.answer(&guarded, 1, now, &register("<sip:line@h>", ""));
+        let (reply, _) = registrar.on_register(&guarded, 1, now, &register("<sip:line@h>", ""));
         let challenge = reply.header("WWW-Authenticate").unwrap().to_owned();
         let nonce = digest_field(&challenge, "nonce").unwrap();
-        let with = |password: &str| {
+        let authorization = |password: &str| {
             let ha1 = hex(&Md5::digest(format!("line:{REALM}:{password}")));
             let ha2 = hex(&Md5::digest("REGISTER:sip:x"));
             let response = hex(&Md5::digest(format!("{ha1}:{nonce}:00000001:abc:auth:{ha2}")));
@@ -186,8 +192,8 @@ mod tests {
             )
         };
         for (password, code) in [("secret", 200), ("wrong", 403)] {
-            let request = register("<sip:line@h>", &with(password));
-            let (reply, _) = registrar.answer(&guarded, 1, now, &request);
+            let request = register("<sip:line@h>", &authorization(password));
+            let (reply, _) = registrar.on_register(&guarded, 1, now, &request);
             assert_eq!(reply.code(), code, "{password}");
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::mouth;
+use crate::audio_sender;
 
 const MAX_STEPS: usize = 256;
 const PAUSE_MS: u64 = 1_000;
@@ -11,21 +11,21 @@ const KEY_INTERVAL_MS: u64 = 250;
 
 /// The keys and pauses that a handset has yet to play.
 #[derive(Debug, Default)]
-pub(crate) struct Script {
+pub(crate) struct DtmfScript {
     steps: VecDeque<char>,
     due_ms: u64,
 }
 
-impl Script {
+impl DtmfScript {
     pub(crate) fn validate(keys: &str) -> Result<(), String> {
-        match keys.chars().find(|&key| key != ',' && mouth::event_of(key).is_none()) {
+        match keys.chars().find(|&key| key != ',' && audio_sender::event_code(key).is_none()) {
             Some(key) => Err(format!("keys: {key:?} is not 0-9, *, #, A-D or a comma")),
             None if keys.len() > MAX_STEPS => Err(format!("keys: over {MAX_STEPS} characters")),
             None => Ok(()),
         }
     }
 
-    pub(crate) fn has_room_for(&self, keys: &str) -> bool {
+    pub(crate) fn has_capacity_for(&self, keys: &str) -> bool {
         self.steps.len() + keys.len() <= MAX_STEPS
     }
 

@@ -5,19 +5,19 @@ use std::net::{IpAddr, SocketAddr};
 
 use crate::g711::Law;
 
-/// What the handset speaks and hears.
+/// The negotiated media parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Agreed {
+pub(crate) struct MediaParams {
     pub(crate) law: Law,
-    /// Payload type of telephone-event, if both sides speak it.
-    pub(crate) key_payload_type: Option<u8>,
-    /// Where to send; `None` if the peer wants nothing (address 0.0.0.0 or port 0).
+    /// The telephone-event payload type, if both sides support it.
+    pub(crate) dtmf_payload_type: Option<u8>,
+    /// The destination; `None` if the peer wants no media (address 0.0.0.0 or port 0).
     pub(crate) remote: Option<SocketAddr>,
     /// The direction that we answer with.
     pub(crate) direction: Direction,
-    /// Each m-line of the offer as `media port-count proto`, and which of them is taken.
+    /// Each m-line of the offer, as `media port-count proto`.
     lines: Vec<String>,
-    taken: usize,
+    audio_index: usize,
     payload_type: u8,
 }
 
@@ -48,8 +48,8 @@ impl Direction {
         matches!(self, Self::SendReceive | Self::ReceiveOnly)
     }
 
-    /// From the offerer's word to ours (RFC 3264 §6.1).
-    fn answering(attribute: &str) -> Option<Self> {
+    /// Maps the offer's direction attribute to our direction (RFC 3264 §6.1).
+    fn answer_to(attribute: &str) -> Option<Self> {
         match attribute {
             "sendrecv" => Some(Self::SendReceive),
             "sendonly" => Some(Self::ReceiveOnly),
@@ -60,15 +60,15 @@ impl Direction {
     }
 }
 
-/// Why an offer cannot be met: 488.
+/// The reason for refusing an offer with 488.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Unacceptable {
+pub(crate) enum NegotiationError {
     #[error("no SDP offer in the INVITE")]
     EmptyOffer,
     #[error("no audio stream over RTP/AVP in the offer")]
     NoAudio,
     #[error("no codec in common: offered payload types {0}")]
-    ForeignCodecs(String),
+    NoCommonCodec(String),
     #[error("no IP address for the audio stream (c= line)")]
     NoAddress,
 }
@@ -78,8 +78,12 @@ struct Section<'a> {
     lines: Vec<&'a str>,
 }
 
-/// Chooses the offer's first codec that we speak.
-pub(crate) fn agree(offer: &[u8], laws: &[Law], take_keys: bool) -> Result<Agreed, Unacceptable> {
+/// Chooses the offer's first codec that we support.
+pub(crate) fn negotiate(
+    offer: &[u8],
+    laws: &[Law],
+    accept_dtmf: bool,
+) -> Result<MediaParams, NegotiationError> {
     let offer = String::from_utf8_lossy(offer);
     let (mut session, mut sections) = (Vec::new(), Vec::<Section>::new());
     for line in offer.lines().map(str::trim) {
@@ -92,55 +96,57 @@ pub(crate) fn agree(offer: &[u8], laws: &[Law], take_keys: bool) -> Result<Agree
         }
     }
     if session.is_empty() && sections.is_empty() {
-        return Err(Unacceptable::EmptyOffer);
+        return Err(NegotiationError::EmptyOffer);
     }
-    let taken = sections.iter().position(is_audio).ok_or(Unacceptable::NoAudio)?;
-    let section = &sections[taken];
-    let mut words = section.media.split_whitespace().skip(1);
-    let port: u16 = words.next().and_then(|port| port.split('/').next()?.parse().ok()).unwrap_or(0);
-    let offered: Vec<u8> = words.skip(1).filter_map(|word| word.parse().ok()).collect();
+    let audio_index = sections.iter().position(is_audio).ok_or(NegotiationError::NoAudio)?;
+    let section = &sections[audio_index];
+    let mut tokens = section.media.split_whitespace().skip(1);
+    let port: u16 =
+        tokens.next().and_then(|port| port.split('/').next()?.parse().ok()).unwrap_or(0);
+    let offered: Vec<u8> = tokens.skip(1).filter_map(|token| token.parse().ok()).collect();
     let (payload_type, law) = offered
         .iter()
         .find_map(|&number| {
             Some((number, law_of(number, section)?)).filter(|(_, law)| laws.contains(law))
         })
-        .ok_or_else(|| Unacceptable::ForeignCodecs(section.media.to_owned()))?;
-    let key_payload_type = offered.iter().copied().find(|&number| {
-        take_keys
+        .ok_or_else(|| NegotiationError::NoCommonCodec(section.media.to_owned()))?;
+    let dtmf_payload_type = offered.iter().copied().find(|&number| {
+        accept_dtmf
             && encoding(number, section)
                 .is_some_and(|name| name.eq_ignore_ascii_case("telephone-event/8000"))
     });
     let ip =
-        address(&section.lines).or_else(|| address(&session)).ok_or(Unacceptable::NoAddress)?;
+        address(&section.lines).or_else(|| address(&session)).ok_or(NegotiationError::NoAddress)?;
     let direction = |lines: &[&str]| {
-        lines.iter().find_map(|line| Direction::answering(line.strip_prefix("a=")?))
+        lines.iter().find_map(|line| Direction::answer_to(line.strip_prefix("a=")?))
     };
-    Ok(Agreed {
+    Ok(MediaParams {
         law,
-        key_payload_type,
+        dtmf_payload_type,
         remote: (port != 0 && !ip.is_unspecified()).then_some(SocketAddr::new(ip, port)),
         direction: direction(&section.lines)
             .or_else(|| direction(&session))
             .unwrap_or(Direction::SendReceive),
         lines: sections.iter().map(|section| section.media.to_owned()).collect(),
-        taken,
+        audio_index,
         payload_type,
     })
 }
 
-impl Agreed {
+impl MediaParams {
     /// The payload type of the audio, as offered.
     pub(crate) const fn payload_type(&self) -> u8 {
         self.payload_type
     }
 
-    /// The answer, with our `local` address and a session `version` that rises with each answer.
+    /// Builds the answer, with our `local` address and a session `version` that increases with each
+    /// answer.
     pub(crate) fn answer(&self, local: SocketAddr, version: u32) -> Vec<u8> {
         let (mut text, port) = (session(local, version), local.port());
         for (at, line) in self.lines.iter().enumerate() {
             // Writing to a String cannot fail.
-            let _ = if at == self.taken {
-                self.taken_line(&mut text, port)
+            let _ = if at == self.audio_index {
+                self.accepted_line(&mut text, port)
             } else {
                 refused_line(&mut text, line)
             };
@@ -148,16 +154,16 @@ impl Agreed {
         text.into_bytes()
     }
 
-    fn taken_line(&self, text: &mut String, port: u16) -> std::fmt::Result {
+    fn accepted_line(&self, text: &mut String, port: u16) -> std::fmt::Result {
         let codecs = [(self.payload_type, self.law)];
-        audio_lines(text, port, &codecs, self.key_payload_type, self.direction)
+        audio_lines(text, port, &codecs, self.dtmf_payload_type, self.direction)
     }
 }
 
-/// The offer of a call that we place.
-pub(crate) fn offer(local: SocketAddr, laws: &[Law], with_keys: bool) -> Vec<u8> {
+/// Builds the offer for a call that we place.
+pub(crate) fn offer(local: SocketAddr, laws: &[Law], with_dtmf: bool) -> Vec<u8> {
     let codecs: Vec<_> = laws.iter().map(|&law| (law.payload_type(), law)).collect();
-    let (mut text, keys) = (session(local, 1), with_keys.then_some(101));
+    let (mut text, keys) = (session(local, 1), with_dtmf.then_some(101));
     // Writing to a String cannot fail.
     let _ = audio_lines(&mut text, local.port(), &codecs, keys, Direction::SendReceive);
     text.into_bytes()
@@ -192,17 +198,17 @@ fn audio_lines(
     write!(text, "a=ptime:20\r\na={}\r\n", direction.name())
 }
 
-/// A stream is refused by port 0 and the rest of its line (RFC 3264 §6).
+/// Refuses a stream by repeating its m-line with port 0 (RFC 3264 §6).
 fn refused_line(text: &mut String, line: &str) -> std::fmt::Result {
-    let mut words = line.split_whitespace();
-    let media = words.next().unwrap_or("audio");
-    let rest: Vec<&str> = words.skip(1).collect();
+    let mut tokens = line.split_whitespace();
+    let media = tokens.next().unwrap_or("audio");
+    let rest: Vec<&str> = tokens.skip(1).collect();
     write!(text, "m={media} 0 {}\r\n", rest.join(" "))
 }
 
 fn is_audio(section: &Section) -> bool {
-    let words: Vec<&str> = section.media.split_whitespace().collect();
-    matches!(words[..], ["audio", _, "RTP/AVP", ..])
+    let tokens: Vec<&str> = section.media.split_whitespace().collect();
+    matches!(tokens[..], ["audio", _, "RTP/AVP", ..])
 }
 
 /// The `name/rate` that an rtpmap gives a payload type, without a channel count.
@@ -232,18 +238,18 @@ fn address(lines: &[&str]) -> Option<IpAddr> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a refused offer is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     const BOTH: [Law; 2] = [Law::Pcma, Law::Pcmu];
     const HEAD: &str = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n";
 
-    fn agreed(media: &str) -> Result<Agreed, Unacceptable> {
-        agree(format!("{HEAD}{media}").as_bytes(), &BOTH, true)
+    fn negotiate_media(media: &str) -> Result<MediaParams, NegotiationError> {
+        negotiate(format!("{HEAD}{media}").as_bytes(), &BOTH, true)
     }
 
     #[test]
-    fn takes_the_first_codec_it_speaks() {
+    fn chooses_the_first_supported_codec() {
         let cases = [
             ("m=audio 4000 RTP/AVP 0 8\r\n", Law::Pcmu, None),
             (
@@ -263,41 +269,44 @@ mod tests {
             ),
         ];
         for (media, law, keys) in cases {
-            let agreed = agreed(media).unwrap();
-            assert_eq!((agreed.law, agreed.key_payload_type), (law, keys), "{media}");
-            assert_eq!(agreed.remote, Some("127.0.0.1:4000".parse().unwrap()));
+            let params = negotiate_media(media).unwrap();
+            assert_eq!((params.law, params.dtmf_payload_type), (law, keys), "{media}");
+            assert_eq!(params.remote, Some("127.0.0.1:4000".parse().unwrap()));
         }
         let only_u =
-            agree(format!("{HEAD}m=audio 4 RTP/AVP 8 0\r\n").as_bytes(), &[Law::Pcmu], true);
+            negotiate(format!("{HEAD}m=audio 4 RTP/AVP 8 0\r\n").as_bytes(), &[Law::Pcmu], true);
         assert_eq!(only_u.unwrap().law, Law::Pcmu);
-        let no_keys = agree(
+        let no_keys = negotiate(
             format!("{HEAD}m=audio 4 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000\r\n")
                 .as_bytes(),
             &BOTH,
             false,
         );
-        assert_eq!(no_keys.unwrap().key_payload_type, None);
+        assert_eq!(no_keys.unwrap().dtmf_payload_type, None);
     }
 
     #[test]
-    fn says_why_not() {
+    fn reports_why_an_offer_is_unacceptable() {
         let cases = [
-            ("m=audio 4 RTP/SAVP 8\r\n", Unacceptable::NoAudio),
-            ("m=video 4 RTP/AVP 8\r\n", Unacceptable::NoAudio),
-            ("m=audio 4 RTP/AVP 18\r\n", Unacceptable::ForeignCodecs("audio 4 RTP/AVP 18".into())),
+            ("m=audio 4 RTP/SAVP 8\r\n", NegotiationError::NoAudio),
+            ("m=video 4 RTP/AVP 8\r\n", NegotiationError::NoAudio),
+            (
+                "m=audio 4 RTP/AVP 18\r\n",
+                NegotiationError::NoCommonCodec("audio 4 RTP/AVP 18".into()),
+            ),
         ];
-        for (media, fault) in cases {
-            assert_eq!(agreed(media), Err(fault));
+        for (media, error) in cases {
+            assert_eq!(negotiate_media(media), Err(error));
         }
-        assert_eq!(agree(b"", &BOTH, true), Err(Unacceptable::EmptyOffer));
+        assert_eq!(negotiate(b"", &BOTH, true), Err(NegotiationError::EmptyOffer));
         assert_eq!(
-            agree(b"v=0\r\nm=audio 4 RTP/AVP 8\r\n", &BOTH, true),
-            Err(Unacceptable::NoAddress)
+            negotiate(b"v=0\r\nm=audio 4 RTP/AVP 8\r\n", &BOTH, true),
+            Err(NegotiationError::NoAddress)
         );
     }
 
     #[test]
-    fn turns_directions_round() {
+    fn reverses_directions() {
         let cases = [
             ("", "sendrecv"),
             ("a=sendonly", "recvonly"),
@@ -305,11 +314,11 @@ mod tests {
             ("a=inactive", "inactive"),
         ];
         for (offered, answered) in cases {
-            let agreed = agreed(&format!("m=audio 4 RTP/AVP 8\r\n{offered}\r\n")).unwrap();
-            assert_eq!(agreed.direction.name(), answered);
+            let params = negotiate_media(&format!("m=audio 4 RTP/AVP 8\r\n{offered}\r\n")).unwrap();
+            assert_eq!(params.direction.name(), answered);
         }
         assert_eq!(
-            agreed("c=IN IP4 0.0.0.0\r\nm=audio 4 RTP/AVP 8\r\nc=IN IP4 0.0.0.0\r\n")
+            negotiate_media("c=IN IP4 0.0.0.0\r\nm=audio 4 RTP/AVP 8\r\nc=IN IP4 0.0.0.0\r\n")
                 .unwrap()
                 .remote,
             None
@@ -318,9 +327,9 @@ mod tests {
 
     #[test]
     fn answers_every_line_of_the_offer() {
-        let agreed = agreed("m=video 6 RTP/AVP 99\r\nm=audio 4 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000\r\n").unwrap();
+        let params = negotiate_media("m=video 6 RTP/AVP 99\r\nm=audio 4 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000\r\n").unwrap();
         let answer =
-            String::from_utf8(agreed.answer("127.0.0.1:40000".parse().unwrap(), 2)).unwrap();
+            String::from_utf8(params.answer("127.0.0.1:40000".parse().unwrap(), 2)).unwrap();
         assert_eq!(
             answer,
             "v=0\r\no=carrier 40000 2 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\

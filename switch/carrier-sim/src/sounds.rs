@@ -1,12 +1,12 @@
-//! Every sound that the fake network makes, computed once and encoded in both laws.
+//! The simulator's sounds, computed once and encoded in both laws.
 
 use std::f32::consts::TAU;
 use std::sync::Arc;
 
-use crate::dice::Dice;
 use crate::g711::{Law, RATE_HZ};
+use crate::rng::Rng;
 
-/// Milliseconds that a key is held down.
+/// The duration of a key press.
 pub(crate) const KEY_MS: u32 = 100;
 
 /// Audio that is ready to be sent.
@@ -30,16 +30,15 @@ impl Sound {
     }
 }
 
-/// The network's repertoire.
 #[derive(Debug)]
 pub(crate) struct Sounds {
-    /// A quiet room, to be repeated.
-    pub(crate) room: Sound,
-    /// Ringback as in China: 450 Hz, 1 s on, 4 s off; to be repeated.
+    /// Quiet background noise, to be looped.
+    pub(crate) background: Sound,
+    /// Chinese ringback: 450 Hz, 1 s on, 4 s off; to be looped.
     pub(crate) ringback: Sound,
-    /// Somebody says hello.
+    /// A person's hello.
     pub(crate) hello: Sound,
-    /// A machine's announcement and its beep.
+    /// An answering machine's greeting and beep.
     pub(crate) greeting: Sound,
 }
 
@@ -54,7 +53,7 @@ impl Sounds {
         greeting.extend(silence(400));
         greeting.extend(tone(&[1_000.0], 500, 9_000.0));
         Self {
-            room: Sound::new(&room(1_000)),
+            background: Sound::new(&background_noise(1_000)),
             ringback: Sound::new(&ringback),
             hello: Sound::new(&hello),
             greeting: Sound::new(&greeting),
@@ -64,7 +63,7 @@ impl Sounds {
 
 /// The two tones of a key (ITU-T Q.23), with the pause that must follow (Q.24); `None` if there is
 /// no such key.
-pub(crate) fn key(key: char) -> Option<Sound> {
+pub(crate) fn dtmf_tone(key: char) -> Option<Sound> {
     const ROWS: [f32; 4] = [697.0, 770.0, 852.0, 941.0];
     const COLUMNS: [f32; 4] = [1209.0, 1336.0, 1477.0, 1633.0];
     let at = "123A456B789C*0#D".find(key.to_ascii_uppercase())?;
@@ -73,17 +72,17 @@ pub(crate) fn key(key: char) -> Option<Sound> {
     Some(Sound::new(&samples))
 }
 
-fn samples_of(ms: u32) -> usize {
+fn sample_count(ms: u32) -> usize {
     (ms * RATE_HZ / 1_000) as usize
 }
 
 fn silence(ms: u32) -> Vec<f32> {
-    vec![0.0; samples_of(ms)]
+    vec![0.0; sample_count(ms)]
 }
 
-/// Sines of equal strength, faded in and out over 4 ms against clicks.
+/// Generates sines of equal amplitude, faded in and out over 4 ms to avoid clicks.
 fn tone(frequencies_hz: &[f32], ms: u32, amplitude: f32) -> Vec<f32> {
-    let (length, fade) = (samples_of(ms), samples_of(4));
+    let (length, fade) = (sample_count(ms), sample_count(4));
     (0..length)
         .map(|at| {
             let edge = (at.min(length - 1 - at) as f32 / fade as f32).min(1.0);
@@ -94,10 +93,10 @@ fn tone(frequencies_hz: &[f32], ms: u32, amplitude: f32) -> Vec<f32> {
         .collect()
 }
 
-/// Not words, but what a detector takes for a voice: a buzz of 130 Hz through a moving formant, in
+/// Generates a sound that a detector takes for speech: a 130 Hz buzz through a moving formant, in
 /// syllables of 250 ms.
 fn voice(ms: u32) -> Vec<f32> {
-    (0..samples_of(ms))
+    (0..sample_count(ms))
         .map(|at| {
             let seconds = at as f32 / RATE_HZ as f32;
             let formant_hz = 600.0 + 250.0 * (TAU * 1.7 * seconds).sin();
@@ -115,14 +114,14 @@ fn voice(ms: u32) -> Vec<f32> {
 }
 
 /// Noise at about −68 dB of full scale.
-fn room(ms: u32) -> Vec<f32> {
-    let mut dice = Dice::new(0, "room");
-    (0..samples_of(ms)).map(|_| f32::from(dice.next_u16() % 49) - 24.0).collect()
+fn background_noise(ms: u32) -> Vec<f32> {
+    let mut rng = Rng::new(0, "room");
+    (0..sample_count(ms)).map(|_| f32::from(rng.next_u16() % 49) - 24.0).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a missing sound is a failed test")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
     /// Power of one frequency, by Goertzel's recurrence.
@@ -149,7 +148,7 @@ mod tests {
             ('d', [941.0, 1633.0]),
         ] {
             for law in [Law::Pcma, Law::Pcmu] {
-                let samples = decoded(&key(pressed).unwrap(), law);
+                let samples = decoded(&dtmf_tone(pressed).unwrap(), law);
                 let mut strongest = all;
                 strongest.sort_by(|a, b| {
                     power(&samples[..800], *b).total_cmp(&power(&samples[..800], *a))
@@ -162,7 +161,7 @@ mod tests {
                 );
             }
         }
-        assert!(key('x').is_none());
+        assert!(dtmf_tone('x').is_none());
     }
 
     #[test]
@@ -174,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn voices_are_loud_and_the_room_is_not() {
+    fn voices_are_loud_and_the_background_is_quiet() {
         let sounds = Sounds::new();
         let peak = |sound: &Sound| {
             decoded(sound, Law::Pcmu).iter().map(|s| s.unsigned_abs()).max().unwrap()
@@ -185,6 +184,6 @@ mod tests {
             peak(&sounds.hello)
         );
         assert!(peak(&sounds.greeting) > 4_000);
-        assert!(peak(&sounds.room) < 40);
+        assert!(peak(&sounds.background) < 40);
     }
 }

@@ -1,24 +1,23 @@
-//! How evenly packets came in: a histogram of the time between packets that follow one another.
+//! A histogram of the time between the arrivals of consecutive packets.
 
 use serde::Serialize;
 
 /// Width of a bin.
 const BIN_US: u64 = 100;
-/// Longer gaps share the last bin; the longest is kept exactly.
+/// Longer gaps share the last bin. The maximum is stored exactly.
 const BINS: usize = 2_000;
 
-/// Gaps of one call.
 #[derive(Debug)]
-pub(crate) struct Spacing {
+pub(crate) struct SpacingHistogram {
     bins: Box<[u32]>,
     gaps: u32,
     even: u32,
-    longest_us: u64,
+    max_gap_us: u64,
 }
 
 /// The summary that the `ended` event carries.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
-pub(crate) struct Evenness {
+pub(crate) struct SpacingStats {
     /// Median gap, milliseconds.
     pub(crate) spacing_p50_ms: f64,
     /// 99th percentile.
@@ -29,27 +28,27 @@ pub(crate) struct Evenness {
     pub(crate) share_20ms: f64,
 }
 
-impl Default for Spacing {
+impl Default for SpacingHistogram {
     fn default() -> Self {
-        Self { bins: vec![0; BINS].into(), gaps: 0, even: 0, longest_us: 0 }
+        Self { bins: vec![0; BINS].into(), gaps: 0, even: 0, max_gap_us: 0 }
     }
 }
 
-impl Spacing {
+impl SpacingHistogram {
     pub(crate) fn add(&mut self, gap_us: u64) {
         let bin = usize::try_from(gap_us / BIN_US).unwrap_or(BINS).min(BINS - 1);
         self.bins[bin] = self.bins[bin].saturating_add(1);
         self.gaps += 1;
         self.even += u32::from((18_000..=22_000).contains(&gap_us));
-        self.longest_us = self.longest_us.max(gap_us);
+        self.max_gap_us = self.max_gap_us.max(gap_us);
     }
 
-    /// `None` if no two packets followed one another.
-    pub(crate) fn evenness(&self) -> Option<Evenness> {
-        (self.gaps > 0).then(|| Evenness {
+    /// Returns `None` if no two consecutive packets arrived.
+    pub(crate) fn stats(&self) -> Option<SpacingStats> {
+        (self.gaps > 0).then(|| SpacingStats {
             spacing_p50_ms: self.percentile_ms(0.50),
             spacing_p99_ms: self.percentile_ms(0.99),
-            spacing_max_ms: self.longest_us as f64 / 1_000.0,
+            spacing_max_ms: self.max_gap_us as f64 / 1_000.0,
             share_20ms: f64::from(self.even) / f64::from(self.gaps),
         })
     }
@@ -63,7 +62,7 @@ impl Spacing {
                 return bin as f64 * BIN_US as f64 / 1_000.0;
             }
         }
-        self.longest_us as f64 / 1_000.0
+        self.max_gap_us as f64 / 1_000.0
     }
 }
 
@@ -73,20 +72,20 @@ mod tests {
 
     #[test]
     fn summarises_gaps() {
-        let mut spacing = Spacing::default();
-        assert_eq!(spacing.evenness(), None);
+        let mut spacing = SpacingHistogram::default();
+        assert_eq!(spacing.stats(), None);
         for _ in 0..97 {
             spacing.add(20_040);
         }
         for gap_us in [23_000, 30_000, 900_000] {
             spacing.add(gap_us);
         }
-        let expected = Evenness {
+        let expected = SpacingStats {
             spacing_p50_ms: 20.0,
             spacing_p99_ms: 30.0,
             spacing_max_ms: 900.0,
             share_20ms: 0.97,
         };
-        assert_eq!(spacing.evenness(), Some(expected));
+        assert_eq!(spacing.stats(), Some(expected));
     }
 }

@@ -1,4 +1,4 @@
-//! The reply to a `dial` or `status` order.
+//! The reply to a `dial` or `status` command.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 pub struct CallStatus {
     /// The SIP Call-ID.
     pub call: String,
-    /// How far the call has progressed.
     pub state: CallState,
     /// The final response to the INVITE, once there is one.
     pub code: Option<u16>,

@@ -1,31 +1,28 @@
-//! What was heard, put in its place by sequence number and timestamp: a lost packet leaves a gap
-//! of exact length, a late one still finds its place while the track waits for it.
+//! Reassembles received audio by sequence number and timestamp. A lost packet leaves a gap of the
+//! exact length, and a late one is placed correctly within the reorder window.
 
 use std::collections::BTreeMap;
 
 use crate::g711::RATE_HZ;
 use crate::rtp::Header;
 
-/// How long the track waits for a packet that may only be late: 100 ms.
-const WAIT: i64 = RATE_HZ as i64 / 10;
-/// A timestamp that jumps further than this has no meaning as a pause: 10 minutes.
-const FURTHEST: i64 = RATE_HZ as i64 * 600;
+/// How long the track waits for a missing packet: 100 ms.
+const REORDER_WINDOW_SAMPLES: i64 = RATE_HZ as i64 / 10;
+/// A jump of 10 minutes or more is a restart, not a pause.
+const MAX_TIMESTAMP_JUMP: i64 = RATE_HZ as i64 * 600;
 
-/// Counts of one track.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Counts {
-    /// Packets that came, copies not counted.
+    /// Packets received, excluding duplicates.
     pub(crate) packets: u64,
-    /// Copies of packets that had come before.
     pub(crate) duplicates: u64,
-    /// Packets that came after their place had been passed.
+    /// Packets that arrived after their position was written.
     pub(crate) late: u64,
-    /// Packets whose timestamp did not move on as their sequence number did, without a marker to
-    /// explain it.
+    /// Packets without a marker whose timestamp did not advance in step with their sequence number.
     pub(crate) timestamp_faults: u64,
-    /// Times that the stream began anew (another SSRC, or a senseless timestamp).
+    /// Stream restarts: a new SSRC, or an implausible timestamp.
     pub(crate) restarts: u64,
-    /// Packets that never came, of streams that are over.
+    /// Packets lost in earlier streams.
     lost_before: u64,
 }
 
@@ -36,15 +33,15 @@ struct Stream {
     last_sequence: i64,
     last_timestamp: i64,
     last_samples: i64,
-    /// Place in the track of timestamp 0 of the extended count.
+    /// The track position of extended timestamp 0.
     origin: i64,
-    /// Packets of this stream alone, copies not counted.
+    /// Packets of this stream, excluding duplicates.
     packets: u64,
-    /// Which of the last 64 sequence numbers came: bit 0 is the last one.
+    /// A bitmap of the last 64 sequence numbers received. Bit 0 is the newest.
     seen: u64,
 }
 
-/// One party's heard audio.
+/// One party's received audio.
 #[derive(Debug, Default)]
 pub(crate) struct Track {
     stream: Option<Stream>,
@@ -54,10 +51,10 @@ pub(crate) struct Track {
 }
 
 impl Track {
-    /// Takes a packet; `samples` is empty for one that carries no audio (telephone-event). Calls
-    /// `write` with what is now certain, in order and without holes.
+    /// Adds a packet; `samples` is empty for a telephone-event. Calls `write` with the audio that
+    /// is now final, in order and without holes.
     pub(crate) fn put(&mut self, header: &Header, samples: &[i16], write: &mut impl FnMut(&[i16])) {
-        let Some(stream) = self.follow(header) else {
+        let Some(stream) = self.update_stream(header) else {
             return;
         };
         let (sequence, timestamp) = extended(&stream, header);
@@ -66,31 +63,31 @@ impl Track {
         self.counts.packets += 1;
         if sequence > stream.last_sequence {
             let steps = sequence - stream.last_sequence;
-            let explained = timestamp - stream.last_timestamp == steps * stream.last_samples;
-            if !explained && !header.marker && !samples.is_empty() && stream.last_samples > 0 {
+            let is_consistent = timestamp - stream.last_timestamp == steps * stream.last_samples;
+            if !is_consistent && !header.marker && !samples.is_empty() && stream.last_samples > 0 {
                 self.counts.timestamp_faults += 1;
             }
             stream.last_sequence = sequence;
             stream.last_timestamp = timestamp;
-            // After an event its length is not known here, so nothing is expected of the next.
+            // An event's length is unknown here, so the next timestamp is not checked.
             stream.last_samples = samples.len() as i64;
         }
-        let place = timestamp + stream.origin;
+        let position = timestamp + stream.origin;
         self.stream = Some(stream);
         if !samples.is_empty() {
-            if place < self.written {
+            if position < self.written {
                 self.counts.late += 1;
             } else {
-                self.pending.insert(place, samples.to_vec());
+                self.pending.insert(position, samples.to_vec());
             }
         }
-        self.write_certain(write);
+        self.write_ready(write);
     }
 
-    /// Ends the track: what still waits is written.
+    /// Writes all pending audio.
     pub(crate) fn finish(&mut self, write: &mut impl FnMut(&[i16])) {
-        while let Some((place, samples)) = self.pending.pop_first() {
-            self.write_at(place, &samples, write);
+        while let Some((position, samples)) = self.pending.pop_first() {
+            self.write_at(position, &samples, write);
         }
     }
 
@@ -98,17 +95,17 @@ impl Track {
         self.counts
     }
 
-    /// Packets that never came, by sequence numbers.
+    /// Packets missing by sequence number.
     pub(crate) fn lost(&self) -> u64 {
         self.counts.lost_before + self.stream.as_ref().map_or(0, lost)
     }
 
-    /// The stream as it was before this packet, begun anew if need be; `None` for a copy.
-    fn follow(&mut self, header: &Header) -> Option<Stream> {
+    /// Returns the stream state before this packet, restarted if needed, or `None` for a duplicate.
+    fn update_stream(&mut self, header: &Header) -> Option<Stream> {
         if let Some(mut stream) = self.stream {
             let (sequence, timestamp) = extended(&stream, header);
-            let sensible = (timestamp - stream.last_timestamp).abs() < FURTHEST;
-            if stream.ssrc == header.ssrc && sensible {
+            let plausible = (timestamp - stream.last_timestamp).abs() < MAX_TIMESTAMP_JUMP;
+            if stream.ssrc == header.ssrc && plausible {
                 let ahead = sequence - stream.last_sequence;
                 let bit = match ahead {
                     1.. => {
@@ -135,7 +132,7 @@ impl Track {
         let end = self
             .pending
             .last_key_value()
-            .map_or(self.written, |(place, samples)| place + samples.len() as i64);
+            .map_or(self.written, |(position, samples)| position + samples.len() as i64);
         let (sequence, timestamp) = (i64::from(header.sequence), i64::from(header.timestamp));
         Some(Stream {
             ssrc: header.ssrc,
@@ -149,34 +146,34 @@ impl Track {
         })
     }
 
-    fn write_certain(&mut self, write: &mut impl FnMut(&[i16])) {
-        while let Some((&place, _)) = self.pending.first_key_value() {
-            let newest = self.pending.last_key_value().map_or(place, |(&newest, _)| newest);
-            if place > self.written && newest - self.written < WAIT {
+    fn write_ready(&mut self, write: &mut impl FnMut(&[i16])) {
+        while let Some((&position, _)) = self.pending.first_key_value() {
+            let newest = self.pending.last_key_value().map_or(position, |(&newest, _)| newest);
+            if position > self.written && newest - self.written < REORDER_WINDOW_SAMPLES {
                 return;
             }
-            if let Some(samples) = self.pending.remove(&place) {
-                self.write_at(place, &samples, write);
+            if let Some(samples) = self.pending.remove(&position) {
+                self.write_at(position, &samples, write);
             }
         }
     }
 
-    fn write_at(&mut self, place: i64, samples: &[i16], write: &mut impl FnMut(&[i16])) {
+    fn write_at(&mut self, position: i64, samples: &[i16], write: &mut impl FnMut(&[i16])) {
         const SILENCE: [i16; 800] = [0; 800];
-        while self.written < place {
+        while self.written < position {
             let gap =
-                usize::try_from(place - self.written).unwrap_or(usize::MAX).min(SILENCE.len());
+                usize::try_from(position - self.written).unwrap_or(usize::MAX).min(SILENCE.len());
             write(&SILENCE[..gap]);
             self.written += gap as i64;
         }
-        // Packets may overlap if the sender is confused; the first one keeps its place.
-        let overlap = usize::try_from(self.written - place).unwrap_or(0).min(samples.len());
+        // If a faulty sender's packets overlap, the first one wins.
+        let overlap = usize::try_from(self.written - position).unwrap_or(0).min(samples.len());
         write(&samples[overlap..]);
         self.written += (samples.len() - overlap) as i64;
     }
 }
 
-/// Sequence number and timestamp as counts that do not wrap.
+/// Returns the extended (non-wrapping) sequence number and timestamp.
 fn extended(stream: &Stream, header: &Header) -> (i64, i64) {
     let sequence = i64::from(header.sequence.wrapping_sub(stream.last_sequence as u16) as i16);
     let timestamp = i64::from(header.timestamp.wrapping_sub(stream.last_timestamp as u32) as i32);
@@ -193,7 +190,7 @@ mod tests {
     use super::*;
 
     /// Packets as (sequence, timestamp, SSRC, value of its four samples); 0 for an event packet.
-    fn heard(packets: &[(u16, u32, u32, i16)]) -> (Vec<i16>, Track) {
+    fn run_track(packets: &[(u16, u32, u32, i16)]) -> (Vec<i16>, Track) {
         let (mut track, mut written) = (Track::default(), Vec::new());
         for &(sequence, timestamp, ssrc, value) in packets {
             let header = Header { marker: false, payload_type: 8, sequence, timestamp, ssrc };
@@ -209,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn puts_packets_in_their_place() {
+    fn orders_packets_and_fills_gaps() {
         const LAST: u32 = u32::MAX - 3;
         type Case<'a> = (&'a str, &'a [(u16, u32, u32, i16)], &'a [i16], u64);
         let cases: [Case; 7] = [
@@ -227,32 +224,33 @@ mod tests {
             ),
         ];
         for (name, packets, expected, lost) in cases {
-            let (written, track) = heard(packets);
+            let (written, track) = run_track(packets);
             assert_eq!(written, frames(expected), "{name}");
             assert_eq!(track.lost(), lost, "{name}");
         }
     }
 
     #[test]
-    fn counts_what_was_wrong() {
+    fn counts_stream_faults() {
         let (_, track) =
-            heard(&[(1, 0, 9, 1), (1, 0, 9, 1), (2, 4, 9, 2), (3, 40, 9, 3), (4, 4, 9, 4)]);
+            run_track(&[(1, 0, 9, 1), (1, 0, 9, 1), (2, 4, 9, 2), (3, 40, 9, 3), (4, 4, 9, 4)]);
         let expected =
             Counts { packets: 4, duplicates: 1, late: 1, timestamp_faults: 2, ..Counts::default() };
         assert_eq!(track.counts(), expected);
-        let (written, track) = heard(&[(1, 0, 9, 1), (2, 1 << 30, 9, 2)]);
+        let (written, track) = run_track(&[(1, 0, 9, 1), (2, 1 << 30, 9, 2)]);
         assert_eq!((written, track.counts().restarts), (frames(&[1, 2]), 1));
     }
 
     #[test]
-    fn events_take_a_number_but_no_place() {
-        let (written, track) = heard(&[(1, 0, 9, 1), (2, 4, 9, 0), (3, 4, 9, 0), (4, 12, 9, 2)]);
+    fn events_use_a_sequence_number_but_add_no_audio() {
+        let (written, track) =
+            run_track(&[(1, 0, 9, 1), (2, 4, 9, 0), (3, 4, 9, 0), (4, 12, 9, 2)]);
         assert_eq!(written, frames(&[1, 0, 0, 2]));
         assert_eq!((track.lost(), track.counts().timestamp_faults), (0, 0));
     }
 
     #[test]
-    fn does_not_wait_for_ever() {
+    fn gives_up_on_a_packet_after_the_reorder_window() {
         let (mut track, mut written) = (Track::default(), Vec::new());
         let mut put = |sequence: u16| {
             let timestamp = u32::from(sequence) * 160;

@@ -1,10 +1,10 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// An audio codec that a leg can speak. Both are 8 kHz, one byte a sample (RFC 3551 §4.5.14).
+/// A supported audio codec. Both are 8 kHz with one byte per sample (RFC 3551 §4.5.14).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Codec {
-    /// G.711 A-law, static payload type 8: what Chinese carriers speak.
+    /// G.711 A-law, static payload type 8. Used by Chinese carriers.
     Pcma,
     /// G.711 µ-law, static payload type 0.
     Pcmu,
@@ -27,7 +27,7 @@ impl Codec {
         }
     }
 
-    /// The byte that stands for silence.
+    /// The byte that encodes silence.
     pub const fn silence(self) -> u8 {
         match self {
             Self::Pcma => 0xD5,
@@ -53,7 +53,7 @@ impl FromStr for Codec {
     }
 }
 
-/// A codec name that this engine does not speak.
+/// The name of an unsupported codec.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnknownCodec(pub String);
 

@@ -2,112 +2,90 @@ use std::sync::Arc;
 
 use crate::{Codec, LegId, Orphan, Owner, Peer, Prompt, Recording, RecordingId, Tap};
 
-/// What the platform asks of the engine.
+/// A command from the platform to the engine.
 #[derive(Debug, Clone)]
 pub enum Command {
-    /// Place a call. Followed by exactly one [`crate::EventKind::Ended`], whatever happens.
+    /// Place a call. Always followed by exactly one [`crate::EventKind::Ended`].
     Dial(Box<Dial>),
-    /// Play to a leg; cuts what was playing there. Before the answer it is refused
+    /// Play audio to a leg, interrupting its current play. Refused before the answer
     /// (`PlayFinished` with [`crate::PlayEnd::Refused`]).
     Play(Box<Play>),
-    /// Stop a play; nothing happens if it is no longer the current one.
-    StopPlay {
-        /// The leg.
-        leg: LegId,
-        /// The play that is to stop.
-        play: PlayId,
-    },
-    /// Whom a leg hears from now on, and nobody else. Both ways make a bridge, three legs that hear
-    /// the other two each a conference, one that only hears a monitor. Another leg that is not up yet,
-    /// or whose media has not begun, is heard once it is: from its early media on. The leg itself was
-    /// dialled before, and hears nobody until it is answered. Legs that hear each other have one
-    /// owner. Keys go with the sound of a leg that is heard alone: as telephone-events, or as tones to
-    /// a peer that agreed to none.
+    /// Stop a play. Does nothing if it is not the current one.
+    StopPlay { leg: LegId, play: PlayId },
+    /// Replace a leg's listen set: the legs that it hears. Two legs that hear each other form a
+    /// bridge, three form a conference, and a leg that only listens is a monitor.
+    ///
+    /// The listener must already have been dialled, and hears nothing until it is answered. A
+    /// source that does not exist yet or has no media is heard once it does, including its early
+    /// media. All the legs must have the same owner.
+    ///
+    /// A source's DTMF is forwarded as telephone-events, or as tones if the listener's peer did not
+    /// negotiate them.
     Hear {
-        /// Who hears.
+        /// The listener.
         leg: LegId,
-        /// Whom; empty: nobody.
-        others: Vec<LegId>,
+        /// The legs to hear. May be empty.
+        sources: Vec<LegId>,
     },
-    /// Replace the taps of an answered leg. A tap that speaks is for a leg that hears no other.
+    /// Replace the taps of an answered leg. A tap may supply audio only to a leg that hears no
+    /// other leg.
     Tap {
-        /// The leg.
         leg: LegId,
-        /// Empty: none.
+        /// Empty removes all taps.
         taps: Vec<Arc<dyn Tap>>,
     },
-    /// Record, or change whom a recording takes down.
+    /// Start a recording, or change the legs that it records.
     Record(Box<Recording>),
-    /// End a recording. Nothing happens if there is none of this name.
+    /// Stop a recording. Does nothing if the ID is unknown.
     StopRecording {
-        /// Whose it is.
         owner: Owner,
-        /// The leg that its event is told of.
+        /// The leg that the recording's event is reported on.
         leg: LegId,
-        /// The recording.
         recording: RecordingId,
     },
-    /// What a restarted process needs to end this leg's call is stored: its answer may be
-    /// acknowledged. An answer waits for this only so long as the engine's timers say, and a leg
-    /// that has nothing to acknowledge takes no notice.
-    Acknowledge {
-        /// The leg.
-        leg: LegId,
-    },
-    /// Whether keys are awaited. RFC 4733 and INFO keys are always reported; the in-band detector
-    /// costs CPU and runs only while keys are awaited and no telephone-event was negotiated.
-    AwaitKeys {
-        /// The leg.
-        leg: LegId,
-        /// From now on.
-        on: bool,
-    },
-    /// End a leg: CANCEL or BYE, whichever its state wants. Idempotent.
+    /// Allow the ACK for the leg's answer: the state needed to end the call after a restart is now
+    /// stored. The engine's timers limit how long the ACK waits for this. Ignored if the leg has
+    /// nothing to acknowledge.
+    Acknowledge { leg: LegId },
+    /// Set whether DTMF is expected. RFC 4733 and INFO digits are always reported. The in-band
+    /// detector costs CPU, so it runs only while DTMF is expected.
+    AwaitDtmf { leg: LegId, on: bool },
+    /// End a leg with CANCEL or BYE, depending on its state. Idempotent.
     HangUp {
-        /// The leg.
         leg: LegId,
-        /// Why, for the Reason header and the logs.
-        why: HangUpWhy,
+        /// Used for the Reason header and the logs.
+        reason: HangUpReason,
     },
-    /// After a restart: end what an earlier process left behind. Followed by exactly one
-    /// [`crate::EventKind::Reaped`].
+    /// End a call left by an earlier process. Followed by exactly one [`crate::EventKind::Reaped`].
     Reap {
         /// The orphaned leg.
         leg: LegId,
-        /// Handed back with the event.
+        /// Returned with the event.
         owner: Owner,
-        /// What is known of it.
+        /// The stored state of the call.
         orphan: Box<Orphan>,
     },
-    /// Take an inbound call. Exactly one [`crate::EventKind::Ended`] follows, even if the caller has
-    /// already cancelled. `HangUp` before the answer replies 480, or 503 for a platform fault.
+    /// Accept an inbound call. Exactly one [`crate::EventKind::Ended`] follows, even if the caller
+    /// has already cancelled. `HangUp` before the answer replies 480, or 503 for a platform fault.
     Accept(Box<crate::Accept>),
     /// Send 180 on an inbound leg. No event follows.
-    Ring {
-        /// The leg.
-        leg: LegId,
-    },
-    /// Answer an inbound leg. [`crate::EventKind::Answered`] follows when media is agreed.
-    Answer {
-        /// The leg.
-        leg: LegId,
-    },
-    /// Call a phone, with the events of `Dial`. A SIP phone that does not reply is passed over for
-    /// the agent's next one. The leg ends as unreachable without a reachable binding.
+    Ring { leg: LegId },
+    /// Answer an inbound leg. [`crate::EventKind::Answered`] follows once media is negotiated.
+    Answer { leg: LegId },
+    /// Call a phone, with the same events as `Dial`. If a SIP phone does not reply, the agent's
+    /// next one is tried. Without a reachable binding, the leg ends as unreachable.
     DialPhone(Box<crate::DialPhone>),
     /// Move a WebPhone leg, ringing or answered, to a new dialog with a page. The old dialog is
     /// ended. Listen sets, plays and recordings stay. If it fails, an answered leg stays up.
     Reconnect {
-        /// The leg.
         leg: LegId,
         /// The page, which may be the current one.
         page: String,
-        /// Whether the page answers by itself.
+        /// Whether the page answers automatically.
         auto_answer: bool,
     },
     /// Send DTMF digits to a leg's peer.
     SendDtmf {
-        /// The leg.
         leg: LegId,
         /// At most 32 of `0`-`9`, `*` and `#`.
         digits: String,
@@ -119,10 +97,10 @@ pub enum Command {
         /// A final SIP status.
         code: u16,
     },
-    /// Tell a SIP phone who it now talks to, by UPDATE or re-INVITE with P-Asserted-Identity. On a
-    /// ringing leg it is sent after the answer. No event follows. Trunks and WebPhones ignore it.
+    /// Update the party that a SIP phone displays, by UPDATE or re-INVITE with P-Asserted-Identity.
+    /// On a ringing leg it is sent after the answer. No event follows. Trunks and WebPhones ignore
+    /// it.
     Identify {
-        /// The leg.
         leg: LegId,
         /// The user part; empty for an anonymous party.
         user: String,
@@ -130,7 +108,7 @@ pub enum Command {
 }
 
 impl Command {
-    /// The leg that the command is about.
+    /// The leg that the command applies to.
     pub fn leg(&self) -> &LegId {
         match self {
             Self::Dial(dial) => &dial.leg,
@@ -149,28 +127,27 @@ impl Command {
             | Self::SendDtmf { leg, .. }
             | Self::TransferResult { leg, .. }
             | Self::Identify { leg, .. }
-            | Self::AwaitKeys { leg, .. }
+            | Self::AwaitDtmf { leg, .. }
             | Self::HangUp { leg, .. }
             | Self::Reap { leg, .. } => leg,
         }
     }
 }
 
-/// One outbound call over one trunk. Failover is the platform's business: it dials the same leg
-/// again with the next `attempt` after the first one has ended.
+/// One outbound call over one trunk. The platform handles failover: once an attempt has ended, it
+/// dials the same leg with the next `attempt`.
 #[derive(Debug, Clone)]
 pub struct Dial {
-    /// The leg.
     pub leg: LegId,
-    /// Handed back with every event of the leg.
+    /// Returned with every event of the leg.
     pub owner: Owner,
-    /// 0 for the first trunk, 1 for the next…: part of Call-ID, From tag and branch.
+    /// The attempt number, starting at 0. Part of the Call-ID, From tag and branch.
     pub attempt: u8,
     /// The trunk.
     pub peer: Peer,
-    /// User part of the Request-URI and To, as this trunk wants it.
+    /// The user part of the Request-URI and To, in this trunk's format.
     pub to: String,
-    /// User part of From and of the identity header, as this trunk wants it.
+    /// The user part of From and the identity header, in this trunk's format.
     pub from: String,
     /// Codecs to offer, in order of preference; not empty.
     pub codecs: Vec<Codec>,
@@ -183,77 +160,71 @@ pub struct Dial {
 /// Max-Forwards of a request that no other request has caused (RFC 3261 §8.1.1.6).
 pub const MAX_FORWARDS: u8 = 70;
 
-/// Names a play within its leg.
+/// Identifies a play within its leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PlayId(pub u32);
 
-/// Audio for one leg, its items joined without a seam.
+/// Audio to play to one leg. The items are played without gaps.
 #[derive(Debug, Clone)]
 pub struct Play {
-    /// The leg.
     pub leg: LegId,
-    /// Its name, given back with its events.
+    /// Returned with the play's events.
     pub play: PlayId,
-    /// What to play, in order.
+    /// The items to play, in order.
     pub items: Vec<PlayItem>,
-    /// How often, and instead of what.
     pub mode: PlayMode,
 }
 
-/// How a play goes with what a leg hears besides.
+/// How a play combines with the leg's other audio.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub enum PlayMode {
-    /// Once, instead of everything else; cuts what is played instead.
+    /// Plays once, replacing all other audio. Interrupts any play that is not an overlay.
     #[default]
     Once,
-    /// Again and again until it is stopped or cut, instead of everything else. Its marks are reported
-    /// each time.
+    /// Loops until stopped or interrupted, replacing all other audio. Its marks are reported on
+    /// every pass.
     Repeated,
-    /// Once, over whatever else the leg hears; cuts what is played over it.
-    Over,
+    /// Plays once, mixed over the leg's other audio. Interrupts any previous overlay.
+    Overlay,
 }
 
-/// One stretch of a play.
+/// One segment of a play.
 #[derive(Debug, Clone)]
 pub enum PlayItem {
     /// Recorded audio.
     Prompt(Prompt),
-    /// Nothing, for so long.
-    Silence {
-        /// Milliseconds.
-        ms: u32,
-    },
-    /// Report [`crate::EventKind::PlayMark`] when the play gets here; takes no time.
+    /// A pause.
+    Silence { ms: u32 },
+    /// Reports [`crate::EventKind::PlayMark`] when playback reaches it. Takes no time.
     Mark(u32),
 }
 
-/// How a key reached us.
+/// How a DTMF digit was received.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum KeySource {
+pub enum DtmfSource {
     /// telephone-event packets (RFC 4733).
     TelephoneEvent,
     /// SIP INFO with `application/dtmf-relay` or `application/dtmf` (de-facto practice).
     Info,
-    /// The tones themselves (ITU-T Q.23, Q.24).
+    /// In-band tones (ITU-T Q.23, Q.24).
     InBand,
 }
 
-/// Why we end a leg.
+/// The reason for hanging up a leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum HangUpWhy {
-    /// All was said.
+pub enum HangUpReason {
+    /// The call finished normally.
     Normal,
-    /// It rang for too long.
+    /// The leg rang for too long.
     RingTimeout,
-    /// The trunk gave no sign of life in time.
+    /// The trunk did not respond in time.
     NoReply,
-    /// The call reached its greatest length.
+    /// The call reached its maximum duration.
     MaxDuration,
-    /// Somebody asked for it.
+    /// A hang-up was explicitly requested.
     Requested,
-    /// The other party left.
     OtherPartyLeft,
-    /// A fault of ours, or shutdown.
+    /// An internal fault, or shutdown.
     PlatformFault,
     /// Another phone took the call. The CANCEL has `Reason: SIP;cause=200`.
     AnsweredElsewhere,

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use crate::{Codec, DialogState, LegId, Owner, Peer, PhoneId};
 
-/// Names an INVITE until the platform accepts or refuses it.
+/// Identifies an INVITE until the platform accepts or refuses it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct IncomingId(pub u64);
 
@@ -16,11 +16,9 @@ pub struct IncomingId(pub u64);
 /// reply in 10 s, the engine sends 503.
 #[derive(Debug, Clone)]
 pub struct Incoming {
-    /// Its ID.
     pub id: IncomingId,
-    /// When it arrived.
+    /// When the INVITE arrived.
     pub at: Instant,
-    /// Who sent it.
     pub source: Source,
     /// The Request-URI user, unescaped and without parameters.
     pub request_user: String,
@@ -34,7 +32,7 @@ pub struct Incoming {
     pub remote_party_user: Option<String>,
     /// Whether the caller asked for the number to be withheld.
     pub is_private: bool,
-    /// Its Max-Forwards, from 1 to [`crate::MAX_FORWARDS`].
+    /// The INVITE's Max-Forwards, from 1 to [`crate::MAX_FORWARDS`].
     pub max_forwards: u8,
     /// The dialog that an answer will confirm. The platform stores it before it answers.
     pub dialog: DialogState,
@@ -51,17 +49,15 @@ pub enum Source {
 
 /// A request that belongs to no call of this engine, and may be meant for another node.
 pub struct Unrouted<'a> {
-    /// Its Call-ID.
     pub call_id: &'a str,
-    /// Where it came from.
     pub source: SocketAddr,
-    /// What it asks for.
     pub purpose: Purpose,
-    /// Writes it as a datagram. Absent if it came on a connection, which cannot be handed over.
+    /// Serialises the request as a datagram. `None` if it came on a connection, which cannot be
+    /// handed over.
     pub datagram: Option<&'a dyn Fn() -> Vec<u8>>,
 }
 
-/// What an [`Unrouted`] request asks for. A phone is not authenticated yet.
+/// The kind of an [`Unrouted`] request. A phone is not authenticated yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Purpose {
     /// A phone's REGISTER.
@@ -79,21 +75,20 @@ pub enum Purpose {
     FollowUp,
 }
 
-/// Who handles an [`Unrouted`] request.
+/// The routing decision for an [`Unrouted`] request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Routed {
-    /// This engine.
+    /// This engine handles it.
     Here,
-    /// Another node's, through [`crate::Engine::inject`].
+    /// Another node's engine handles it, through [`crate::Engine::inject`].
     Forwarded,
-    /// Another node's, which the sender must try itself. This engine replies 503.
+    /// It belongs to another node, which the sender must try itself. This engine replies 503.
     Refused,
 }
 
 /// Turns an [`Incoming`] INVITE into a leg.
 #[derive(Debug, Clone)]
 pub struct Accept {
-    /// The INVITE.
     pub incoming: IncomingId,
     /// The new leg.
     pub leg: LegId,

@@ -1,11 +1,11 @@
-//! What the platform and a call engine say to each other: plain types, no runtime, no I/O.
+//! The interface between the platform and a call engine: plain types, no runtime, no I/O.
 //!
 //! The platform sends [`Command`]s to an [`Engine`] and receives [`Event`]s through an
-//! [`EventSink`]. Nothing else crosses the line, so that a second engine is possible: it need only
-//! implement [`Engine`] and honour the promises written on each command and event.
+//! [`EventSink`]. Nothing else is shared, so another engine only has to implement [`Engine`] and
+//! honour the guarantees documented on each command and event.
 //!
-//! A *leg* is one party's call. The engine knows no tenant, no conversation's rules and no
-//! database; an [`Owner`] is only a number that it hands back with every event.
+//! A *leg* is one party's call. The engine knows nothing of tenants, conversation rules or the
+//! database. An [`Owner`] is an opaque number that it returns with every event.
 
 mod codec;
 mod command;
@@ -24,9 +24,9 @@ mod trunk;
 
 pub use codec::{Codec, UnknownCodec};
 pub use command::{
-    Command, Dial, HangUpWhy, KeySource, MAX_FORWARDS, Play, PlayId, PlayItem, PlayMode,
+    Command, Dial, DtmfSource, HangUpReason, MAX_FORWARDS, Play, PlayId, PlayItem, PlayMode,
 };
-pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
+pub use event::{Event, EventKind, Media, MediaStats, PlayEnd};
 pub use incoming::{Accept, Incoming, IncomingId, Purpose, Routed, Source, Unrouted};
 pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
@@ -40,23 +40,22 @@ pub use recovery::{DialogOrigin, DialogState, Orphan, ReapOutcome};
 pub use tap::{TAP_FRAME, Tap, TapTrack};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
-pub use trunk::{Registering, TrunkEvent, TrunkEventKind, TrunkPlan};
+pub use trunk::{RegistrationPlan, TrunkEvent, TrunkEventKind, TrunkPlan};
 
 use std::fmt;
 use std::sync::Arc;
 
-/// Names one leg for its whole life: the platform's call id (`CA…`). SIP's Call-ID, From tag and
-/// Via branch are derived from it, so that a restarted engine can still speak for the leg.
+/// Identifies a leg by the platform's call ID (`CA…`). The SIP Call-ID, From tag and Via branch are
+/// derived from it, so a restarted engine can still send requests for the leg.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct LegId(Arc<str>);
 
 impl LegId {
-    /// Takes the platform's call id as it is.
+    /// Wraps the platform's call ID unchanged.
     pub fn new(call_id: impl Into<Arc<str>>) -> Self {
         Self(call_id.into())
     }
 
-    /// The call id.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -74,23 +73,23 @@ impl fmt::Display for LegId {
     }
 }
 
-/// The platform's handle for whoever owns a leg (a conversation's task); opaque to the engine.
+/// The platform's handle for a leg's owner (a conversation task). Opaque to the engine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Owner(pub u64);
 
 /// A call engine.
 pub trait Engine: Send + Sync + 'static {
-    /// Hands over a command. It returns at once; what becomes of it arrives as events.
+    /// Queues a command and returns at once. Results arrive as events.
     ///
     /// # Errors
-    /// [`Overloaded`] when the engine's queue is full. The command was then not taken.
+    /// [`Overloaded`] if the engine's queue is full. The command is not queued.
     fn send(&self, command: Command) -> Result<(), Overloaded>;
 
-    /// Says which trunks to keep up. Replaces what was said before: a trunk that is as it was goes
-    /// on undisturbed, one that is gone is unregistered. Calls are not touched.
-    fn keep_trunks(&self, trunks: Vec<TrunkPlan>);
+    /// Replaces the set of trunks to register and probe. Unchanged trunks continue undisturbed, and
+    /// removed ones are unregistered. Calls are not affected.
+    fn set_trunks(&self, trunks: Vec<TrunkPlan>);
 
-    /// Reserves a port pair for a [`Dial`], if `spare_percent` of all pairs stay free besides.
+    /// Reserves a port pair for a [`Dial`], provided that `spare_percent` of all pairs remain free.
     fn reserve_port(&self, _spare_percent: u32) -> Option<PortReservation> {
         Some(PortReservation::new(()))
     }
@@ -113,28 +112,27 @@ pub trait Engine: Send + Sync + 'static {
     }
 }
 
-/// Where an engine delivers its events. Implementations must not block: they are called from the
+/// Receives an engine's events. Implementations must not block, because they are called from the
 /// engine's signalling tasks and media threads.
 pub trait EventSink: Send + Sync + 'static {
-    /// Takes one event. Events of one leg arrive in the order in which they happened.
+    /// Receives a leg event. Each leg's events arrive in order.
     fn deliver(&self, event: Event);
 
-    /// Takes what happened to a trunk. Events of one trunk arrive in order.
+    /// Receives a trunk event. Each trunk's events arrive in order.
     fn trunk(&self, event: TrunkEvent);
 
-    /// Whether [`EventSink::trace`] is to be called for a leg's messages, and
-    /// [`EventSink::trunk_trace`] for a trunk's.
+    /// Whether to call [`EventSink::trace`] and [`EventSink::trunk_trace`].
     fn wants_trace(&self) -> bool {
         false
     }
 
-    /// Takes a SIP message of a leg. May be dropped: nothing hangs on it.
+    /// Receives a leg's SIP message. It is informational and may be dropped.
     fn trace(&self, _message: SipTrace) {}
 
-    /// Takes a SIP message between us and a trunk that is no call's. May be dropped, too.
+    /// Receives a trunk's SIP message that belongs to no call. It may be dropped.
     fn trunk_trace(&self, _message: TrunkTrace) {}
 
-    /// Takes an INVITE. If it returns false, the engine replies 503.
+    /// Receives an INVITE. If this returns false, the engine replies 503.
     fn incoming(&self, _call: Incoming) -> bool {
         false
     }
@@ -144,7 +142,7 @@ pub trait EventSink: Send + Sync + 'static {
         Routed::Here
     }
 
-    /// Whether an account has this sid. It tells a phone from a carrier at a trunk's address.
+    /// Whether an account has this SID. Distinguishes a phone from a carrier at a trunk's address.
     fn is_account(&self, _account: &str) -> bool {
         false
     }
@@ -154,12 +152,12 @@ pub trait EventSink: Send + Sync + 'static {
         Vec::new()
     }
 
-    /// Takes all bindings of a phone when one is added, refreshed or removed. It is called before
-    /// the reply to the REGISTER is sent.
+    /// Receives all of a phone's bindings when one is added, refreshed or removed. Called before
+    /// the response to the REGISTER is sent.
     fn bindings(&self, _phone: &PhoneId, _bindings: Vec<Binding>) {}
 }
 
-/// The engine's queue is full: fault of the platform (too much work for this node).
+/// The engine's command queue is full, because the platform gave this node too much work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Overloaded;
 

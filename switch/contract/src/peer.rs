@@ -5,11 +5,9 @@ use std::sync::Arc;
 /// A SIP transport.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Transport {
-    /// Datagrams.
     Udp,
-    /// A stream.
     Tcp,
-    /// A stream inside TLS (RFC 3261 §26.2.1). The peer's certificate is checked.
+    /// TLS over TCP (RFC 3261 §26.2.1). The peer's certificate is verified.
     Tls,
 }
 
@@ -23,42 +21,42 @@ impl Transport {
         }
     }
 
-    /// The port where neither a URI nor a SRV record names one (RFC 3261 §19.1.2).
-    pub const fn usual_port(self) -> u16 {
+    /// The port to use if neither the URI nor an SRV record has one (RFC 3261 §19.1.2).
+    pub const fn default_port(self) -> u16 {
         match self {
             Self::Udp | Self::Tcp => 5060,
             Self::Tls => 5061,
         }
     }
 
-    /// Whether messages arrive in order or not at all: no retransmissions then.
+    /// Whether the transport is reliable, so that no retransmissions are needed.
     pub const fn is_reliable(self) -> bool {
         !matches!(self, Self::Udp)
     }
 }
 
-/// The far end of a trunk, as the engine needs it to place one call.
+/// The trunk settings that the engine needs to place a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Peer {
-    /// The trunk's name: for logs, and to find what its registrar wants of calls
-    /// ([`crate::TrunkPlan::name`]).
+    /// The trunk's name ([`crate::TrunkPlan::name`]), used in logs and to look up its registrar's
+    /// service route.
     pub name: String,
     /// Host name or address, without port.
     pub host: String,
-    /// Port, 1 to 65535. Absent: the SRV records of `host` say where to go, in their order; where
-    /// there are none, the transport's usual port (RFC 3263 §4.2). A literal address has no records.
+    /// The port, 1 to 65535. If `None`, the SRV records of `host` are tried in order, or the
+    /// transport's default port if there are none (RFC 3263 §4.2). An IP address has no SRV
+    /// records.
     pub port: Option<u16>,
-    /// How to reach it.
     pub transport: Transport,
-    /// What to answer a 401 or 407 with; absent: a challenge ends the call.
+    /// Credentials for a 401 or 407. If `None`, a challenge ends the call.
     pub credentials: Option<Credentials>,
-    /// Where the caller's number is asserted besides From.
+    /// The header that asserts the caller's number, in addition to From.
     pub identity: IdentityHeader,
     /// The host of the Request-URI, To and the registration. It is never resolved.
     pub domain: Option<String>,
-    /// The domain of From and of the identity header; absent: `domain`, else our own address.
+    /// The domain of From and the identity header. Defaults to `domain`, then to our own address.
     pub from_domain: Option<String>,
-    /// The From user; absent: the caller ID.
+    /// The From user. Defaults to the caller ID.
     pub from_user: Option<String>,
     /// Whether URIs carry `;user=phone`.
     pub user_phone: bool,
@@ -69,16 +67,14 @@ pub struct Peer {
     pub relatch: bool,
     /// Whether media is encrypted.
     pub srtp: SrtpMode,
-    /// Whose certificates are believed; only for [`Transport::Tls`].
+    /// The certificates to trust. Applies only to [`Transport::Tls`].
     pub trust: TlsTrust,
-    /// How long a call may go without a sign of life.
     pub session_timer: SessionTimer,
-    /// Whether provisional responses are acknowledged.
     pub reliable: ReliableProvisionals,
 }
 
 impl Peer {
-    /// A peer that asks for nothing special.
+    /// Creates a peer with default settings.
     pub fn new(name: impl Into<String>, host: impl Into<String>, transport: Transport) -> Self {
         Self {
             name: name.into(),
@@ -101,12 +97,11 @@ impl Peer {
     }
 }
 
-/// A digest user (RFC 7616, RFC 8760).
+/// Digest credentials (RFC 7616, RFC 8760).
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credentials {
-    /// The user name.
     pub username: String,
-    /// The password; never printed.
+    /// Never printed.
     pub password: String,
 }
 
@@ -116,43 +111,43 @@ impl fmt::Debug for Credentials {
     }
 }
 
-/// Which header carries the caller's identity besides From.
+/// The header that carries the caller's identity in addition to From.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum IdentityHeader {
-    /// From alone.
+    /// From only.
     None,
     /// `P-Asserted-Identity` (RFC 3325 §9.1).
     #[default]
     PAssertedIdentity,
-    /// `Remote-Party-ID` (a draft that many gateways speak).
+    /// `Remote-Party-ID` (a draft that many gateways support).
     RemotePartyId,
 }
 
-/// Whose certificates a TLS trunk may show. Its name must match [`Peer::host`] (RFC 5922 §7.2).
+/// The certificates trusted for a TLS trunk. The name must match [`Peer::host`] (RFC 5922 §7.2).
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum TlsTrust {
-    /// Those that the system trusts.
+    /// The system's trust store.
     #[default]
     System,
-    /// Those of these authorities alone, PEM.
+    /// Only these certificate authorities, in PEM.
     Authorities(Arc<[u8]>),
-    /// The certificate with this SHA-256 fingerprint, whatever it says.
+    /// The certificate with this SHA-256 fingerprint, regardless of its contents.
     Pinned([u8; 32]),
 }
 
-/// Session timers (RFC 4028): a call whose refresh fails to come is ended, so that a peer that died
-/// is not talked to for hours.
+/// Session timers (RFC 4028). A call that is not refreshed is ended, so that a call to a dead peer
+/// does not last for hours.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionTimer {
-    /// Not offered. A peer that asks for one all the same and refreshes itself is answered.
+    /// Not offered, but still accepted if the peer requests a timer and refreshes it.
     Off,
-    /// Offered.
     Offered {
-        /// Session-Expires that we ask for, seconds; at least `min_s`.
+        /// The Session-Expires that we request; at least `min_s`.
         interval_s: u32,
-        /// The smallest that we take, seconds; at least 90 (§5).
+        /// The shortest interval that we accept; at least 90 (§5).
         min_s: u32,
-        /// Who refreshes, as we ask for it; absent: as the peer likes, we where it says nothing.
+        /// The refresher that we request. If `None`, the peer chooses, and we refresh if it does
+        /// not.
         refresher: Option<Refresher>,
     },
 }
@@ -164,24 +159,22 @@ impl Default for SessionTimer {
     }
 }
 
-/// Who sends the refreshes of a session timer.
+/// The side that sends session refreshes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Refresher {
-    /// We do.
     Us,
-    /// The peer does.
     Peer,
 }
 
 /// Reliable provisional responses (RFC 3262).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub enum ReliableProvisionals {
-    /// Not offered: for peers that stumble over it.
+    /// Not offered, for peers that handle it badly.
     Off,
     /// Offered: the peer may require a PRACK.
     #[default]
     Supported,
-    /// Demanded of the peer.
+    /// Required of the peer.
     Required,
 }
 

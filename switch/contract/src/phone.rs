@@ -8,7 +8,7 @@ use crate::{LegId, Owner};
 /// A phone's SIP identity: `user@account`, or `user.account` in any domain.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PhoneId {
-    /// The account's sid. It is opaque to the engine.
+    /// The account's SID. Opaque to the engine.
     pub account: Arc<str>,
     /// The agent's number.
     pub user: Arc<str>,
@@ -17,7 +17,8 @@ pub struct PhoneId {
 /// A password that a phone may use.
 #[derive(Clone)]
 pub struct PhoneCredential {
-    /// Names it in bindings, so that they can be revoked. It is opaque to the engine, and not secret.
+    /// Identifies the credential in bindings, so that they can be revoked. Opaque to the engine,
+    /// and not secret.
     pub id: String,
     /// The digest password.
     pub password: String,
@@ -36,7 +37,7 @@ pub struct Binding {
     pub page: Option<String>,
     /// The User-Agent header, at most 128 characters.
     pub user_agent: String,
-    /// Seconds until it expires.
+    /// Seconds until the binding expires.
     pub expires_s: u32,
     /// The [`PhoneCredential::id`] of its last REGISTER. Empty if schema 32 or older stored it.
     #[serde(default)]
@@ -54,13 +55,11 @@ const fn reachable() -> bool {
 /// A call to a registered phone.
 #[derive(Debug, Clone)]
 pub struct DialPhone {
-    /// The leg.
     pub leg: LegId,
     /// Returned with every event of the leg.
     pub owner: Owner,
-    /// The phone.
     pub phone: PhoneId,
-    /// The WebPhone's page; absent for the reachable SIP phones, newest first.
+    /// The WebPhone's page. `None` calls the reachable SIP phones, newest first.
     pub page: Option<String>,
     /// The From user; empty for an anonymous caller.
     pub from: String,
@@ -74,9 +73,9 @@ pub struct DialPhone {
 pub struct WebSocket {
     /// The client's address.
     pub remote: SocketAddr,
-    /// The only identity that may be used on it.
+    /// The only identity that may be used on this socket.
     pub phone: PhoneId,
-    /// Tells an agent's browser pages apart.
+    /// Distinguishes an agent's browser pages.
     pub page: String,
     /// Sends one message without blocking. Returns false if the socket is closed or full.
     pub send: Box<dyn Fn(String) -> bool + Send + Sync>,
@@ -84,6 +83,7 @@ pub struct WebSocket {
 
 /// The engine's end of a [`WebSocket`]. Dropping it reports that the socket has closed.
 pub trait WebSocketInput: Send + Sync {
-    /// Takes one message without blocking. Returns false if the socket should be closed.
+    /// Passes one message to the engine without blocking. Returns false if the socket should be
+    /// closed.
     fn receive(&self, message: &[u8]) -> bool;
 }

@@ -1,4 +1,4 @@
-//! Media ports that are set aside for legs that are about to be dialled.
+//! Media port reservations for legs that are about to be dialled.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ pub struct PortReservation {
 }
 
 impl PortReservation {
-    /// `release` gives the pair back when it is dropped.
+    /// `release` must free the pair when it is dropped.
     pub fn new(release: impl Any + Send + Sync) -> Self {
         Self { _release: Arc::new(release) }
     }

@@ -2,39 +2,39 @@ use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Samples a second of every prompt and codec here.
+/// The sample rate of all prompts and codecs.
 pub const SAMPLE_RATE_HZ: u32 = 8_000;
 
-/// Audio that is ready to be sent: encoded once in both G.711 laws and shared by every call that
-/// plays it, so that playing a frame is a header and a copy.
+/// Audio that is ready to send. It is encoded once in both G.711 laws and shared by all calls, so
+/// playing a frame costs only a header and a copy.
 #[derive(Clone)]
 pub struct Prompt {
     name: Arc<str>,
     alaw: Arc<[u8]>,
     ulaw: Arc<[u8]>,
     /// The samples that are played.
-    part: Range<usize>,
+    range: Range<usize>,
 }
 
 impl Prompt {
-    /// Takes audio that was encoded in both laws.
+    /// Creates a prompt from the same audio encoded in both laws.
     ///
     /// # Panics
-    /// If the two differ in length: they are the same samples.
+    /// If the two encodings differ in length.
     pub fn new(name: impl Into<Arc<str>>, alaw: Arc<[u8]>, ulaw: Arc<[u8]>) -> Self {
         assert_eq!(alaw.len(), ulaw.len(), "both laws encode the same samples");
-        Self { name: name.into(), part: 0..alaw.len(), alaw, ulaw }
+        Self { name: name.into(), range: 0..alaw.len(), alaw, ulaw }
     }
 
-    /// The audio before and after an instant. Nothing is copied.
+    /// Splits the audio at `ms` without copying it.
     pub fn split_at_ms(&self, ms: u32) -> (Self, Self) {
         let samples = ms as usize * (SAMPLE_RATE_HZ / 1_000) as usize;
-        let middle = (self.part.start + samples).min(self.part.end);
-        let part = |part| Self { part, ..self.clone() };
-        (part(self.part.start..middle), part(middle..self.part.end))
+        let middle = (self.range.start + samples).min(self.range.end);
+        let slice = |slice| Self { range: slice, ..self.clone() };
+        (slice(self.range.start..middle), slice(middle..self.range.end))
     }
 
-    /// What the prompt is called in logs and timelines.
+    /// The prompt's name in logs and timelines.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -42,14 +42,14 @@ impl Prompt {
     /// The encoded samples for a codec, one byte each.
     pub fn samples(&self, codec: crate::Codec) -> &[u8] {
         match codec {
-            crate::Codec::Pcma => &self.alaw[self.part.clone()],
-            crate::Codec::Pcmu => &self.ulaw[self.part.clone()],
+            crate::Codec::Pcma => &self.alaw[self.range.clone()],
+            crate::Codec::Pcmu => &self.ulaw[self.range.clone()],
         }
     }
 
-    /// Its length, rounded up.
+    /// The duration, rounded up.
     pub fn duration_ms(&self) -> u32 {
-        let samples = u32::try_from(self.part.len()).unwrap_or(u32::MAX);
+        let samples = u32::try_from(self.range.len()).unwrap_or(u32::MAX);
         samples.div_ceil(SAMPLE_RATE_HZ / 1_000)
     }
 }

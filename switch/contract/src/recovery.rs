@@ -2,11 +2,10 @@ use core::net::SocketAddr;
 
 use crate::{Peer, Termination};
 
-/// What is needed to end an answered leg without having set it up (RFC 3261 §12): stored with the
-/// call when it is answered.
+/// The dialog state (RFC 3261 §12) that another process needs to end an answered leg. It is stored
+/// with the call on answer.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DialogState {
-    /// Call-ID.
     pub call_id: String,
     /// From tag.
     pub local_tag: String,
@@ -16,7 +15,7 @@ pub struct DialogState {
     pub local_uri: String,
     /// URI of To, without tag.
     pub remote_uri: String,
-    /// The peer's Contact: where requests go.
+    /// The peer's Contact, to which requests are sent.
     pub remote_target: String,
     /// Route set, in the order in which a request lists it.
     pub routes: Vec<String>,
@@ -27,7 +26,7 @@ pub struct DialogState {
     pub origin: Option<DialogOrigin>,
 }
 
-/// Where the peer of a dialog sent its messages from.
+/// The address that a dialog's peer sent its messages from.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DialogOrigin {
     /// The peer's UDP address. Absent for a connection, which does not survive a restart.
@@ -36,42 +35,25 @@ pub struct DialogOrigin {
     pub invite: Option<(u32, Vec<String>)>,
 }
 
-/// A leg that an earlier process left behind.
+/// A leg left by an earlier process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Orphan {
-    /// An INVITE may have left, and no answer was stored: CANCEL it; a 200 that comes is
-    /// acknowledged and ended with BYE.
-    Invited {
-        /// As it was dialled.
-        peer: Peer,
-        /// As it was dialled.
-        attempt: u8,
-        /// As it was dialled.
-        to: String,
-        /// As it was dialled.
-        from: String,
-    },
-    /// It had been answered: BYE.
-    Answered {
-        /// As it was dialled.
-        peer: Peer,
-        /// As stored.
-        dialog: DialogState,
-    },
-    /// A call with a SIP phone: BYE, if the phone can still be reached.
-    Phone {
-        /// As stored.
-        dialog: DialogState,
-    },
+    /// An INVITE may have been sent, but no answer was stored. It is cancelled; if a 200 arrives,
+    /// it is acknowledged and ended with BYE.
+    Invited { peer: Peer, attempt: u8, to: String, from: String },
+    /// An answered call. It is ended with BYE.
+    Answered { peer: Peer, dialog: DialogState },
+    /// A call with a SIP phone. It is ended with BYE if the phone is still reachable.
+    Phone { dialog: DialogState },
 }
 
-/// What became of an orphan.
+/// The result of ending an orphaned leg.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReapOutcome {
-    /// It had not been answered (487, or another final failure).
+    /// The call had not been answered (487, or another final failure).
     NeverAnswered(Termination),
-    /// It had been answered, and is ended now.
+    /// The call had been answered, and has now been ended.
     Ended(Termination),
-    /// The peer knows it no longer (481), or did not reply: it is over, how is not known.
+    /// The peer replied 481 or did not reply. The call has ended, but the outcome is unknown.
     Unknown(Termination),
 }

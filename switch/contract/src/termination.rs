@@ -1,50 +1,48 @@
 use std::fmt;
 
-/// The network's fact about how a leg ended. What it means (`callCause`, `reason`, failover) is the
-/// platform's to decide.
+/// How a leg ended at the network level. The platform interprets it (`callCause`, `reason`,
+/// failover).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Termination {
-    /// What ended it.
     pub kind: TerminationKind,
-    /// The final SIP status, where there was one.
+    /// The final SIP status, if any.
     pub sip_code: Option<u16>,
-    /// The Q.850 cause of a Reason header (RFC 3326), where there was one.
+    /// The Q.850 cause from a Reason header (RFC 3326), if any.
     pub q850: Option<u8>,
-    /// The peer's own words (reason phrase or Reason text), at most 128 characters.
+    /// The peer's reason phrase or Reason text, at most 128 characters.
     pub text: String,
-    /// For how long the trunk takes no other call, seconds, as its 503 says (RFC 3261 §21.5.4). Absent
-    /// also where another of its servers may take them.
+    /// How long the trunk refuses calls, from its 503 (RFC 3261 §21.5.4). Also `None` if another of
+    /// its servers may accept them.
     pub retry_after_s: Option<u32>,
 }
 
-/// What ended a leg.
+/// The cause of a leg's end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum TerminationKind {
-    /// A final answer of 300 to 699 that we did not ask for.
+    /// A final response from 300 to 699 that our own CANCEL did not cause.
     Rejected,
-    /// Not a single reply to the INVITE before the platform gave up, or before timer B.
+    /// The INVITE got no response before the platform gave up or timer B fired.
     NoReply,
-    /// We cancelled it before an answer.
+    /// We cancelled the call before an answer.
     Cancelled,
-    /// Our CANCEL crossed a 200: acknowledged and ended with BYE (RFC 3261 §9.1, §15).
+    /// Our CANCEL crossed a 200, which was acknowledged and ended with BYE (RFC 3261 §9.1, §15).
     CancelledAfterAnswer,
     /// We sent BYE.
     LocalBye,
     /// The peer sent BYE.
     RemoteBye,
-    /// The answer's media cannot be used; acknowledged and ended with BYE.
+    /// The answer's media was unusable. The call was acknowledged and ended with BYE.
     NoCommonMedia,
-    /// The trunk's address cannot be resolved or its connection not made.
+    /// Resolving or connecting to the trunk's address failed.
     Unreachable,
-    /// The connection to the trunk broke after it had replied to the INVITE and before an answer:
-    /// whether a phone rings is not known, so nobody else may be tried.
+    /// The connection broke after the trunk responded to the INVITE, but before an answer. A phone
+    /// may be ringing, so no other trunk may be tried.
     ConnectionLost,
-    /// A session timer ran out without a refresh, or the peer no longer knew the call when it was
-    /// refreshed (RFC 4028 §10).
+    /// A session timer expired, or the peer did not recognise the call on a refresh (RFC 4028 §10).
     SessionExpired,
-    /// No media port or no place in the engine's queue was left: no INVITE has left either.
-    NoRoom,
-    /// A fault of the engine's.
+    /// No media port was free, or the engine's queue was full. No INVITE was sent.
+    NoCapacity,
+    /// An internal engine fault.
     EngineFault,
     /// The caller of an inbound leg gave up before the answer.
     RemoteCancel,
@@ -53,7 +51,7 @@ pub enum TerminationKind {
 }
 
 impl Termination {
-    /// A termination with no status of the network.
+    /// Creates a termination without a SIP status or cause.
     pub fn new(kind: TerminationKind) -> Self {
         Self { kind, sip_code: None, q850: None, text: String::new(), retry_after_s: None }
     }

@@ -3,73 +3,65 @@ use std::time::{Duration, Instant};
 
 use crate::Peer;
 
-/// A trunk that the engine keeps up besides the calls over it: registered, and asked for signs of
-/// life.
+/// How the engine registers with and probes a trunk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrunkPlan {
-    /// Its name, given back with its events; unique.
+    /// The trunk's unique name, returned with its events.
     pub name: Arc<str>,
-    /// The far end, as for calls.
+    /// The same peer settings as for calls.
     pub peer: Peer,
-    /// Whether we register with it.
-    pub register: Option<Registering>,
-    /// How often it is asked whether it lives (OPTIONS, RFC 3261 §11); absent: never.
-    pub probe_every: Option<Duration>,
+    /// `None` if we do not register.
+    pub register: Option<RegistrationPlan>,
+    /// The interval between OPTIONS probes (RFC 3261 §11). `None` disables them.
+    pub probe_interval: Option<Duration>,
     /// Further sources of inbound calls, as network address and prefix length.
     pub accept_from: Vec<(core::net::IpAddr, u8)>,
 }
 
-/// How we register with a trunk (RFC 3261 §10.2). The credentials are the peer's.
+/// Registration settings for a trunk (RFC 3261 §10.2). The credentials come from its [`Peer`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Registering {
+pub struct RegistrationPlan {
     /// User part of the address of record, and of Contact.
     pub user: String,
-    /// How long a registration shall hold, seconds; the registrar may say otherwise.
+    /// The requested expiry. The registrar may grant a different one.
     pub expires_s: u32,
 }
 
-/// Something that happened to a trunk, calls aside.
+/// A trunk's registration or probe event.
 #[derive(Debug, Clone)]
 pub struct TrunkEvent {
     /// The trunk's name.
     pub trunk: Arc<str>,
-    /// When the engine saw it.
+    /// When the engine observed the event.
     pub at: Instant,
-    /// What.
     pub kind: TrunkEventKind,
 }
 
-/// What happened to a trunk.
 #[derive(Debug, Clone, PartialEq)]
 pub enum TrunkEventKind {
-    /// The registrar took us. Sent for each registration and refresh.
+    /// The registrar accepted a registration or a refresh.
     Registered {
-        /// How long it holds, seconds.
+        /// The granted expiry.
         expires_s: u32,
     },
-    /// The registration failed, or a refresh did. It is tried again.
+    /// A registration or refresh failed, and will be retried.
     NotRegistered {
-        /// The final status, where there was one.
+        /// The final status, if any.
         sip_code: Option<u16>,
-        /// The registrar's words, or what stood in the way.
+        /// The registrar's reason phrase, or the local error.
         text: String,
-        /// When the next try is made, milliseconds from now.
+        /// The delay until the next attempt.
         retry_ms: u64,
     },
-    /// An OPTIONS was answered, with whatever status but 408 and 503 (RFC 3261 §11.2).
-    Alive {
-        /// The status.
-        sip_code: u16,
-        /// From request to answer, milliseconds.
-        round_trip_ms: f32,
-    },
-    /// An OPTIONS was not answered, or with 408 or 503, or could not be sent.
-    Silent {
-        /// The status, where there was one.
+    /// An OPTIONS got a response other than 408 or 503 (RFC 3261 §11.2).
+    Alive { sip_code: u16, round_trip_ms: f32 },
+    /// An OPTIONS could not be sent, got no response, or got 408 or 503.
+    ProbeFailed {
+        /// The status, if any.
         sip_code: Option<u16>,
-        /// What stood in the way.
+        /// A description of the failure.
         text: String,
-        /// So many in a row, this one included.
-        times: u32,
+        /// Consecutive failures, including this one.
+        failures: u32,
     },
 }

@@ -8,27 +8,27 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaFigures, Purpose, Routed, SessionTimer, Source, SrtpMode, Termination,
+    Accept, IncomingId, MediaStats, Purpose, Routed, SessionTimer, Source, SrtpMode, Termination,
     TerminationKind, Unrouted,
 };
 
-use super::courier::Courier;
-use super::leg::{self, Setup, at};
-use super::registry::LegEnds;
-use super::report::Report;
-use super::{Core, Following, Inbox, Registry};
+use super::leg::{self, Setup, sleep_until_deadline};
+use super::registry::LegReceivers;
+use super::reporter::LegReporter;
+use super::sip_sender::SipSender;
+use super::{Core, Inbox, Registry, TraceGuard};
 use crate::phones::Identity;
 use crate::sip::call::{Hop, InviteServer, Output, Status, screen};
 use crate::sip::compose::Composer;
 use crate::sip::fields::uri::user_of;
 use crate::sip::stack::{Message, Method, Target};
 
-/// INVITEs of trunks that may wait for a decision or for the ACK of a refusal. More get 503.
+/// The limit on trunk INVITEs that wait for a decision or for the ACK of a refusal. More get 503.
 const MAX_FROM_TRUNKS: usize = 2_048;
 /// The same limit for phones, which must not use up the trunks' share.
 const MAX_FROM_PHONES: usize = 512;
 /// Seconds that the platform has to decide.
-const DECISION_S: u32 = 10;
+const DECISION_TIMEOUT_S: u32 = 10;
 
 /// The INVITEs that wait for the platform.
 pub(super) struct Inbound {
@@ -37,11 +37,11 @@ pub(super) struct Inbound {
     trunk_slots: Arc<Semaphore>,
     phone_slots: Arc<Semaphore>,
     /// Sends stateless responses, so that they cannot crowd out those of calls.
-    courier: Arc<Courier>,
+    sip_sender: Arc<SipSender>,
 }
 
 enum Decision {
-    Accept(Box<Accept>, LegEnds, Report),
+    Accept(Box<Accept>, LegReceivers, LegReporter),
     Refuse(u16),
 }
 
@@ -50,24 +50,29 @@ pub(super) struct Pending {
     pub server: InviteServer,
     pub inbox: Inbox,
     pub source: Source,
-    _trace: Option<Following>,
+    _trace: Option<TraceGuard>,
     _slot: OwnedSemaphorePermit,
 }
 
 impl Inbound {
-    pub(super) fn new(courier: Arc<Courier>) -> Self {
+    pub(super) fn new(sip_sender: Arc<SipSender>) -> Self {
         Self {
             waiting: Mutex::default(),
             next_id: AtomicU64::new(1),
             trunk_slots: Arc::new(Semaphore::new(MAX_FROM_TRUNKS)),
             phone_slots: Arc::new(Semaphore::new(MAX_FROM_PHONES)),
-            courier,
+            sip_sender,
         }
     }
 
-    pub(super) fn accept(&self, accept: Box<Accept>, ends: LegEnds, report: Report) {
-        if let Err(Decision::Accept(_, _, mut report)) =
-            self.decide(accept.incoming, Decision::Accept(accept, ends, report))
+    pub(super) fn accept(
+        &self,
+        accept: Box<Accept>,
+        receivers: LegReceivers,
+        reporter: LegReporter,
+    ) {
+        if let Err(Decision::Accept(_, _, mut reporter)) =
+            self.decide(accept.incoming, Decision::Accept(accept, receivers, reporter))
         {
             let text = "the INVITE was refused before it was accepted".to_owned();
             let termination = Termination {
@@ -75,7 +80,7 @@ impl Inbound {
                 sip_code: Some(503),
                 ..Termination::new(TerminationKind::Cancelled)
             };
-            report.ended(termination, MediaFigures::default());
+            reporter.ended(termination, MediaStats::default());
         }
     }
 
@@ -93,7 +98,7 @@ impl Inbound {
     }
 }
 
-/// Takes a request that belongs to no call, or returns it to be refused.
+/// Handles a request that belongs to no call, or returns it to be refused.
 ///
 /// This runs in the socket's reader, so a CANCEL that follows an INVITE always finds its inbox.
 pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Option<Message> {
@@ -110,7 +115,7 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
             return None;
         }
         (Method::Options, _)
-            if request.tag_of_to().is_none()
+            if request.to_tag().is_none()
                 && core.available_until.lock().is_some_and(|until| until <= Instant::now())
                 && !core.sources.matching(source).is_empty() =>
         {
@@ -118,10 +123,10 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
             return None;
         }
         // The platform places all calls of WebPhones.
-        (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
+        (Method::Invite, _) if request.to_tag().is_none() && !source.is_websocket() => {}
         _ => return route(core, request, source, Purpose::FollowUp),
     }
-    let (trunks, terms): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
+    let (trunks, policies): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
         trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
     };
@@ -135,7 +140,8 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
         return None;
     }
     // The platform chooses the trunk, so it is enough that one of them could take the call.
-    match terms.into_iter().map(|(timer, srtp)| screen(&request, timer, srtp)).reduce(Result::or) {
+    match policies.into_iter().map(|(timer, srtp)| screen(&request, timer, srtp)).reduce(Result::or)
+    {
         Some(Ok(())) => {
             let to_user = request.uri_of("To").map(user_of).unwrap_or_default();
             let users = [user_of(&request.request_uri()), to_user];
@@ -159,7 +165,7 @@ fn route(core: &Core, request: Message, source: Target, purpose: Purpose) -> Opt
     if source.is_websocket() {
         return Some(request);
     }
-    let write = || request.written(|_| None).into_bytes();
+    let write = || request.to_text(|_| None).into_bytes();
     let routed = core.sink.route(&Unrouted {
         call_id: request.call_id(),
         source: source.address,
@@ -174,8 +180,10 @@ fn route(core: &Core, request: Message, source: Target, purpose: Purpose) -> Opt
 
 /// Responds without keeping state (RFC 3261 §8.2.7).
 fn respond(core: &Core, request: &Message, back: Target, status: &Status) {
-    let response = Composer::reply(request, status.code, &core.ids.tag_for(request));
-    core.inbound.courier.run_errand(response.headers(&status.headers).bare(), Hop::Back(back));
+    let response = Composer::standard_response(request, status.code, &core.ids.tag_for(request));
+    core.inbound
+        .sip_sender
+        .send_in_background(response.headers(&status.headers).finish(), Hop::ReplyTo(back));
 }
 
 fn offer(core: &Arc<Core>, invite: Message, back: Target, source: Source) {
@@ -187,7 +195,7 @@ fn offer(core: &Arc<Core>, invite: Message, back: Target, source: Source) {
     let Some(slot) = slot.filter(|_| !core.draining.load(Ordering::Acquire)) else {
         return respond(core, &invite, back, &Status::new(503));
     };
-    let inbox = Registry::open_inbound(&core.registry, invite.call_id(), invite.tag_of_from());
+    let inbox = Registry::open_inbound(&core.registry, invite.call_id(), invite.from_tag());
     let trace = core.tracer.follow_pending(&invite);
     let (tag, mut out) = (core.ids.tag_for(&invite), Vec::new());
     let server = InviteServer::start(invite, back, tag, core.timers, &mut out);
@@ -201,23 +209,23 @@ impl Pending {
         let id = IncomingId(core.inbound.next_id.fetch_add(1, Ordering::Relaxed));
         let (sender, mut decided) = oneshot::channel();
         core.inbound.waiting.lock().insert(id, sender);
-        if !core.sink.incoming(self.server.describe(id, self.source.clone(), arrived)) {
+        if !core.sink.incoming(self.server.to_incoming(id, self.source.clone(), arrived)) {
             core.inbound.refuse(id, 503);
         }
-        let mut deadline = Some(arrived + core.timers.second * DECISION_S);
+        let mut deadline = Some(arrived + core.timers.second * DECISION_TIMEOUT_S);
         let decision = loop {
             tokio::select! {
                 decision = &mut decided => break decision.unwrap_or(Decision::Refuse(503)),
                 () = self.step(&mut out) => send(&core, &mut out).await,
-                () = at(deadline) => {
+                () = sleep_until_deadline(deadline) => {
                     deadline = None;
                     core.inbound.refuse(id, 503);
                 }
             }
         };
         match decision {
-            Decision::Accept(accept, ends, report) => {
-                leg::spawn(core, Setup::Accept(accept, self), ends, report)
+            Decision::Accept(accept, receivers, reporter) => {
+                leg::spawn(core, Setup::Accept(accept, self), receivers, reporter)
             }
             Decision::Refuse(code) => self.refuse(core, code).await,
         }
@@ -226,32 +234,32 @@ impl Pending {
     /// Sends a failure response until it is acknowledged.
     pub(super) async fn refuse(mut self: Box<Self>, core: Arc<Core>, code: u16) {
         let (termination, mut out) = (Termination::new(TerminationKind::Rejected), Vec::new());
-        self.server.refuse(&Status::new(code), termination, Instant::now(), &mut out);
-        while !self.server.is_over() {
+        self.server.reject(&Status::new(code), termination, Instant::now(), &mut out);
+        while !self.server.is_finished() {
             send(&core, &mut out).await;
             self.step(&mut out).await;
         }
-        self.inbox.leave(self.server.remains());
+        self.inbox.close(self.server.retransmit_cache());
     }
 
     /// Handles the next message or timer. Safe to cancel.
     async fn step(&mut self, out: &mut Vec<Output>) {
         tokio::select! {
-            Some(letter) = self.inbox.recv() => {
-                let (message, back) = *letter;
+            Some(envelope) = self.inbox.recv() => {
+                let (message, back) = *envelope;
                 let is_phone = matches!(self.source, Source::Phone(_));
                 let back = if is_phone { message.source(back) } else { back };
                 self.server.on_message(&message, back, Instant::now(), out);
             }
-            () = at(self.server.deadline()) => self.server.on_time(Instant::now(), out),
+            () = sleep_until_deadline(self.server.deadline()) => self.server.on_time(Instant::now(), out),
         }
     }
 }
 
 async fn send(core: &Core, out: &mut Vec<Output>) {
     for output in std::mem::take(out) {
-        if let Output::Send(sending) = output {
-            core.courier.send_unawaited(sending.bytes, sending.hop).await;
+        if let Output::Send(outgoing) = output {
+            core.sip_sender.send_best_effort(outgoing.bytes, outgoing.hop).await;
         }
     }
 }

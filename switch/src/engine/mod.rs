@@ -1,21 +1,25 @@
-//! Legs: from a command to its events. `intake` hands commands to legs, `leg` is one leg's task,
-//! `reaper` one orphan's, `registry` knows who is live and which message is whose, `strays`
-//! answers what belongs to nobody, `courier` takes messages to where they belong, `trace` shows them
-//! to whoever looks into calls.
+//! Turns commands into legs, and reports their events.
+//!
+//! - `intake` dispatches commands to legs.
+//! - `leg` is a leg's task, and `reaper` an orphaned call's.
+//! - `registry` tracks live legs and routes messages to them.
+//! - `out_of_dialog` responds to messages that match no call.
+//! - `sip_sender` sends messages to their next hop.
+//! - `trace` reports messages for troubleshooting.
 
-mod courier;
-mod figures;
 mod inbound;
 mod intake;
 mod leg;
+mod out_of_dialog;
 mod reaper;
 mod registry;
-mod report;
-mod strays;
+mod reporter;
+mod sip_sender;
+mod stats;
 mod trace;
 
 #[cfg(test)]
-pub(crate) use strays::{Standing, refusal};
+pub(crate) use out_of_dialog::{PeerTrust, stateless_response};
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -34,32 +38,32 @@ use crate::phones::Registrar;
 use crate::sip::ids::IdSource;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::timers::Timers;
-use crate::supervision::Vitals;
-use crate::trunks::{Office, ServiceRoutes, Sources, Trunks};
-use courier::Courier;
-pub(crate) use figures::foreign_challenge;
-pub(crate) use registry::{Inbox, Letter, Registry};
-pub(crate) use trace::{Following, Tracer};
+use crate::supervision::TaskSupervisor;
+use crate::trunks::{ServiceRoutes, Sources, TrunkContext, Trunks};
+pub(crate) use registry::{Envelope, Inbox, Registry};
+use sip_sender::SipSender;
+pub(crate) use stats::foreign_challenge;
+pub(crate) use trace::{TraceGuard, Tracer};
 
-/// ACKs and responses of legs that may wait for a name's address or a connection: some for every
-/// leg of a busy node.
-const ERRANDS: usize = 4_096;
+/// The limit on ACKs and responses waiting for DNS or a connection. It allows a few per leg on a
+/// busy node.
+const MAX_BACKGROUND_SENDS: usize = 4_096;
 
-/// The call engine of one node. Cheap to clone; all clones are the same engine.
+/// The call engine of one node. Cheap to clone; clones share the engine.
 ///
-/// Every [`Command::Dial`] that [`Engine::send`] took is followed by exactly one
-/// [`yunling_switch_contract::EventKind::Ended`], whatever happens, a panic of a leg included.
+/// Every [`Command::Dial`] that [`Engine::send`] accepts is followed by exactly one
+/// [`yunling_switch_contract::EventKind::Ended`], even if the leg panics.
 #[derive(Clone)]
 pub struct Switch {
     core: Arc<Core>,
     commands: mpsc::Sender<Command>,
 }
 
-/// What all legs share.
+/// State shared by all legs.
 struct Core {
     stack: Arc<Stack>,
-    courier: Arc<Courier>,
-    vitals: Vitals,
+    sip_sender: Arc<SipSender>,
+    supervisor: TaskSupervisor,
     media: MediaPlane,
     ids: IdSource,
     timers: Timers,
@@ -73,10 +77,10 @@ struct Core {
     sources: Arc<Sources>,
     inbound: inbound::Inbound,
     tracer: Arc<Tracer>,
-    /// No new calls are taken.
+    /// Set when new calls are refused.
     draining: AtomicBool,
     closed: AtomicBool,
-    /// Whether the platform has named its trunks yet.
+    /// Whether the platform has set the trunks yet.
     has_trunks: AtomicBool,
     /// After this, OPTIONS from trunks get 503.
     available_until: parking_lot::Mutex<Option<std::time::Instant>>,
@@ -84,17 +88,18 @@ struct Core {
 
 impl Drop for Core {
     fn drop(&mut self) {
-        // The tasks below hold the sockets, and end with them.
+        // The stack's tasks hold the sockets, and end when they close.
         self.stack.close();
     }
 }
 
 impl Switch {
-    /// Binds the sockets, starts the media threads and begins to take commands. `sink` gets every
-    /// event; it must not block. Run inside a tokio runtime, which the legs then live on.
+    /// Binds the sockets, starts the media threads and starts accepting commands. `sink` receives
+    /// every event and must not block. Must be called inside a tokio runtime, on which the legs
+    /// then run.
     ///
     /// # Errors
-    /// [`StartError`] says which part of the configuration cannot be used.
+    /// [`StartError`] names the unusable part of the configuration.
     pub async fn start(config: SwitchConfig, sink: Arc<dyn EventSink>) -> Result<Self, StartError> {
         if config.sip_listen.is_empty() {
             return Err(StartError::NoListener);
@@ -103,10 +108,11 @@ impl Switch {
             .ok_or_else(|| StartError::Media("cannot generate a DTLS certificate".to_owned()))?;
         let media = MediaPlane::start(&config.rtp, Arc::clone(&sink))
             .map_err(|error: MediaStartError| StartError::Media(error.to_string()))?;
-        // Strays are answered by the stack that brought them, which is only known once it is bound.
-        let (strays, stray_queue) = strays::queue();
-        let vitals = Vitals::default();
-        let registry = Arc::new(Registry::new(config.timers.t1x64(), strays));
+        // Out-of-dialog messages are queued, because the stack that responds to them does not exist
+        // until it is bound.
+        let (out_of_dialog_tx, out_of_dialog_rx) = out_of_dialog::queue();
+        let supervisor = TaskSupervisor::default();
+        let registry = Arc::new(Registry::new(config.timers.t1x64(), out_of_dialog_tx));
         let routed = Arc::clone(&registry);
         let sockets = StackConfig {
             listen: &config.sip_listen,
@@ -117,13 +123,17 @@ impl Switch {
             timers: &config.timers,
         };
         let on_message = Box::new(move |message, back| routed.route(message, back));
-        let stack = Stack::bind(sockets, &vitals, on_message).await?;
+        let stack = Stack::bind(sockets, &supervisor, on_message).await?;
         let stack = Arc::new(stack);
         let tracer = Tracer::new(Arc::clone(&sink), config.timers.t1x64());
-        stack.watch(Arc::clone(&tracer) as _);
-        strays::answer(&vitals, stray_queue, Courier::new(Arc::clone(&stack), strays::ERRANDS));
-        Registry::sweep(&vitals, Arc::downgrade(&registry));
-        let trunks = Trunks::new(Office {
+        stack.set_observer(Arc::clone(&tracer) as _);
+        out_of_dialog::spawn_responder(
+            &supervisor,
+            out_of_dialog_rx,
+            SipSender::new(Arc::clone(&stack), out_of_dialog::MAX_BACKGROUND_SENDS),
+        );
+        Registry::spawn_sweeper(&supervisor, Arc::downgrade(&registry));
+        let trunks = Trunks::new(TrunkContext {
             stack: Arc::clone(&stack),
             tracer: Arc::clone(&tracer),
             registry: Arc::clone(&registry),
@@ -137,16 +147,19 @@ impl Switch {
                 Arc::clone(&sink),
                 config.phones.digest_sha256,
                 config.timers.second,
-                &vitals,
+                &supervisor,
             ),
             phone_dialogs: leg::PhoneDialogs::default(),
             certificate,
             webrtc_address: config.phones.webrtc_address,
-            sources: Sources::start(Arc::clone(&stack), config.timers, &vitals),
-            inbound: inbound::Inbound::new(Courier::new(Arc::clone(&stack), ERRANDS)),
-            courier: Courier::new(Arc::clone(&stack), ERRANDS),
+            sources: Sources::start(Arc::clone(&stack), config.timers, &supervisor),
+            inbound: inbound::Inbound::new(SipSender::new(
+                Arc::clone(&stack),
+                MAX_BACKGROUND_SENDS,
+            )),
+            sip_sender: SipSender::new(Arc::clone(&stack), MAX_BACKGROUND_SENDS),
             stack,
-            vitals,
+            supervisor,
             media,
             ids: IdSource::new(&config.id_key),
             timers: config.timers,
@@ -174,18 +187,18 @@ impl Switch {
         Ok(Self { core, commands })
     }
 
-    /// Whether the sockets are bound, read and answered for: the engine can take calls.
+    /// Whether the sockets are open and their tasks healthy, so that the engine can take calls.
     pub fn is_bound(&self) -> bool {
-        !self.core.closed.load(Ordering::Acquire) && self.core.vitals.are_sound()
+        !self.core.closed.load(Ordering::Acquire) && self.core.supervisor.is_healthy()
     }
 
-    /// What the SIP sockets are really bound to, in the order of the configuration.
+    /// The addresses that the SIP sockets are bound to, in configuration order.
     pub fn addresses(&self) -> Vec<(Transport, SocketAddr)> {
         self.core.stack.addresses()
     }
 
-    /// The certificate that a TLS trunk showed when it was last connected to, in DER. Known after
-    /// [`Switch::close`], too.
+    /// The DER certificate that a TLS trunk presented on the last connection. Still available after
+    /// [`Switch::close`].
     pub fn certificate_of(&self, peer: &Peer) -> Option<Vec<u8>> {
         self.core.stack.certificate_of(peer)
     }
@@ -198,32 +211,33 @@ impl Switch {
         self.core.stack.replace_certificate(identity)
     }
 
-    /// Answers OPTIONS from trunks with 200 for this long, and then with 503, so that a carrier or
-    /// proxy sends its calls elsewhere (RFC 3261 §11.2). Until the first call, there is no limit.
+    /// Responds to OPTIONS from trunks with 200 for this long, and then with 503, so that a carrier
+    /// or proxy sends its calls elsewhere (RFC 3261 §11.2). Until this is first called, there is no
+    /// limit.
     pub fn report_available_for(&self, duration: Duration) {
         *self.core.available_until.lock() = Some(std::time::Instant::now() + duration);
     }
 
-    /// Legs that have not ended.
+    /// The number of legs that have not ended.
     pub fn live_legs(&self) -> usize {
         self.core.registry.live_legs()
     }
 
-    /// Takes no new calls ([`Engine::send`] gives [`Overloaded`] to a Dial) and waits until the
-    /// live ones have ended, at most so long. True if all have.
-    pub async fn drain(&self, patience: Duration) -> bool {
+    /// Refuses new calls ([`Engine::send`] returns [`Overloaded`] for a `Dial`) and waits up to
+    /// `timeout` for live calls to end. Returns true if they all did.
+    pub async fn drain(&self, timeout: Duration) -> bool {
         self.core.draining.store(true, Ordering::Release);
-        self.core.registry.wait_until_idle(patience).await
+        self.core.registry.wait_until_idle(timeout).await
     }
 
-    /// Hangs up what is live, takes registrations back, waits for the farewells (some seconds at
-    /// most), and closes the sockets and the media plane.
+    /// Hangs up live calls, unregisters trunks, waits a few seconds at most for the responses, and
+    /// closes the sockets and the media plane.
     pub async fn close(&self) {
         self.core.draining.store(true, Ordering::Release);
         self.core.registry.hang_up_all();
-        let patience = self.core.timers.farewell + Duration::from_secs(1);
-        let idle = self.core.registry.wait_until_idle(patience);
-        let (idle, ()) = tokio::join!(idle, self.core.trunks.close(patience));
+        let timeout = self.core.timers.teardown + Duration::from_secs(1);
+        let idle = self.core.registry.wait_until_idle(timeout);
+        let (idle, ()) = tokio::join!(idle, self.core.trunks.close(timeout));
         if !idle {
             tracing::warn!(
                 legs = self.live_legs(),
@@ -246,10 +260,10 @@ impl Engine for Switch {
         self.commands.try_send(command).map_err(|_| Overloaded)
     }
 
-    fn keep_trunks(&self, trunks: Vec<TrunkPlan>) {
+    fn set_trunks(&self, trunks: Vec<TrunkPlan>) {
         self.core.sources.set(&trunks);
         self.core.has_trunks.store(true, Ordering::Release);
-        self.core.trunks.keep(trunks);
+        self.core.trunks.set_plans(trunks);
     }
 
     fn reserve_port(&self, spare_percent: u32) -> Option<PortReservation> {

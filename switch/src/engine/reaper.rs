@@ -1,4 +1,4 @@
-//! One orphan's task: the shell round the reaping machine.
+//! The task that ends an orphaned call by driving the reaping state machine.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -7,48 +7,48 @@ use tokio::time::sleep_until;
 use yunling_switch_contract::{LegId, Orphan, Owner, ReapOutcome, Termination, TerminationKind};
 
 use super::registry::Registry;
-use super::report::ReapReport;
-use super::{Core, figures};
+use super::reporter::ReapReporter;
+use super::{Core, stats};
 use crate::sip::authorizer::Authorizer;
-use crate::sip::call::{Hop, Sending};
+use crate::sip::call::{Hop, OutgoingMessage};
 use crate::sip::dialog::Dialog;
 use crate::sip::invite::Invite;
-use crate::sip::reap::{Output, Reaping};
-use crate::sip::stack::{Reached, Unreachable};
+use crate::sip::reap::{Output, Reaper};
+use crate::sip::stack::{ConnectedServer, Unreachable};
 
-/// Ends an orphan.
 pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orphan) {
-    let mut report = ReapReport::new(Arc::clone(&core), leg.clone(), owner);
+    let mut reporter = ReapReporter::new(Arc::clone(&core), leg.clone(), owner);
     if core.registry.is_live(&leg) {
-        // Fault of the platform: the leg is nobody's orphan.
+        // A platform bug: a live leg is not an orphan.
         tracing::error!(%leg, "ignored a reap command for an active leg");
         return;
     }
     let is_phone = matches!(orphan, Orphan::Phone { .. });
-    let Reached { target: trunk, party, servers, .. } = match reach(&core, &leg, &orphan).await {
-        Ok(reached) => reached,
-        Err(error) => {
-            tracing::warn!(%error, "the peer of an orphaned call is unreachable");
-            let mut termination = Termination::new(TerminationKind::Unreachable);
-            termination.text = error.to_string().chars().take(128).collect();
-            return report.reaped(ReapOutcome::Unknown(termination));
-        }
-    };
+    let ConnectedServer { target: trunk, party, servers, .. } =
+        match reach(&core, &leg, &orphan).await {
+            Ok(reached) => reached,
+            Err(error) => {
+                tracing::warn!(%error, "the peer of an orphaned call is unreachable");
+                let mut termination = Termination::new(TerminationKind::Unreachable);
+                termination.text = error.to_string().chars().take(128).collect();
+                return reporter.reaped(ReapOutcome::Unknown(termination));
+            }
+        };
     let (mut out, now, timers) = (Vec::new(), Instant::now(), core.timers);
     let credentials = match &orphan {
         Orphan::Invited { peer, .. } | Orphan::Answered { peer, .. } => peer.credentials.clone(),
         Orphan::Phone { .. } => None,
     };
-    let (mut inbox, mut reaping, _followed) = match orphan {
+    let (mut inbox, mut reaping, _trace) = match orphan {
         Orphan::Invited { peer, attempt, to, from } => {
             let mut invite = Invite::new(&core.ids, &leg, attempt, &peer, (&to, &from), party);
             invite.routes = core.trunks.service_route(&peer.name);
             let inbox = Registry::open_inbox(&core.registry, &invite.ids.call_id);
-            let followed = core.tracer.follow(&invite.ids.call_id, owner, &leg, attempt);
+            let trace = core.tracer.follow(&invite.ids.call_id, owner, &leg, attempt);
             let cnonce = invite.ids.cnonce.clone();
             let authorizer = Authorizer::new(credentials, servers, cnonce);
-            let reaping = Reaping::invited(invite, trunk, authorizer, timers, now, &mut out);
-            (inbox, reaping, followed)
+            let reaping = Reaper::cancel_invite(invite, trunk, authorizer, timers, now, &mut out);
+            (inbox, reaping, trace)
         }
         Orphan::Answered { dialog, .. } | Orphan::Phone { dialog } => {
             let inbox = match dialog.origin.as_ref().filter(|_| !is_phone) {
@@ -59,52 +59,57 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
                 ),
                 None => Registry::open_inbox(&core.registry, &dialog.call_id),
             };
-            let followed = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
+            let trace = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
             let ids = core.ids.restored(&leg, &dialog);
             let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
             let dialog = Dialog::restored(dialog, ids, party, trunk);
-            let reaping = Reaping::answered(dialog, trunk, authorizer, timers, now, &mut out);
-            (inbox, reaping, followed)
+            let reaping = Reaper::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);
+            (inbox, reaping, trace)
         }
     };
     loop {
         for output in std::mem::take(&mut out) {
             match output {
-                Output::Send(Sending { bytes, hop, .. }) => {
+                Output::Send(OutgoingMessage { bytes, hop, .. }) => {
                     // A phone's Contact may be behind a NAT.
-                    let hop = if is_phone { Hop::Back(trunk) } else { hop };
-                    if let Err(error) = core.courier.send(&bytes, &hop).await {
+                    let hop = if is_phone { Hop::ReplyTo(trunk) } else { hop };
+                    if let Err(error) = core.sip_sender.send(&bytes, &hop).await {
                         tracing::debug!(%leg, %error, "the peer of an orphaned call is unreachable");
                     }
                 }
-                Output::ForeignChallenge(source) => figures::foreign_challenge(source),
-                Output::Reaped(outcome) => report.reaped(outcome),
+                Output::ForeignChallenge(source) => stats::foreign_challenge(source),
+                Output::Reaped(outcome) => reporter.reaped(outcome),
             }
         }
-        if reaping.is_over(Instant::now()) {
+        if reaping.is_finished(Instant::now()) {
             break;
         }
         tokio::select! {
-            Some(letter) = inbox.recv() => {
-                reaping.on_message(&letter.0, letter.1, Instant::now(), &mut out);
+            Some(envelope) = inbox.recv() => {
+                reaping.on_message(&envelope.0, envelope.1, Instant::now(), &mut out);
             }
             () = sleep_until(reaping.deadline().into()) => reaping.on_time(Instant::now(), &mut out),
         }
     }
 }
 
-async fn reach(core: &Core, leg: &LegId, orphan: &Orphan) -> Result<Reached, Unreachable> {
+async fn reach(core: &Core, leg: &LegId, orphan: &Orphan) -> Result<ConnectedServer, Unreachable> {
     let (peer, dialog) = match orphan {
         Orphan::Invited { peer, attempt, .. } => {
-            return core.stack.reach(peer, core.ids.of(leg, *attempt).lot()).await;
+            return core
+                .stack
+                .connect_trunk(peer, core.ids.for_attempt(leg, *attempt).srv_seed())
+                .await;
         }
         Orphan::Answered { peer, dialog } => (Some(peer), dialog),
         Orphan::Phone { dialog } => (None, dialog),
     };
     let origin = dialog.origin.as_ref().and_then(|origin| core.stack.udp_target(origin.udp?));
     match (origin, peer) {
-        (Some(target), _) => core.stack.reach_again(target).await,
-        (None, Some(peer)) => core.stack.reach(peer, core.ids.restored(leg, dialog).lot()).await,
+        (Some(target), _) => core.stack.reconnect(target).await,
+        (None, Some(peer)) => {
+            core.stack.connect_trunk(peer, core.ids.restored(leg, dialog).srv_seed()).await
+        }
         (None, None) => Err(Unreachable::Phone),
     }
 }

@@ -1,7 +1,7 @@
-//! Who is live, and which message is whose.
+//! Tracks live legs and routes SIP messages to them.
 //!
-//! Legs are found by their id for commands, and by Call-ID for messages. What a call leaves behind
-//! stays under its Call-ID for 64·T1 without a task of its own.
+//! Commands find a leg by its ID, and messages by Call-ID. An ended call's retransmit cache stays
+//! under its Call-ID for 64·T1, without a task.
 
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
@@ -11,34 +11,34 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::{Notify, mpsc};
-use yunling_switch_contract::{HangUpWhy, LegId, Owner, PlayId, PlayItem, PlayMode};
+use yunling_switch_contract::{HangUpReason, LegId, Owner, PlayId, PlayItem, PlayMode};
 
-use super::strays::{Stray, StraySender};
+use super::out_of_dialog::{OutOfDialog, OutOfDialogSender};
 use crate::phones::KEEP_ALIVE;
-use crate::sip::call::{Hop, Late, Remains};
-use crate::sip::stack::{Belongs, Message, Method, Start, Target};
-use crate::supervision::Vitals;
+use crate::sip::call::{Hop, LateAction, RetransmitCache};
+use crate::sip::stack::{Message, Method, Recipient, StartLine, Target};
+use crate::supervision::TaskSupervisor;
 
-/// Messages that may wait for one leg. Beyond, they are dropped, as the network might have: their
-/// sender repeats them.
-const INBOX: usize = 32;
+/// Messages queued per leg. Further ones are dropped like network loss, and the peer retransmits
+/// them.
+const INBOX_CAPACITY: usize = 32;
 
-/// Commands that may wait for one leg: far more than the platform ever has in flight.
-const COMMANDS: usize = 64;
+/// Commands queued per leg. Far more than the platform ever has in flight.
+const COMMAND_CAPACITY: usize = 64;
 
-/// Locks that the table of Call-IDs is spread over.
+/// The number of shards in the Call-ID table.
 const SHARDS: usize = 16;
 
-/// A message for a call.
-pub(crate) type Letter = Box<(Message, Target)>;
+/// A received SIP message and the target for its responses.
+pub(crate) type Envelope = Box<(Message, Target)>;
 
-/// What a leg can be asked for while it lives. Hanging up is not among them: see [`HangUpLatch`].
+/// A command for a live leg. Hang-ups use [`HangUpLatch`] instead.
 pub(super) enum LegCommand {
     Play(PlayId, Vec<PlayItem>, PlayMode),
     Hear(Vec<LegId>),
     Tap(Vec<Arc<dyn yunling_switch_contract::Tap>>),
     StopPlay(PlayId),
-    AwaitKeys(bool),
+    AwaitDtmf(bool),
     Acknowledge,
     Ring,
     Answer,
@@ -48,104 +48,107 @@ pub(super) enum LegCommand {
     Reconnect { page: String, auto_answer: bool },
 }
 
-/// Asks a leg to hang up: never lost, however full its queue is. The first reason counts.
+/// A hang-up request that is never lost, even if the leg's queue is full. The first reason wins.
 #[derive(Default)]
 pub(super) struct HangUpLatch {
-    why: Mutex<Option<HangUpWhy>>,
-    asked: Notify,
+    reason: Mutex<Option<HangUpReason>>,
+    notify: Notify,
 }
 
 impl HangUpLatch {
-    pub(super) fn ask(&self, why: HangUpWhy) {
-        self.why.lock().get_or_insert(why);
-        self.asked.notify_one();
+    pub(super) fn request(&self, reason: HangUpReason) {
+        self.reason.lock().get_or_insert(reason);
+        self.notify.notify_one();
     }
 
-    /// Completes when somebody has asked.
-    pub(super) async fn asked(&self) -> HangUpWhy {
+    /// Completes once a hang-up is requested.
+    pub(super) async fn requested(&self) -> HangUpReason {
         loop {
-            let why = *self.why.lock();
-            if let Some(why) = why {
-                return why;
+            let reason = *self.reason.lock();
+            if let Some(reason) = reason {
+                return reason;
             }
-            self.asked.notified().await;
+            self.notify.notified().await;
         }
     }
 }
 
-/// A live leg, as commands find it.
+/// The sending side of a live leg's command channels.
 struct LegEntry {
     owner: Owner,
     commands: mpsc::Sender<LegCommand>,
     hang_up: Arc<HangUpLatch>,
 }
 
-/// What a new leg reads from.
-pub(super) struct LegEnds {
+/// The receiving side of a leg's command channels.
+pub(super) struct LegReceivers {
     pub commands: mpsc::Receiver<LegCommand>,
     pub hang_up: Arc<HangUpLatch>,
 }
 
-/// A call's messages. When it is dropped, by whatever way, the call's remains answer for it.
+/// A call's incoming messages. Once it is dropped, the call's retransmit cache handles them.
 pub(crate) struct Inbox {
-    letters: mpsc::Receiver<Letter>,
+    messages: mpsc::Receiver<Envelope>,
     registry: Arc<Registry>,
     call_id: String,
-    remains: Remains,
+    retransmit_cache: RetransmitCache,
 }
 
 impl Inbox {
-    /// The next message.
-    pub(crate) async fn recv(&mut self) -> Option<Letter> {
-        self.letters.recv().await
+    pub(crate) async fn recv(&mut self) -> Option<Envelope> {
+        self.messages.recv().await
     }
 
-    /// The call is over, and left this behind.
-    pub(super) fn leave(mut self, remains: Remains) {
-        self.remains = remains;
+    /// Closes the inbox of an ended call, leaving its retransmit cache.
+    pub(super) fn close(mut self, retransmit_cache: RetransmitCache) {
+        self.retransmit_cache = retransmit_cache;
     }
 }
 
 impl Drop for Inbox {
     fn drop(&mut self) {
-        self.registry.bury(&self.call_id, std::mem::take(&mut self.remains), Instant::now());
-        // What came in while the call ended is for its remains; nothing more can come in.
-        while let Ok(letter) = self.letters.try_recv() {
-            let (message, back) = *letter;
+        self.registry.mark_ended(
+            &self.call_id,
+            std::mem::take(&mut self.retransmit_cache),
+            Instant::now(),
+        );
+        // Pass queued messages to the retransmit cache. No more can arrive.
+        while let Ok(envelope) = self.messages.try_recv() {
+            let (message, back) = *envelope;
             self.registry.route(message, back);
         }
     }
 }
 
-/// Takes a request that belongs to no call, or returns it to be refused.
+/// Handles a request that belongs to no call, or returns it to be refused.
 pub(super) type OnRequest = Box<dyn Fn(Message, Target) -> Option<Message> + Send + Sync>;
 
-/// Takes a response to a keep-alive, and its source.
+/// Handles a response to a keep-alive, given its source.
 pub(super) type OnKeepAliveReply = Box<dyn Fn(&Message, Target) + Send + Sync>;
 
 enum Route {
-    Live(mpsc::Sender<Letter>),
-    Gone(Remains),
+    Live(mpsc::Sender<Envelope>),
+    Ended(RetransmitCache),
 }
 
-/// See the module's head.
 pub(crate) struct Registry {
     legs: Mutex<HashMap<LegId, LegEntry>>,
     live: AtomicUsize,
     idle: Notify,
     hasher: RandomState,
     routes: [Mutex<HashMap<String, Route>>; SHARDS],
-    /// Remains in the order in which they expire.
+    /// The Call-IDs of ended calls, in order of expiry.
     expiring: Mutex<VecDeque<(Instant, String)>>,
     linger: Duration,
-    strays: StraySender,
+    out_of_dialog: OutOfDialogSender,
     on_request: OnceLock<OnRequest>,
     on_keep_alive_reply: OnceLock<OnKeepAliveReply>,
 }
 
 impl Registry {
-    /// `linger`: how long remains are kept; `strays` gets what is nobody's.
-    pub(super) fn new(linger: Duration, strays: StraySender) -> Self {
+    /// `linger` is how long retransmit caches are retained. `out_of_dialog` receives the messages
+    /// that match no live call.
+    pub(super) fn new(linger: Duration, out_of_dialog: OutOfDialogSender) -> Self {
         Self {
             legs: Mutex::default(),
             live: AtomicUsize::new(0),
@@ -154,7 +157,7 @@ impl Registry {
             routes: std::array::from_fn(|_| Mutex::default()),
             expiring: Mutex::default(),
             linger,
-            strays,
+            out_of_dialog,
             on_request: OnceLock::new(),
             on_keep_alive_reply: OnceLock::new(),
         }
@@ -170,42 +173,43 @@ impl Registry {
         self.on_keep_alive_reply.get_or_init(|| handler);
     }
 
-    /// Takes a leg in; nothing if one of that id lives.
-    pub(super) fn enter(&self, leg: &LegId, owner: Owner) -> Option<LegEnds> {
+    /// Registers a leg. Returns `None` if its ID is in use.
+    pub(super) fn register(&self, leg: &LegId, owner: Owner) -> Option<LegReceivers> {
         let mut legs = self.legs.lock();
         if legs.contains_key(leg) {
             return None;
         }
-        let (commands, receiver) = mpsc::channel(COMMANDS);
+        let (commands, receiver) = mpsc::channel(COMMAND_CAPACITY);
         let hang_up = Arc::new(HangUpLatch::default());
         let entry = LegEntry { owner, commands, hang_up: Arc::clone(&hang_up) };
         legs.insert(leg.clone(), entry);
         self.live.fetch_add(1, Ordering::AcqRel);
-        Some(LegEnds { commands: receiver, hang_up })
+        Some(LegReceivers { commands: receiver, hang_up })
     }
 
-    /// Whether a leg of that id lives.
+    /// Whether a leg with this ID is registered.
     pub(super) fn is_live(&self, leg: &LegId) -> bool {
         self.legs.lock().contains_key(leg)
     }
 
-    /// Asks a leg to hang up; one that is gone has nothing to end.
-    pub(super) fn hang_up(&self, leg: &LegId, why: HangUpWhy) {
+    /// Requests a hang-up. Does nothing if the leg has ended.
+    pub(super) fn hang_up(&self, leg: &LegId, reason: HangUpReason) {
         if let Some(entry) = self.legs.lock().get(leg) {
-            entry.hang_up.ask(why);
+            entry.hang_up.request(reason);
         }
     }
 
-    /// Hands a command to a leg. One that is gone hears nothing: its last event is on its way.
+    /// Queues a command for a leg. If the leg has ended, the command is ignored: its last event is
+    /// on its way.
     ///
     /// # Errors
     /// The command and the leg's owner, if the leg's queue is full.
-    pub(super) fn hand_over(
+    pub(super) fn send_command(
         &self,
         leg: &LegId,
         command: LegCommand,
     ) -> Result<(), (Owner, LegCommand)> {
-        // Sent under the lock: behind `shut` there is nothing more to come.
+        // Sent under the lock, so that no command arrives after `close_commands`.
         let legs = self.legs.lock();
         let Some(entry) = legs.get(leg) else { return Ok(()) };
         match entry.commands.try_send(command) {
@@ -214,13 +218,13 @@ impl Registry {
         }
     }
 
-    /// Takes no more commands for a leg. The leg still counts as live until [`Registry::leave`].
-    pub(super) fn shut(&self, leg: &LegId) {
+    /// Stops accepting commands for a leg. It counts as live until [`Registry::leg_ended`].
+    pub(super) fn close_commands(&self, leg: &LegId) {
         self.legs.lock().remove(leg);
     }
 
-    /// The leg's last event is delivered.
-    pub(super) fn leave(&self) {
+    /// Records that a leg's last event was delivered.
+    pub(super) fn leg_ended(&self) {
         if self.live.fetch_sub(1, Ordering::AcqRel) == 1 {
             self.idle.notify_waiters();
         }
@@ -232,12 +236,12 @@ impl Registry {
 
     pub(super) fn hang_up_all(&self) {
         for entry in self.legs.lock().values() {
-            entry.hang_up.ask(HangUpWhy::PlatformFault);
+            entry.hang_up.request(HangUpReason::PlatformFault);
         }
     }
 
-    /// Waits until no leg lives, at most so long; true if so.
-    pub(super) async fn wait_until_idle(&self, patience: Duration) -> bool {
+    /// Waits up to `timeout` for all legs to end. Returns true if they did.
+    pub(super) async fn wait_until_idle(&self, timeout: Duration) -> bool {
         let idle = async {
             loop {
                 let woken = self.idle.notified();
@@ -249,30 +253,35 @@ impl Registry {
                 woken.await;
             }
         };
-        tokio::time::timeout(patience, idle).await.is_ok()
+        tokio::time::timeout(timeout, idle).await.is_ok()
     }
 
-    /// Gives a call's messages to whoever holds the inbox.
+    /// Routes messages with this Call-ID to the returned inbox.
     pub(crate) fn open_inbox(registry: &Arc<Self>, call_id: &str) -> Inbox {
-        let (sender, letters) = mpsc::channel(INBOX);
+        let (sender, messages) = mpsc::channel(INBOX_CAPACITY);
         registry.shard(call_id).lock().insert(call_id.to_owned(), Route::Live(sender));
-        let remains = Remains::default();
-        Inbox { letters, registry: Arc::clone(registry), call_id: call_id.to_owned(), remains }
+        let retransmit_cache = RetransmitCache::default();
+        Inbox {
+            messages,
+            registry: Arc::clone(registry),
+            call_id: call_id.to_owned(),
+            retransmit_cache,
+        }
     }
 
-    /// The same for an inbound call. A proxy that routes our own call back to us keeps its Call-ID,
-    /// so the caller's tag is part of the key.
+    /// Opens the inbox of an inbound call. A proxy that routes our own call back to us keeps its
+    /// Call-ID, so the caller's tag is part of the key.
     pub(super) fn open_inbound(registry: &Arc<Self>, call_id: &str, tag: Option<&str>) -> Inbox {
         Self::open_inbox(registry, &inbound_key(call_id, tag))
     }
 
-    /// The key under which the call of a message is found.
+    /// Returns the routing key for a message.
     fn key_of(&self, message: &Message) -> String {
-        let (remote_tag, is_new) = match message.start() {
-            Start::Request(method) => {
-                (message.tag_of_from(), *method == Method::Invite && message.tag_of_to().is_none())
+        let (remote_tag, is_new) = match message.start_line() {
+            StartLine::Request(method) => {
+                (message.from_tag(), *method == Method::Invite && message.to_tag().is_none())
             }
-            Start::Response { .. } => (message.tag_of_to(), false),
+            StartLine::Response { .. } => (message.to_tag(), false),
         };
         let key = inbound_key(message.call_id(), remote_tag);
         if is_new || self.shard(&key).lock().contains_key(&key) {
@@ -282,78 +291,80 @@ impl Registry {
         }
     }
 
-    /// The call is over; its remains answer for it.
-    fn bury(&self, call_id: &str, remains: Remains, now: Instant) {
-        self.shard(call_id).lock().insert(call_id.to_owned(), Route::Gone(remains));
+    /// Replaces an ended call's inbox with its retransmit cache.
+    fn mark_ended(&self, call_id: &str, retransmit_cache: RetransmitCache, now: Instant) {
+        self.shard(call_id).lock().insert(call_id.to_owned(), Route::Ended(retransmit_cache));
         self.expiring.lock().push_back((now + self.linger, call_id.to_owned()));
     }
 
-    /// Takes a message to its call, or to those who answer for nobody's.
-    pub(super) fn route(&self, message: Message, back: Target) -> Belongs {
+    /// Routes a message to its call, or to the out-of-dialog handlers.
+    pub(super) fn route(&self, message: Message, back: Target) -> Recipient {
         let key = self.key_of(&message);
-        let (belongs, late) = match self.shard(&key).lock().get(&key) {
+        let (recipient, late) = match self.shard(&key).lock().get(&key) {
             Some(Route::Live(inbox)) => {
                 if let Err(mpsc::error::TrySendError::Full(_)) =
                     inbox.try_send(Box::new((message, back)))
                 {
                     metrics::counter!("switch_sip_dropped_total", "why" => "inbox").increment(1);
                 }
-                return Belongs::ToACall;
+                return Recipient::Call;
             }
-            Some(Route::Gone(remains)) => (Belongs::ToACall, remains.on_message(&message)),
-            None => (Belongs::ToNobody, Late::NoSuchCall),
+            Some(Route::Ended(retransmit_cache)) => {
+                (Recipient::Call, retransmit_cache.on_message(&message))
+            }
+            None => (Recipient::Unmatched, LateAction::NoSuchCall),
         };
-        let stray = match late {
-            Late::Repeat(bytes, hop) => Stray::Send(bytes, hop),
-            Late::RepeatBack(bytes) => Stray::Send(bytes, Hop::Back(back)),
-            Late::Ignore => return belongs,
-            Late::NoSuchCall => match message.start() {
-                Start::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
+        let action = match late {
+            LateAction::Resend(bytes, hop) => OutOfDialog::Resend(bytes, hop),
+            LateAction::ResendToSource(bytes) => OutOfDialog::Resend(bytes, Hop::ReplyTo(back)),
+            LateAction::Ignore => return recipient,
+            LateAction::NoSuchCall => match message.start_line() {
+                StartLine::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
                     if let Some(handler) = self.on_keep_alive_reply.get() {
                         handler(&message, message.source(back));
                     }
-                    return belongs;
+                    return recipient;
                 }
-                Start::Response { .. } => {
+                StartLine::Response { .. } => {
                     metrics::counter!("switch_sip_dropped_total", "why" => "nobody").increment(1);
-                    return belongs;
+                    return recipient;
                 }
-                Start::Request(_) => {
-                    let unwanted = match self.on_request.get() {
+                StartLine::Request(_) => {
+                    let unhandled = match self.on_request.get() {
                         Some(handler) => handler(message, back),
                         None => Some(message),
                     };
-                    let Some(message) = unwanted else { return belongs };
+                    let Some(message) = unhandled else { return recipient };
                     if message.cseq_method() == Method::Ack {
                         metrics::counter!("switch_sip_dropped_total", "why" => "nobody")
                             .increment(1);
-                        return belongs;
+                        return recipient;
                     }
-                    Stray::Refuse(Box::new(message), back)
+                    OutOfDialog::Respond(Box::new(message), back)
                 }
             },
         };
-        self.strays.give(stray);
-        belongs
+        self.out_of_dialog.send(action);
+        recipient
     }
 
-    /// Forgets remains as they expire, until the engine is gone.
-    pub(super) fn sweep(vitals: &Vitals, registry: Weak<Self>) {
-        vitals.keep_up("sweep of ended calls", move || {
+    /// Spawns a task that removes expired retransmit caches until the registry is dropped.
+    pub(super) fn spawn_sweeper(supervisor: &TaskSupervisor, registry: Weak<Self>) {
+        supervisor.spawn("sweep of ended calls", move || {
             let registry = Weak::clone(&registry);
             async move {
-                let mut every = tokio::time::interval(Duration::from_secs(1));
-                every.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+                let mut interval = tokio::time::interval(Duration::from_secs(1));
+                interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
                 loop {
-                    every.tick().await;
+                    interval.tick().await;
                     let Some(registry) = registry.upgrade() else { return Ok(()) };
-                    registry.forget_expired(Instant::now());
+                    registry.remove_expired(Instant::now());
                 }
             }
         });
     }
 
-    fn forget_expired(&self, now: Instant) {
+    fn remove_expired(&self, now: Instant) {
         loop {
             let expired = {
                 let mut expiring = self.expiring.lock();
@@ -364,8 +375,8 @@ impl Registry {
             };
             let Some((_, call_id)) = expired else { return };
             let mut routes = self.shard(&call_id).lock();
-            // The same Call-ID may be live again: an orphan's, reaped twice.
-            if matches!(routes.get(&call_id), Some(Route::Gone(_))) {
+            // The Call-ID may be live again, if an orphan is reaped twice.
+            if matches!(routes.get(&call_id), Some(Route::Ended(_))) {
                 routes.remove(&call_id);
             }
         }
@@ -385,52 +396,52 @@ fn inbound_key(call_id: &str, tag: Option<&str>) -> String {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
     fn registry(linger: Duration) -> Registry {
-        Registry::new(linger, super::super::strays::queue().0)
+        Registry::new(linger, super::super::out_of_dialog::queue().0)
     }
 
     #[tokio::test]
     async fn a_hang_up_is_never_lost_and_the_first_reason_counts() {
         let latch = HangUpLatch::default();
-        latch.ask(HangUpWhy::RingTimeout);
-        latch.ask(HangUpWhy::Requested);
-        assert_eq!(latch.asked().await, HangUpWhy::RingTimeout);
-        assert_eq!(latch.asked().await, HangUpWhy::RingTimeout);
+        latch.request(HangUpReason::RingTimeout);
+        latch.request(HangUpReason::Requested);
+        assert_eq!(latch.requested().await, HangUpReason::RingTimeout);
+        assert_eq!(latch.requested().await, HangUpReason::RingTimeout);
     }
 
     #[tokio::test]
-    async fn a_leg_lives_once_until_its_last_event() {
+    async fn leg_id_is_unique_and_live_until_its_last_event() {
         let registry = registry(Duration::ZERO);
         let leg = LegId::new("CA1");
-        let _ends = registry.enter(&leg, Owner(1)).unwrap();
-        assert!(registry.enter(&leg, Owner(2)).is_none());
-        registry.shut(&leg);
+        let _receivers = registry.register(&leg, Owner(1)).unwrap();
+        assert!(registry.register(&leg, Owner(2)).is_none());
+        registry.close_commands(&leg);
         assert_eq!(registry.live_legs(), 1);
         assert!(!registry.wait_until_idle(Duration::from_millis(1)).await);
-        registry.leave();
+        registry.leg_ended();
         assert!(registry.wait_until_idle(Duration::from_millis(1)).await);
-        assert!(registry.enter(&leg, Owner(2)).is_some());
+        assert!(registry.register(&leg, Owner(2)).is_some());
     }
 
     #[test]
-    fn remains_are_forgotten_in_time() {
+    fn retransmit_cache_expires() {
         let registry = registry(Duration::from_secs(32));
         let now = Instant::now();
-        registry.bury("x", Remains::default(), now);
-        registry.forget_expired(now + Duration::from_secs(31));
+        registry.mark_ended("x", RetransmitCache::default(), now);
+        registry.remove_expired(now + Duration::from_secs(31));
         assert_eq!(registry.shard("x").lock().len(), 1);
-        registry.forget_expired(now + Duration::from_secs(32));
+        registry.remove_expired(now + Duration::from_secs(32));
         assert_eq!(registry.shard("x").lock().len(), 0);
     }
 
     #[tokio::test]
-    async fn what_comes_while_a_call_ends_is_for_its_remains() {
-        let (strays, mut answered) = super::super::strays::queue();
-        let registry = Arc::new(Registry::new(Duration::from_secs(32), strays));
+    async fn messages_queued_when_a_call_ends_are_routed_again() {
+        let (out_of_dialog, mut queued) = super::super::out_of_dialog::queue();
+        let registry = Arc::new(Registry::new(Duration::from_secs(32), out_of_dialog));
         let inbox = Registry::open_inbox(&registry, "c");
         let bye = Message::parse(
             "BYE sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\nFrom: <sip:x@y>;tag=f\r\n\
@@ -439,8 +450,8 @@ mod tests {
         let address = "127.0.0.1:5060".parse().unwrap();
         let transport = yunling_switch_contract::Transport::Udp;
         registry.route(bye, Target { transport, address, listener: 0 });
-        assert!(answered.try_recv().is_err(), "the call itself has it");
+        assert!(queued.try_recv().is_err(), "the call itself has it");
         drop(inbox);
-        assert!(matches!(answered.try_recv(), Ok(Stray::Refuse(..))));
+        assert!(matches!(queued.try_recv(), Ok(OutOfDialog::Respond(..))));
     }
 }

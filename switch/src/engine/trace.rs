@@ -1,12 +1,11 @@
-//! Hands the SIP messages of legs to whoever looks into calls, and those that keep trunks up to whoever
-//! looks into trunks, credentials removed.
+//! Reports the SIP messages of legs and trunks to the event sink, with credentials removed.
 //!
-//! Messages are told apart by Call-ID at the sockets, so that repetitions, and what is answered for
-//! a call that is over, are seen too. What was sent is shown byte for byte. What was received is
-//! written anew from the parsed message: the same headers in the same order, but compact names in
-//! their long form and folded lines on one.
+//! Messages are matched by Call-ID at the sockets, so retransmissions and responses for ended calls
+//! are included. Sent messages are shown byte for byte. Received messages are serialised again
+//! after parsing: the headers keep their order, but compact names are expanded and folded lines are
+//! joined.
 //!
-//! Where nobody wants a trace, a message costs one call that says so.
+//! With tracing off, a message costs one call to `wants_trace`.
 
 use std::borrow::Cow;
 use std::collections::{HashMap, VecDeque};
@@ -16,152 +15,155 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, RwLock};
 use yunling_switch_contract::{EventSink, LegId, Owner, SipTrace, TraceDirection, TrunkTrace};
 
-use crate::sip::stack::{Message, Path, Watch};
+use crate::sip::stack::{Message, MessageObserver, MessagePath};
 
-/// Stands for what was removed.
-const REMOVED: &str = "…";
+/// The placeholder for a removed secret.
+const REDACTED: &str = "…";
 
-/// Headers that hold what a password was made into. A challenge's nonce is worth nothing without
-/// them, and is shown.
-const SECRET: [&str; 4] =
+/// Headers with values derived from a password. A challenge's nonce is useless without them, so it
+/// is shown.
+const SECRET_HEADERS: [&str; 4] =
     ["Authorization", "Proxy-Authorization", "Authentication-Info", "Proxy-Authentication-Info"];
 
-/// Messages that are kept for an inbound call until it has a leg.
+/// Messages buffered for an inbound call until it has a leg.
 const MAX_BUFFERED: usize = 16;
 
-/// See the module's head.
 pub(crate) struct Tracer {
     sink: Arc<dyn EventSink>,
-    /// How long a call is followed behind its end.
+    /// How long a call is traced after it ends.
     linger: Duration,
     calls: RwLock<Calls>,
 }
 
 #[derive(Default)]
 struct Calls {
-    followed: HashMap<String, Followed>,
-    /// Calls that are over, in the order in which they are forgotten.
+    traced: HashMap<String, TracedCall>,
+    /// Ended calls, in order of expiry.
     expiring: VecDeque<(Instant, String, u64)>,
-    next: u64,
+    last_generation: u64,
 }
 
-struct Followed {
-    whose: Whose,
-    /// Tells a call from an earlier one of the same Call-ID.
-    number: u64,
+struct TracedCall {
+    subject: TraceSubject,
+    /// Distinguishes a call from an earlier one with the same Call-ID.
+    generation: u64,
 }
 
-/// To whom the messages of one Call-ID belong.
+/// The leg or trunk that a Call-ID belongs to.
 #[derive(Clone)]
-enum Whose {
+enum TraceSubject {
     Leg {
         owner: Owner,
         leg: LegId,
         attempt: u8,
     },
-    /// A trunk's registrations, or the questions whether it lives.
+    /// A trunk's registrations or probes.
     Trunk(Arc<str>),
     /// An inbound call that has no leg yet.
-    Pending(Arc<Mutex<Vec<(TraceDirection, (Path, Instant), Arc<str>)>>>),
+    Pending(Arc<Mutex<Vec<(TraceDirection, (MessagePath, Instant), Arc<str>)>>>),
 }
 
-/// A call is followed until a while after this is dropped.
-pub(crate) struct Following {
+/// Keeps a call traced until `linger` after the guard is dropped.
+pub(crate) struct TraceGuard {
     tracer: Arc<Tracer>,
     call_id: String,
-    number: u64,
+    generation: u64,
 }
 
-impl Drop for Following {
+impl Drop for TraceGuard {
     fn drop(&mut self) {
         let expires = Instant::now() + self.tracer.linger;
         let call_id = std::mem::take(&mut self.call_id);
         let mut calls = self.tracer.calls.write();
-        match calls.followed.get(&call_id).filter(|call| call.number == self.number) {
-            Some(Followed { whose: Whose::Pending(_), .. }) => {
-                calls.followed.remove(&call_id);
+        match calls.traced.get(&call_id).filter(|call| call.generation == self.generation) {
+            Some(TracedCall { subject: TraceSubject::Pending(_), .. }) => {
+                calls.traced.remove(&call_id);
             }
-            Some(_) => calls.expiring.push_back((expires, call_id, self.number)),
+            Some(_) => calls.expiring.push_back((expires, call_id, self.generation)),
             None => {}
         }
     }
 }
 
 impl Tracer {
-    /// `linger`: how long late repetitions are expected.
+    /// `linger` is how long late retransmissions are expected.
     pub(super) fn new(sink: Arc<dyn EventSink>, linger: Duration) -> Arc<Self> {
         Arc::new(Self { sink, linger, calls: RwLock::default() })
     }
 
-    /// Follows a call; nothing where nobody wants to see it.
+    /// Starts tracing a call. Returns `None` if tracing is off.
     pub(super) fn follow(
         self: &Arc<Self>,
         call_id: &str,
         owner: Owner,
         leg: &LegId,
         attempt: u8,
-    ) -> Option<Following> {
-        let previous = self.calls.read().followed.get(call_id).map(|call| call.whose.clone());
-        let following = self.begin(call_id, || Whose::Leg { owner, leg: leg.clone(), attempt });
-        if let Some(Whose::Pending(buffer)) = previous {
+    ) -> Option<TraceGuard> {
+        let previous = self.calls.read().traced.get(call_id).map(|call| call.subject.clone());
+        let guard = self.begin(call_id, || TraceSubject::Leg { owner, leg: leg.clone(), attempt });
+        if let Some(TraceSubject::Pending(buffer)) = previous {
             let buffered = std::mem::take(&mut *buffer.lock());
             for (direction, arrival, message) in buffered {
-                self.give(call_id, direction, arrival, || message);
+                self.emit(call_id, direction, arrival, || message);
             }
         }
-        following
+        guard
     }
 
     /// Buffers an INVITE and the next messages until [`Tracer::follow`] names their leg.
-    pub(super) fn follow_pending(self: &Arc<Self>, invite: &Message) -> Option<Following> {
-        let following = self.begin(invite.call_id(), || Whose::Pending(Arc::default()))?;
+    pub(super) fn follow_pending(self: &Arc<Self>, invite: &Message) -> Option<TraceGuard> {
+        let guard = self.begin(invite.call_id(), || TraceSubject::Pending(Arc::default()))?;
         self.received(invite, invite.path?);
-        Some(following)
+        Some(guard)
     }
 
-    /// Follows what keeps a trunk up; nothing where nobody wants to see it.
+    /// Starts tracing a trunk's registrations or probes. Returns `None` if tracing is off.
     pub(crate) fn follow_trunk(
         self: &Arc<Self>,
         call_id: &str,
         trunk: &Arc<str>,
-    ) -> Option<Following> {
-        self.begin(call_id, || Whose::Trunk(Arc::clone(trunk)))
+    ) -> Option<TraceGuard> {
+        self.begin(call_id, || TraceSubject::Trunk(Arc::clone(trunk)))
     }
 
-    fn begin(self: &Arc<Self>, call_id: &str, whose: impl FnOnce() -> Whose) -> Option<Following> {
+    fn begin(
+        self: &Arc<Self>,
+        call_id: &str,
+        subject: impl FnOnce() -> TraceSubject,
+    ) -> Option<TraceGuard> {
         if !self.sink.wants_trace() {
             return None;
         }
         let mut calls = self.calls.write();
-        calls.forget_expired(Instant::now());
-        calls.next += 1;
-        let number = calls.next;
-        calls.followed.insert(call_id.to_owned(), Followed { whose: whose(), number });
-        Some(Following { tracer: Arc::clone(self), call_id: call_id.to_owned(), number })
+        calls.remove_expired(Instant::now());
+        calls.last_generation += 1;
+        let generation = calls.last_generation;
+        calls.traced.insert(call_id.to_owned(), TracedCall { subject: subject(), generation });
+        Some(TraceGuard { tracer: Arc::clone(self), call_id: call_id.to_owned(), generation })
     }
 
-    fn give(
+    fn emit(
         &self,
         call_id: &str,
         direction: TraceDirection,
-        (path, at): (Path, Instant),
+        (path, at): (MessagePath, Instant),
         text: impl FnOnce() -> Arc<str>,
     ) {
-        let whose = {
+        let subject = {
             let calls = self.calls.read();
-            let Some(call) = calls.followed.get(call_id) else { return };
-            call.whose.clone()
+            let Some(call) = calls.traced.get(call_id) else { return };
+            call.subject.clone()
         };
-        let Path { transport, local, remote } = path;
+        let MessagePath { transport, local, remote } = path;
         let message = text();
-        match whose {
-            Whose::Pending(buffer) => {
+        match subject {
+            TraceSubject::Pending(buffer) => {
                 let mut buffer = buffer.lock();
                 if buffer.len() < MAX_BUFFERED {
                     buffer.push((direction, (path, at), message));
                 }
             }
-            Whose::Leg { owner, leg, attempt } => self.sink.trace(SipTrace {
+            TraceSubject::Leg { owner, leg, attempt } => self.sink.trace(SipTrace {
                 owner,
                 leg,
                 attempt,
@@ -172,7 +174,7 @@ impl Tracer {
                 remote,
                 message,
             }),
-            Whose::Trunk(trunk) => {
+            TraceSubject::Trunk(trunk) => {
                 let trace = TrunkTrace { trunk, at, direction, local, remote, message };
                 self.sink.trunk_trace(trace);
             }
@@ -180,63 +182,64 @@ impl Tracer {
     }
 }
 
-impl Watch for Tracer {
-    fn sent(&self, bytes: &[u8], path: Path, at: Instant) {
+impl MessageObserver for Tracer {
+    fn sent(&self, bytes: &[u8], path: MessagePath, at: Instant) {
         if !self.sink.wants_trace() {
             return;
         }
         let text = String::from_utf8_lossy(bytes);
-        // Ours always write it so.
+        // We always write the header in this form.
         let Some((_, rest)) = text.split_once("\r\nCall-ID: ") else { return };
         let call_id = rest.split('\r').next().unwrap_or_default();
-        let shown = || without_secrets(&text).into();
-        self.give(call_id, TraceDirection::Sent, (path, at), shown);
+        let redacted = || without_secrets(&text).into();
+        self.emit(call_id, TraceDirection::Sent, (path, at), redacted);
     }
 
-    fn received(&self, message: &Message, path: Path) {
+    fn received(&self, message: &Message, path: MessagePath) {
         if !self.sink.wants_trace() {
             return;
         }
-        let shown = || {
-            let is_secret = |name: &str| SECRET.iter().any(|one| one.eq_ignore_ascii_case(name));
-            let written = message.written(|name| is_secret(name).then_some(REMOVED));
+        let redacted = || {
+            let is_secret =
+                |name: &str| SECRET_HEADERS.iter().any(|item| item.eq_ignore_ascii_case(name));
+            let written = message.to_text(|name| is_secret(name).then_some(REDACTED));
             without_keys(&written).into()
         };
         let now = Instant::now();
-        self.give(message.call_id(), TraceDirection::Received, (path, now), shown);
+        self.emit(message.call_id(), TraceDirection::Received, (path, now), redacted);
     }
 }
 
 impl Calls {
-    fn forget_expired(&mut self, now: Instant) {
+    fn remove_expired(&mut self, now: Instant) {
         while self.expiring.front().is_some_and(|(expires, ..)| *expires <= now) {
-            let Some((_, call_id, number)) = self.expiring.pop_front() else { return };
-            if self.followed.get(&call_id).is_some_and(|call| call.number == number) {
-                self.followed.remove(&call_id);
+            let Some((_, call_id, generation)) = self.expiring.pop_front() else { return };
+            if self.traced.get(&call_id).is_some_and(|call| call.generation == generation) {
+                self.traced.remove(&call_id);
             }
         }
     }
 }
 
-/// A message of ours with the values of secret headers removed, its scheme (`Digest`) left.
+/// Redacts the secret headers of an outgoing message, leaving their scheme (`Digest`).
 fn without_secrets(text: &str) -> Cow<'_, str> {
     if !text.contains("uthorization:") {
         return Cow::Borrowed(text);
     }
-    let mut shown = String::with_capacity(text.len());
+    let mut redacted = String::with_capacity(text.len());
     for line in text.split_inclusive('\n') {
         match line.split_once(": ") {
-            Some((name, value)) if SECRET.contains(&name) => {
+            Some((name, value)) if SECRET_HEADERS.contains(&name) => {
                 let scheme = value.split(' ').next().unwrap_or_default();
-                shown.push_str(&format!("{name}: {scheme} {REMOVED}\r\n"));
+                redacted.push_str(&format!("{name}: {scheme} {REDACTED}\r\n"));
             }
-            _ => shown.push_str(line),
+            _ => redacted.push_str(line),
         }
     }
-    Cow::Owned(shown)
+    Cow::Owned(redacted)
 }
 
-/// The keys of media that a session description may hold (RFC 4568, RFC 8866 §5.12).
+/// Redacts the media keys in a session description (RFC 4568, RFC 8866 §5.12).
 fn without_keys(text: &str) -> Cow<'_, str> {
     const KEYS: [&str; 2] = ["a=crypto:", "k="];
     if !KEYS.iter().any(|key| text.contains(key)) {
@@ -244,7 +247,7 @@ fn without_keys(text: &str) -> Cow<'_, str> {
     }
     let lines = text.split_inclusive('\n').map(|line| {
         match KEYS.iter().find(|key| line.starts_with(**key)) {
-            Some(key) => Cow::Owned(format!("{key}{REMOVED}\r\n")),
+            Some(key) => Cow::Owned(format!("{key}{REDACTED}\r\n")),
             None => Cow::Borrowed(line),
         }
     });
@@ -253,124 +256,123 @@ fn without_keys(text: &str) -> Cow<'_, str> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use parking_lot::Mutex;
     use yunling_switch_contract::{Event, Transport, TrunkEvent};
 
     use super::*;
 
-    /// Keeps what it is given.
     #[derive(Default)]
-    struct Book {
-        is_closed: bool,
+    struct CapturingSink {
+        is_disabled: bool,
         messages: Mutex<Vec<SipTrace>>,
-        of_trunks: Mutex<Vec<TrunkTrace>>,
+        trunk_messages: Mutex<Vec<TrunkTrace>>,
     }
 
-    impl EventSink for Book {
+    impl EventSink for CapturingSink {
         fn deliver(&self, _: Event) {}
         fn trunk(&self, _: TrunkEvent) {}
         fn wants_trace(&self) -> bool {
-            !self.is_closed
+            !self.is_disabled
         }
         fn trace(&self, message: SipTrace) {
             self.messages.lock().push(message);
         }
         fn trunk_trace(&self, message: TrunkTrace) {
-            self.of_trunks.lock().push(message);
+            self.trunk_messages.lock().push(message);
         }
     }
 
-    fn path() -> Path {
-        Path {
+    fn path() -> MessagePath {
+        MessagePath {
             transport: Transport::Udp,
             local: "127.0.0.1:5060".parse().unwrap(),
             remote: "127.0.0.2:5060".parse().unwrap(),
         }
     }
 
-    const ASKED: &str = "INVITE sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\n\
+    const REQUEST: &str = "INVITE sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\n\
         From: <sip:x@y>;tag=f\r\nTo: <sip:a@b>\r\nCall-ID: i\r\nCSeq: 2 INVITE\r\n\
         Proxy-Authorization: Digest username=\"u\", response=\"0123456789abcdef\"\r\n\
         Content-Length: 0\r\n\r\n";
-    const ANSWERED: &str = "SIP/2.0 200 Fine\r\nv: SIP/2.0/UDP h;branch=1\r\nf: <sip:x@y>;tag=f\r\n\
+    const RESPONSE: &str = "SIP/2.0 200 Fine\r\nv: SIP/2.0/UDP h;branch=1\r\nf: <sip:x@y>;tag=f\r\n\
         t: <sip:a@b>;tag=t\r\ni: i\r\nCSeq: 2 INVITE\r\nAuthentication-Info: rspauth=\"0123\"\r\n\
         X-Own: 1\r\nContent-Type: application/sdp\r\nContent-Length: 50\r\n\r\n\
         v=0\r\na=crypto:1 AES_CM inline:c2VjcmV0\r\na=sendrecv\r\n\r\n";
 
     #[test]
-    fn a_followed_calls_messages_are_given_without_their_secrets() {
-        let book = Arc::new(Book::default());
-        let tracer = Tracer::new(Arc::clone(&book) as _, Duration::from_secs(32));
-        let following = tracer.follow("i", Owner(7), &LegId::new("CA1"), 1).unwrap();
-        tracer.sent(ASKED.as_bytes(), path(), Instant::now());
+    fn call_messages_are_traced_without_secrets() {
+        let sink = Arc::new(CapturingSink::default());
+        let tracer = Tracer::new(Arc::clone(&sink) as _, Duration::from_secs(32));
+        let guard = tracer.follow("i", Owner(7), &LegId::new("CA1"), 1).unwrap();
+        tracer.sent(REQUEST.as_bytes(), path(), Instant::now());
         tracer.sent(
-            ASKED.replace("Call-ID: i", "Call-ID: other").as_bytes(),
+            REQUEST.replace("Call-ID: i", "Call-ID: other").as_bytes(),
             path(),
             Instant::now(),
         );
-        tracer.received(&Message::parse(ANSWERED), path());
-        // The repetitions of a call that is over are still its own.
-        drop(following);
+        tracer.received(&Message::parse(RESPONSE), path());
+        // Retransmissions are still traced after the call ends.
+        drop(guard);
         tracer.sent(b"ACK sip:a@b SIP/2.0\r\nCall-ID: i\r\n\r\n", path(), Instant::now());
 
-        let messages = book.messages.lock();
-        let told: Vec<_> = messages.iter().map(|one| (one.direction, one.attempt)).collect();
+        let messages = sink.messages.lock();
+        let traced: Vec<_> = messages.iter().map(|item| (item.direction, item.attempt)).collect();
         let (sent, received) = (TraceDirection::Sent, TraceDirection::Received);
-        assert_eq!(told, [(sent, 1), (received, 1), (sent, 1)]);
+        assert_eq!(traced, [(sent, 1), (received, 1), (sent, 1)]);
         assert_eq!(messages[0].owner, Owner(7));
-        let asked = ASKED.replace("username=\"u\", response=\"0123456789abcdef\"", REMOVED);
-        assert_eq!(*messages[0].message, asked);
-        let answered = &messages[1].message;
-        assert!(answered.starts_with("SIP/2.0 200 Fine\r\nVia: SIP/2.0/UDP h;branch=1\r\n"));
+        let request = REQUEST.replace("username=\"u\", response=\"0123456789abcdef\"", REDACTED);
+        assert_eq!(*messages[0].message, request);
+        let response = &messages[1].message;
+        assert!(response.starts_with("SIP/2.0 200 Fine\r\nVia: SIP/2.0/UDP h;branch=1\r\n"));
         assert!(
-            answered.contains(
+            response.contains(
                 "\r\nCall-ID: i\r\nCSeq: 2 INVITE\r\nAuthentication-Info: …\r\nX-Own: 1\r\n"
             ),
-            "{answered}"
+            "{response}"
         );
-        assert!(answered.contains("\r\n\r\nv=0\r\na=crypto:…\r\na=sendrecv"), "{answered}");
+        assert!(response.contains("\r\n\r\nv=0\r\na=crypto:…\r\na=sendrecv"), "{response}");
     }
 
     #[test]
-    fn what_keeps_a_trunk_up_is_given_without_its_secrets_and_apart_from_calls() {
-        let book = Arc::new(Book::default());
-        let tracer = Tracer::new(Arc::clone(&book) as _, Duration::from_secs(32));
-        let _following = tracer.follow_trunk("i", &Arc::from("carrier-a")).unwrap();
-        let asked = ASKED.replace("INVITE", "REGISTER").replace("Proxy-", "");
-        tracer.sent(asked.as_bytes(), path(), Instant::now());
-        tracer.received(&Message::parse(&ANSWERED.replace("INVITE", "REGISTER")), path());
+    fn trunk_messages_are_traced_separately_without_secrets() {
+        let sink = Arc::new(CapturingSink::default());
+        let tracer = Tracer::new(Arc::clone(&sink) as _, Duration::from_secs(32));
+        let _guard = tracer.follow_trunk("i", &Arc::from("carrier-a")).unwrap();
+        let request = REQUEST.replace("INVITE", "REGISTER").replace("Proxy-", "");
+        tracer.sent(request.as_bytes(), path(), Instant::now());
+        tracer.received(&Message::parse(&RESPONSE.replace("INVITE", "REGISTER")), path());
 
-        let messages = book.of_trunks.lock();
-        let told: Vec<_> = messages.iter().map(|one| (&*one.trunk, one.direction)).collect();
+        let messages = sink.trunk_messages.lock();
+        let traced: Vec<_> = messages.iter().map(|item| (&*item.trunk, item.direction)).collect();
         let (sent, received) = (TraceDirection::Sent, TraceDirection::Received);
-        assert_eq!(told, [("carrier-a", sent), ("carrier-a", received)]);
+        assert_eq!(traced, [("carrier-a", sent), ("carrier-a", received)]);
         assert!(messages[0].message.contains("\r\nAuthorization: Digest …\r\n"));
         assert!(messages[1].message.contains("\r\nAuthentication-Info: …\r\n"));
-        assert!(book.messages.lock().is_empty());
+        assert!(sink.messages.lock().is_empty());
     }
 
     #[test]
-    fn a_call_is_forgotten_in_time() {
-        let tracer = Tracer::new(Arc::new(Book::default()) as _, Duration::ZERO);
+    fn trace_expires_after_the_call_ends() {
+        let tracer = Tracer::new(Arc::new(CapturingSink::default()) as _, Duration::ZERO);
         let leg = LegId::new("CA1");
         for _ in 0..3 {
             drop(tracer.follow("i", Owner(1), &leg, 0));
         }
         let again = tracer.follow("i", Owner(1), &leg, 0);
         drop(tracer.follow("j", Owner(1), &leg, 0));
-        tracer.calls.write().forget_expired(Instant::now());
-        assert_eq!(tracer.calls.read().followed.len(), 1, "the one that is followed again");
+        tracer.calls.write().remove_expired(Instant::now());
+        assert_eq!(tracer.calls.read().traced.len(), 1, "the one that is followed again");
         drop(again);
     }
 
     #[test]
-    fn what_nobody_wants_is_not_followed() {
-        let book = Arc::new(Book { is_closed: true, ..Book::default() });
-        let tracer = Tracer::new(Arc::clone(&book) as _, Duration::from_secs(32));
+    fn nothing_is_traced_when_tracing_is_off() {
+        let sink = Arc::new(CapturingSink { is_disabled: true, ..CapturingSink::default() });
+        let tracer = Tracer::new(Arc::clone(&sink) as _, Duration::from_secs(32));
         assert!(tracer.follow("i", Owner(1), &LegId::new("CA1"), 0).is_none());
-        tracer.sent(ASKED.as_bytes(), path(), Instant::now());
-        assert!(book.messages.lock().is_empty());
+        tracer.sent(REQUEST.as_bytes(), path(), Instant::now());
+        assert!(sink.messages.lock().is_empty());
     }
 }

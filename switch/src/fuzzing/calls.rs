@@ -1,13 +1,13 @@
-//! Whole calls against a peer that sends anything: sequences of mutated messages, and time.
+//! Fuzzes whole calls with sequences of mutated messages and timer events.
 
 use std::time::{Duration, Instant};
 
 use yunling_fuzz::{Limits, Target};
 use yunling_switch_contract::{
-    Codec, Credentials, HangUpWhy, IncomingId, LegId, Peer, Source, Transport,
+    Codec, Credentials, HangUpReason, IncomingId, LegId, Peer, Source, Transport,
 };
 
-use super::{SIP_WORDS, assert_well_formed, read};
+use super::{SIP_DICTIONARY, assert_well_formed, read};
 use crate::sdp::Session;
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::{Call, InviteServer, Output, Purpose};
@@ -16,32 +16,32 @@ use crate::sip::invite::{Invite, LocalParty};
 use crate::sip::stack::Target as Address;
 use crate::sip::timers::Timers;
 
-/// Between two messages of an input.
+/// Separates the messages of an input.
 const NEXT: u8 = 0x1E;
 
-/// The same, and what happens in between: the next timer runs out, the platform hangs up, a sending
-/// fails, the connection is lost.
-const LATER: u8 = 0x1F;
+/// Separators that also trigger an event: the next timer, a hang-up, a send failure or a lost
+/// connection.
+const FIRE_TIMER: u8 = 0x1F;
 const HANG_UP: u8 = 0x1D;
-const UNSENT: u8 = 0x1C;
-const LOST: u8 = 0x01;
+const SEND_FAILED: u8 = 0x1C;
+const CONNECTION_LOST: u8 = 0x01;
 
-/// All that can fail to be sent.
+/// Every kind of message that can fail to be sent.
 const PURPOSES: [Purpose; 5] =
     [Purpose::Invite, Purpose::Cancel, Purpose::Bye, Purpose::Refresh, Purpose::Reply];
 
-/// Does not compile when one is missing above.
+/// Fails to compile if `PURPOSES` misses a variant.
 const _: () = {
     let mut at = 0;
     while at < PURPOSES.len() {
-        let place = match PURPOSES[at] {
+        let index = match PURPOSES[at] {
             Purpose::Invite => 0,
             Purpose::Cancel => 1,
             Purpose::Bye => 2,
             Purpose::Refresh => 3,
             Purpose::Reply => 4,
         };
-        assert!(place == at);
+        assert!(index == at);
         at += 1;
     }
 };
@@ -49,11 +49,11 @@ const _: () = {
 const SDP: &str = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\nt=0 0\r\n\
     m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000\r\n";
 
-/// Time-outs that a call may need to end once the platform has hung up: T1 doubles to T2.
-const MOST_TIMERS: usize = 200;
+/// The most timeouts that a call may need to end after a hang-up, as T1 doubles up to T2.
+const MAX_TIMERS: usize = 200;
 
-/// A call and all that it did.
-struct Line {
+/// A call and its outputs.
+struct FuzzedCall {
     call: Call,
     now: Instant,
     trunk: Address,
@@ -62,21 +62,21 @@ struct Line {
     sent: usize,
 }
 
-impl Line {
-    /// Rings and answers the first message of the input.
+impl FuzzedCall {
+    /// Rings and answers the INVITE at the start of the input.
     fn answer(input: &[u8]) -> Option<Self> {
         let invite = read(input.split(|byte| *byte == NEXT).next()?)?.ok()?;
         let trunk = Address { transport: Transport::Udp, address: super::source(), listener: 0 };
         let (now, timers, mut out) = (Instant::now(), Timers::default(), Vec::new());
         let server = InviteServer::start(invite, trunk, "t".into(), timers, &mut out);
-        let dialog = server.describe(IncomingId(1), Source::Trunks(Vec::new()), now).dialog;
+        let dialog = server.to_incoming(IncomingId(1), Source::Trunks(Vec::new()), now).dialog;
         let local = LocalParty {
             advertised: trunk.address,
             transport: trunk.transport,
             user_agent: "x".into(),
             is_websocket: false,
         };
-        let ours = Invite::inbound(
+        let local_invite = Invite::inbound(
             IdSource::new(&[3; 32]).inbound(&LegId::new("CA1"), &dialog),
             &dialog,
             None,
@@ -84,7 +84,7 @@ impl Line {
         );
         let session = Session::new(1, trunk.address, vec![Codec::Pcma]);
         let mut call = Call::new(
-            ours,
+            local_invite,
             trunk,
             Authorizer::new(None, [].into(), String::new()),
             session,
@@ -123,21 +123,21 @@ impl Line {
     /// The text of the INVITE.
     fn invite(&self) -> String {
         let invite = self.out.iter().find_map(|output| match output {
-            Output::Send(sending) => Some(String::from_utf8(sending.bytes.to_vec()).unwrap()),
+            Output::Send(outgoing) => Some(String::from_utf8(outgoing.bytes.to_vec()).unwrap()),
             _ => None,
         });
         invite.expect("a call begins with an INVITE")
     }
 
-    /// Checks what came out since, and forgets it.
-    fn settle(&mut self, bound: usize) {
+    /// Checks and clears the pending outputs.
+    fn check_outputs(&mut self, bound: usize) {
         assert!(self.out.len() <= 64, "{} outputs of one event", self.out.len());
         for output in self.out.drain(..) {
             match output {
-                Output::Send(sending) => {
+                Output::Send(outgoing) => {
                     self.sent += 1;
-                    assert_well_formed(&sending.bytes);
-                    assert!(sending.bytes.len() <= bound, "{} bytes", sending.bytes.len());
+                    assert_well_formed(&outgoing.bytes);
+                    assert!(outgoing.bytes.len() <= bound, "{} bytes", outgoing.bytes.len());
                 }
                 Output::Ended(termination) => {
                     self.ended += 1;
@@ -149,14 +149,14 @@ impl Line {
         assert!(self.ended <= 1, "it ended twice");
     }
 
-    fn later(&mut self) {
+    fn fire_timer(&mut self) {
         if let Some(deadline) = self.call.deadline() {
             self.now = self.now.max(deadline);
             self.call.on_time(self.now, &mut self.out);
         }
     }
 
-    /// Feeds one message, if it is one.
+    /// Feeds a datagram to the call. Returns false if it does not parse.
     fn receive(&mut self, datagram: &[u8]) -> bool {
         let Some(Ok(message)) = read(datagram) else { return false };
         self.now += Duration::from_millis(10);
@@ -165,13 +165,13 @@ impl Line {
     }
 }
 
-/// What peers usually do, for mutation: each a sequence of messages.
+/// Typical message sequences, as seeds for mutation.
 fn seeds() -> Vec<Vec<u8>> {
-    let line = Line::dial();
+    let line = FuzzedCall::dial();
     let invite = line.invite();
     let header = |name: &str| {
-        let begin = format!("{name}: ");
-        invite.lines().find(|line| line.starts_with(&begin)).unwrap().to_owned()
+        let prefix = format!("{name}: ");
+        invite.lines().find(|line| line.starts_with(&prefix)).unwrap().to_owned()
     };
     let (via, from, to, call_id) = (header("Via"), header("From"), header("To"), header("Call-ID"));
     let reply = |line: &str, cseq: &str, headers: &str, body: &str| {
@@ -183,7 +183,7 @@ fn seeds() -> Vec<Vec<u8>> {
     let swapped = |name: &str, value: &str| {
         value.replacen(name, if name == "From" { "To" } else { "From" }, 1)
     };
-    let ask = |method: &str, cseq: u32, headers: &str, body: &str| {
+    let request = |method: &str, cseq: u32, headers: &str, body: &str| {
         format!(
             "{method} sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bK{cseq}{method}\r\n\
              {};tag=b\r\n{}\r\n{call_id}\r\nCSeq: {cseq} {method}\r\nContact: <sip:b@10.0.0.1>\r\n\
@@ -207,7 +207,7 @@ fn seeds() -> Vec<Vec<u8>> {
             reply("100 Trying", "1 INVITE", "", ""),
             reply("180 Ringing", "1 INVITE", "", ""),
             ok.clone(),
-            ask("BYE", 1, "Reason: Q.850;cause=16\r\n", ""),
+            request("BYE", 1, "Reason: Q.850;cause=16\r\n", ""),
         ],
         vec![
             reply("183 Progress", "1 INVITE", &format!("Require: 100rel\r\nRSeq: 1\r\n{sdp}"), SDP),
@@ -222,17 +222,17 @@ fn seeds() -> Vec<Vec<u8>> {
         ],
         vec![
             ok.clone(),
-            ask("INVITE", 1, sdp, SDP),
-            ask("ACK", 1, "", ""),
-            ask(
+            request("INVITE", 1, sdp, SDP),
+            request("ACK", 1, "", ""),
+            request(
                 "INFO",
                 2,
                 "Content-Type: application/dtmf-relay\r\n",
                 "Signal=5\r\nDuration=160\r\n",
             ),
-            ask("UPDATE", 3, "Session-Expires: 90;refresher=uac\r\n", ""),
-            ask("OPTIONS", 4, "", ""),
-            ask("BYE", 5, "", ""),
+            request("UPDATE", 3, "Session-Expires: 90;refresher=uac\r\n", ""),
+            request("OPTIONS", 4, "", ""),
+            request("BYE", 5, "", ""),
         ],
         vec![
             reply("180 Ringing", "1 INVITE", "", ""),
@@ -256,7 +256,7 @@ fn seeds() -> Vec<Vec<u8>> {
 
 #[test]
 fn a_call_survives_any_peer_and_ends() {
-    survives("sip_call", seeds(), |_| Some(Line::dial()));
+    fuzz_call("sip_call", seeds(), |_| Some(FuzzedCall::dial()));
 }
 
 #[test]
@@ -283,66 +283,70 @@ fn an_inbound_call_survives_any_caller_and_ends() {
             seeds.extend([1, 4, 6].map(|count| messages[..count].concat().into_bytes()));
         }
     }
-    survives("sip_inbound_call", seeds, Line::answer);
+    fuzz_call("sip_inbound_call", seeds, FuzzedCall::answer);
 }
 
-fn survives(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option<Line>) {
-    let words: Vec<&str> = SIP_WORDS
+fn fuzz_call(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option<FuzzedCall>) {
+    let dictionary: Vec<&str> = SIP_DICTIONARY
         .iter()
         .copied()
         .chain(["\u{1e}", "\u{1f}", "\u{1d}", "\u{1c}", "\u{1}"])
         .collect();
     let target = Target {
         name,
-        run_by: "test -p yunling-switch --lib fuzzing::calls",
+        cargo_args: "test -p yunling-switch --lib fuzzing::calls",
         seeds,
-        words: &words,
-        longest: 16_384,
+        dictionary: &dictionary,
+        max_len: 16_384,
         limits: Limits { cpu_ms: 1_000, fixed_bytes: 1 << 20, bytes_per_byte: 256 },
     };
     target.run(|input| {
-        let mut line = start(input)?;
+        let mut fuzzed = start(input)?;
         let bound = 8_192 + input.len() * 8;
-        line.settle(bound);
-        let mut taken = 0;
-        let is_break = |byte: &u8| matches!(*byte, NEXT | LATER | HANG_UP | UNSENT | LOST);
+        fuzzed.check_outputs(bound);
+        let mut parsed = 0;
+        let is_break = |byte: &u8| {
+            matches!(*byte, NEXT | FIRE_TIMER | HANG_UP | SEND_FAILED | CONNECTION_LOST)
+        };
         for piece in input.split_inclusive(is_break) {
             let (message, then) = match piece.split_last() {
                 Some((last, message)) if is_break(last) => (message, *last),
                 _ => (piece, NEXT),
             };
-            taken += usize::from(line.receive(message));
-            line.settle(bound);
+            parsed += usize::from(fuzzed.receive(message));
+            fuzzed.check_outputs(bound);
             match then {
-                LATER => line.later(),
-                HANG_UP => line.call.on_hang_up(HangUpWhy::Requested, line.now, &mut line.out),
-                UNSENT => {
+                FIRE_TIMER => fuzzed.fire_timer(),
+                HANG_UP => {
+                    fuzzed.call.on_hang_up(HangUpReason::Requested, fuzzed.now, &mut fuzzed.out)
+                }
+                SEND_FAILED => {
                     for purpose in PURPOSES {
-                        line.call.on_send_failed(purpose, "x", line.now, &mut line.out);
+                        fuzzed.call.on_send_failed(purpose, "x", fuzzed.now, &mut fuzzed.out);
                     }
                 }
-                LOST => line.call.on_connection_lost(line.now, &mut line.out),
+                CONNECTION_LOST => fuzzed.call.on_connection_lost(fuzzed.now, &mut fuzzed.out),
                 _ => {}
             }
-            line.settle(bound);
+            fuzzed.check_outputs(bound);
         }
         let outcome =
-            (taken.min(7), line.sent.min(15), line.ended, line.call.hangs_on_connection());
-        line.call.on_hang_up(HangUpWhy::Requested, line.now, &mut line.out);
-        line.settle(bound);
-        for _ in 0..MOST_TIMERS {
-            if line.call.is_over() {
+            (parsed.min(7), fuzzed.sent.min(15), fuzzed.ended, fuzzed.call.depends_on_connection());
+        fuzzed.call.on_hang_up(HangUpReason::Requested, fuzzed.now, &mut fuzzed.out);
+        fuzzed.check_outputs(bound);
+        for _ in 0..MAX_TIMERS {
+            if fuzzed.call.is_finished() {
                 break;
             }
-            line.later();
-            line.settle(bound);
+            fuzzed.fire_timer();
+            fuzzed.check_outputs(bound);
         }
-        assert!(line.call.is_over(), "it does not end");
-        assert_eq!(line.ended, 1, "it ends without saying so");
-        let remains = line.call.into_remains();
+        assert!(fuzzed.call.is_finished(), "it does not end");
+        assert_eq!(fuzzed.ended, 1, "it ends without saying so");
+        let retransmit_cache = fuzzed.call.into_retransmit_cache();
         for piece in input.split(|byte| *byte == NEXT) {
             if let Some(Ok(message)) = read(piece) {
-                let _late = remains.on_message(&message);
+                let _late = retransmit_cache.on_message(&message);
             }
         }
         Some(outcome)

@@ -1,12 +1,12 @@
-//! Digest challenges: whatever a server writes, the answer is one header value.
+//! Fuzzes digest challenges. The authorisation must always be a single header value.
 
 use yunling_fuzz::Target;
 use yunling_switch_contract::Credentials;
 
 use super::LIMITS;
-use crate::sip::digest::{Attempt, Challenge};
+use crate::sip::digest::{Challenge, DigestInput};
 
-const WORDS: &[&str] = &[
+const DICTIONARY: &[&str] = &[
     "Digest ",
     "Basic ",
     "realm=",
@@ -33,7 +33,7 @@ const WORDS: &[&str] = &[
 ];
 
 #[test]
-fn any_challenge_is_survived_and_answered_by_one_value() {
+fn any_challenge_yields_a_single_header_value() {
     let seeds = [
         "Digest realm=\"a\", nonce=\"n\"",
         "Digest realm=\"http-auth@example.org\", qop=\"auth, auth-int\", algorithm=SHA-256, \
@@ -43,25 +43,31 @@ fn any_challenge_is_survived_and_answered_by_one_value() {
     ];
     let target = Target {
         name: "digest_challenge",
-        run_by: "test -p yunling-switch --lib fuzzing::challenges",
+        cargo_args: "test -p yunling-switch --lib fuzzing::challenges",
         seeds: seeds.iter().map(|seed| seed.as_bytes().to_vec()).collect(),
-        words: WORDS,
-        longest: 8_192,
+        dictionary: DICTIONARY,
+        max_len: 8_192,
         limits: LIMITS,
     };
     let credentials = Credentials { username: "u\"1".into(), password: "p".into() };
     target.run(|input| {
-        // Header values hold no line ends: each line is a header of one response.
+        // Header values contain no line breaks, so each line is one header of a response.
         let text = String::from_utf8_lossy(input);
         let values = || text.lines().map(|line| line.trim_matches('\r'));
         let Ok(challenge) = Challenge::strongest(values()) else { return (0, 0) };
-        let attempt = Attempt { method: "INVITE", uri: "sip:a@b", nonce_count: 1, cnonce: "c" };
-        let answer = challenge.answer(&credentials, attempt);
-        assert!(answer.starts_with("Digest username=\"u\\\"1\", realm=\""), "{answer}");
-        assert!(!answer.contains('\n') && answer.len() <= input.len() * 4 + 512, "{answer}");
-        // Every quoted string is closed again.
+        let attempt = DigestInput { method: "INVITE", uri: "sip:a@b", nonce_count: 1, cnonce: "c" };
+        let authorization = challenge.authorization(&credentials, attempt);
+        assert!(
+            authorization.starts_with("Digest username=\"u\\\"1\", realm=\""),
+            "{authorization}"
+        );
+        assert!(
+            !authorization.contains('\n') && authorization.len() <= input.len() * 4 + 512,
+            "{authorization}"
+        );
+        // Every quoted string must be closed.
         let mut quoted = false;
-        let mut chars = answer.chars();
+        let mut chars = authorization.chars();
         while let Some(c) = chars.next() {
             match c {
                 '\\' if quoted => drop(chars.next()),
@@ -69,8 +75,12 @@ fn any_challenge_is_survived_and_answered_by_one_value() {
                 _ => {}
             }
         }
-        assert!(!quoted, "{answer}");
-        assert_eq!(answer, challenge.answer(&credentials, attempt), "it is the same each time");
-        (1, answer.matches(", ").count())
+        assert!(!quoted, "{authorization}");
+        assert_eq!(
+            authorization,
+            challenge.authorization(&credentials, attempt),
+            "it is the same each time"
+        );
+        (1, authorization.matches(", ").count())
     });
 }

@@ -1,13 +1,13 @@
-//! Datagrams from strangers: mended, parsed, refused.
+//! Fuzzes the repair, parsing and refusal of datagrams from unknown peers.
 
 use yunling_fuzz::Target;
 
-use super::{LIMITS, SIP_WORDS, assert_well_formed, read};
-use crate::engine::{Standing, refusal};
-use crate::sip::stack::{Message, Start};
+use super::{LIMITS, SIP_DICTIONARY, assert_well_formed, read};
+use crate::engine::{PeerTrust, stateless_response};
+use crate::sip::stack::{Message, StartLine};
 
-/// The tortuous messages of RFC 4475.
-fn torture() -> Vec<Vec<u8>> {
+/// Loads the torture test messages of RFC 4475.
+fn torture_messages() -> Vec<Vec<u8>> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/engine/hostile_survival/rfc4475");
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .unwrap()
@@ -20,19 +20,19 @@ fn torture() -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn any_datagram_is_survived_and_answered_by_one_message() {
+fn any_datagram_gets_at_most_one_well_formed_response() {
     let target = Target {
         name: "sip_datagram",
-        run_by: "test -p yunling-switch --lib fuzzing::datagrams",
-        seeds: torture(),
-        words: SIP_WORDS,
-        longest: 16_384,
+        cargo_args: "test -p yunling-switch --lib fuzzing::datagrams",
+        seeds: torture_messages(),
+        dictionary: SIP_DICTIONARY,
+        max_len: 16_384,
         limits: LIMITS,
     };
     target.run(|datagram| match read(datagram) {
         None => (0, 0),
         Some(Err(reply)) => {
-            // Lines that end in a line feed alone are ended properly.
+            // Each bare line feed grows to CRLF.
             let lines = datagram.iter().filter(|byte| **byte == b'\n').count();
             let allowed = datagram.len() + lines + 80;
             assert!(reply.len() <= allowed, "{} of {allowed}", reply.len());
@@ -40,12 +40,12 @@ fn any_datagram_is_survived_and_answered_by_one_message() {
             (1, 0)
         }
         Some(Ok(message)) => {
-            let kind = match message.start() {
-                Start::Request(method) => *method as usize,
-                Start::Response { status, .. } => usize::from(*status),
+            let kind = match message.start_line() {
+                StartLine::Request(method) => *method as usize,
+                StartLine::Response { status, .. } => usize::from(*status),
             };
-            for standing in [Standing::Known, Standing::Stranger] {
-                if let Some(reply) = refusal(&message, standing, 7) {
+            for trust in [PeerTrust::Known, PeerTrust::Unknown] {
+                if let Some(reply) = stateless_response(&message, trust, 7) {
                     check_reply(&message, &reply, datagram.len());
                 }
             }
@@ -56,24 +56,30 @@ fn any_datagram_is_survived_and_answered_by_one_message() {
     });
 }
 
-/// The reply is one message, and whoever reads it finds its own transaction in it.
+/// Asserts that the reply is one message and matches the request's transaction.
 fn check_reply(request: &Message, reply: &[u8], request_len: usize) {
     assert_well_formed(reply);
-    // Compact names are written out, and each header gets a space.
+    // Compact names are expanded, and each header gains a space.
     assert!(reply.len() <= request_len * 8 + 256, "{} of {request_len}", reply.len());
-    let Some(Ok(again)) = read(reply) else {
+    let Some(Ok(parsed)) = read(reply) else {
         panic!("our reply cannot be read: {}", String::from_utf8_lossy(reply))
     };
-    assert_eq!(spaced(again.call_id()), spaced(request.call_id()));
-    assert_eq!((again.cseq(), again.cseq_method()), (request.cseq(), request.cseq_method()));
-    assert_eq!(again.branch().map(spaced), request.branch().map(spaced));
-    // What the peer left open, such as a quote, may swallow the tag that is put behind it.
-    let to = |message: &Message| spaced(message.header("To").unwrap());
-    assert!(to(&again).starts_with(&to(request)), "{}", String::from_utf8_lossy(reply));
-    assert_eq!(again.tag_of_from().map(spaced), request.tag_of_from().map(spaced));
+    assert_eq!(normalise_whitespace(parsed.call_id()), normalise_whitespace(request.call_id()));
+    assert_eq!((parsed.cseq(), parsed.cseq_method()), (request.cseq(), request.cseq_method()));
+    assert_eq!(
+        parsed.branch().map(normalise_whitespace),
+        request.branch().map(normalise_whitespace)
+    );
+    // An unclosed quote or bracket from the peer may swallow the tag that we append.
+    let to = |message: &Message| normalise_whitespace(message.header("To").unwrap());
+    assert!(to(&parsed).starts_with(&to(request)), "{}", String::from_utf8_lossy(reply));
+    assert_eq!(
+        parsed.from_tag().map(normalise_whitespace),
+        request.from_tag().map(normalise_whitespace)
+    );
 }
 
-/// White space of whatever kind is one (RFC 3261 §25.1, LWS): we write spaces for tabs.
-fn spaced(text: &str) -> String {
+/// All whitespace is equivalent (LWS, RFC 3261 §25.1), and we write tabs as spaces.
+fn normalise_whitespace(text: &str) -> String {
     text.replace(char::is_control, " ").trim().to_owned()
 }

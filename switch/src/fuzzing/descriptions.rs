@@ -1,12 +1,12 @@
-//! Session descriptions: offers and answers.
+//! Fuzzes SDP offers and answers.
 
 use yunling_fuzz::Target;
 use yunling_switch_contract::{Codec, SrtpMode};
 
 use super::LIMITS;
-use crate::sdp::{Session, take_answer, take_offer};
+use crate::sdp::{Session, accept_answer, answer_offer};
 
-const WORDS: &[&str] = &[
+const DICTIONARY: &[&str] = &[
     "v=0\r\n",
     "o=- 1 1 IN IP4 10.0.0.1\r\n",
     "s=-\r\n",
@@ -40,7 +40,7 @@ fn session() -> Session {
 }
 
 #[test]
-fn any_description_is_survived_and_answered_line_by_line() {
+fn any_offer_is_refused_or_gets_a_valid_answer() {
     let head = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\nt=0 0\r\n";
     let seeds = [
         "m=audio 4000 RTP/AVP 8\r\n",
@@ -52,39 +52,39 @@ fn any_description_is_survived_and_answered_line_by_line() {
     ];
     let target = Target {
         name: "sdp",
-        run_by: "test -p yunling-switch --lib fuzzing::descriptions",
+        cargo_args: "test -p yunling-switch --lib fuzzing::descriptions",
         seeds: seeds.iter().map(|seed| format!("{head}{seed}").into_bytes()).collect(),
-        words: WORDS,
-        longest: 16_384,
+        dictionary: DICTIONARY,
+        max_len: 16_384,
         limits: LIMITS,
     };
     target.run(|input| {
         let text = String::from_utf8_lossy(input);
         let mut ours = session();
         let _offered = ours.offer();
-        let taken = take_answer(&text, &ours);
-        if let Ok(agreement) = &taken {
+        let as_answer = accept_answer(&text, &ours);
+        if let Ok(agreement) = &as_answer {
             assert!(matches!(agreement.ptime_ms, 10 | 20 | 30 | 40 | 50 | 60), "{agreement:?}");
             assert!(agreement.telephone_event.is_none_or(|kind| kind < 128), "{agreement:?}");
         }
-        match take_offer(&text, &mut ours) {
+        match answer_offer(&text, &mut ours) {
             Ok((agreement, answer)) => {
                 assert!(answer.len() <= input.len() * 2 + 512, "{} bytes", answer.len());
                 assert!(
                     !answer.contains('\0') && !answer.replace("\r\n", "").contains(['\r', '\n'])
                 );
-                // Its own answer is one that the other side can take.
-                let again = take_answer(&answer, &session());
-                let again = again.unwrap_or_else(|why| panic!("{why:?}: {answer}"));
+                // Our answer must be acceptable to the other side.
+                let reparsed = accept_answer(&answer, &session());
+                let reparsed = reparsed.unwrap_or_else(|error| panic!("{error:?}: {answer}"));
                 assert_eq!(
-                    (again.codec, again.remote),
+                    (reparsed.codec, reparsed.remote),
                     (agreement.codec, "10.0.0.9:20000".parse().unwrap())
                 );
                 let sections = |text: &str| text.lines().filter(|l| l.starts_with("m=")).count();
                 assert_eq!(sections(&answer), sections(&text), "{answer}");
                 (2, usize::from(agreement.ptime_ms) + sections(&answer) * 100)
             }
-            Err(why) => (usize::from(taken.is_ok()), why as usize),
+            Err(error) => (usize::from(as_answer.is_ok()), error as usize),
         }
     });
 }

@@ -1,7 +1,7 @@
-//! Whatever may come from the network, mutated: no input panics, none costs more than it is worth,
-//! and nothing of what we print in answer is more than one well-formed message.
+//! Fuzz tests for network input. No input may panic or exceed its CPU and memory limits, and each
+//! response must be exactly one well-formed message.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod calls;
 mod challenges;
@@ -15,13 +15,12 @@ use yunling_fuzz::Limits;
 
 use crate::sip::stack::{self, Message};
 
-/// Tens of kilobytes are the longest that a datagram or a stream's message can be; a parsed message
-/// is its pieces.
+/// A SIP message is at most tens of kilobytes, and its parsed form holds only pieces of it.
 pub(crate) const LIMITS: Limits =
     Limits { cpu_ms: 500, fixed_bytes: 256 << 10, bytes_per_byte: 64 };
 
-/// Words of SIP that change what a parser does.
-const SIP_WORDS: &[&str] = &[
+/// SIP tokens that affect parsing.
+const SIP_DICTIONARY: &[&str] = &[
     "SIP/2.0",
     "INVITE",
     "ACK",
@@ -93,10 +92,10 @@ fn read(datagram: &[u8]) -> Option<Result<Message, Vec<u8>>> {
     stack::read(datagram, source())
 }
 
-/// What we print is one message: each line ends as it must, and no piece of what the peer wrote
-/// smuggles a line of its own in. Gives its lines.
+/// Asserts that the output is exactly one message, with correct line endings and no line injected
+/// by the peer. Returns its header lines.
 fn assert_well_formed(message: &[u8]) -> Vec<&str> {
-    let end = message.windows(4).position(|four| four == b"\r\n\r\n");
+    let end = message.windows(4).position(|window| window == b"\r\n\r\n");
     let (head, body) = message.split_at(end.expect("a message of ours has a head") + 4);
     let head = std::str::from_utf8(head).expect("a head of ours is text");
     let lines: Vec<&str> = head.trim_end_matches("\r\n").split("\r\n").collect();

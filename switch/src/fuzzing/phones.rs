@@ -1,11 +1,11 @@
-//! What phones send: identities, credentials, contacts, transfers and WebRTC descriptions.
+//! Fuzzes phones' requests: identities, credentials, contacts, transfers and WebRTC descriptions.
 
 use std::time::{Duration, Instant};
 
 use yunling_fuzz::Target;
 use yunling_switch_contract::{PhoneCredential, Transport};
 
-use super::{LIMITS, SIP_WORDS, assert_well_formed, read, source};
+use super::{LIMITS, SIP_DICTIONARY, assert_well_formed, read, source};
 use crate::phones::{Authenticator, Bindings, Identity};
 use crate::sdp::RemoteWebRtc;
 use crate::sip::compose::Composer;
@@ -27,10 +27,10 @@ fn any_request_of_a_phone_gets_a_well_formed_response() {
     );
     let target = Target {
         name: "sip_phone",
-        run_by: "test -p yunling-switch --lib fuzzing::phones",
+        cargo_args: "test -p yunling-switch --lib fuzzing::phones",
         seeds: vec![seed.into_bytes()],
-        words: SIP_WORDS,
-        longest: 16_384,
+        dictionary: SIP_DICTIONARY,
+        max_len: 16_384,
         limits: LIMITS,
     };
     let (flow, now) = (
@@ -52,7 +52,9 @@ fn any_request_of_a_phone_gets_a_well_formed_response() {
         );
         for status in refusal.iter().chain([&status]) {
             assert_well_formed(
-                &Composer::reply(&request, status.code, "t").headers(&status.headers).bare(),
+                &Composer::standard_response(&request, status.code, "t")
+                    .headers(&status.headers)
+                    .finish(),
             );
         }
         let transfer = request.header("Refer-To").and_then(ReferTo::parse);

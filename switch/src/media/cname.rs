@@ -1,11 +1,11 @@
-//! Our canonical names in RTCP.
+//! RTCP canonical names (CNAME).
 
 use base64::Engine as _;
 
 use super::rtcp::CNAME_LEN;
 use crate::random;
 
-/// A canonical name: 96 random bits in printable form (RFC 7022 §4.2).
+/// Generates a CNAME: 96 random bits in printable form (RFC 7022 §4.2).
 pub(super) fn cname() -> [u8; CNAME_LEN] {
     let mut name = [0; CNAME_LEN];
     base64::engine::general_purpose::STANDARD_NO_PAD

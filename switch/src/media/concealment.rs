@@ -5,9 +5,9 @@
 
 /// Concealment has faded to silence after 60 ms.
 pub(super) const FADE: usize = 480;
-/// The most history that is used: three and a quarter of the longest pitch period.
+/// The maximum history used: 3.25 times the longest pitch period.
 pub(super) const HISTORY: usize = 390;
-/// The least history in which a pitch can be found.
+/// The minimum history for pitch detection.
 pub(super) const MIN_HISTORY: usize = 160;
 
 /// The standard's frame, 10 ms.
@@ -30,7 +30,7 @@ pub(super) struct Concealment {
 }
 
 impl Concealment {
-    /// Continues `history`. Too short a history continues as silence.
+    /// Extrapolates `history`, or yields silence if it is too short.
     pub(super) fn new(history: &[i16]) -> Self {
         let history = &history[history.len().saturating_sub(HISTORY)..];
         let mut samples = [0.0; FADE];
@@ -40,20 +40,20 @@ impl Concealment {
         let pitch = pitch(history);
         let overlap = pitch / 4;
         let past = |back: usize| f32::from(history[history.len() - back]);
-        // Loops over the last one, two or three periods, from the frame of that number on. A single
+        // Loops over the last one, two or three periods, adding one with each frame. A single
         // period would soon sound like a beep.
         let looped = |periods: usize, at: usize| {
-            let (span, began) = (periods * pitch, (periods - 1) * FRAME);
-            let back = span - (began % pitch + at - began) % span;
+            let (span, start) = (periods * pitch, (periods - 1) * FRAME);
+            let back = span - (start % pitch + at - start) % span;
             if back > overlap {
                 return past(back);
             }
             cross_fade(past(back), past(back + span), overlap - back, overlap)
         };
-        let most_periods = ((history.len() - overlap) / pitch).min(3);
+        let max_periods = ((history.len() - overlap) / pitch).min(3);
         let step = past(1) - past(1 + pitch);
         for (at, sample) in samples.iter_mut().enumerate() {
-            let periods = (at / FRAME + 1).min(most_periods);
+            let periods = (at / FRAME + 1).min(max_periods);
             let since = at - (periods - 1) * FRAME;
             *sample = looped(periods, at);
             if since < overlap {
@@ -65,7 +65,6 @@ impl Concealment {
         Self { samples, used: 0, pitch }
     }
 
-    /// The next sample.
     pub(super) fn sample(&mut self) -> i16 {
         self.used += 1;
         self.samples.get(self.used - 1).map_or(0, |sample| *sample as i16)
@@ -84,7 +83,7 @@ impl Concealment {
     pub(super) fn interpolate(mut self, gap: &mut [i16], future: &[i16]) {
         let mut reversed = [0; HISTORY];
         let reversed = &mut reversed[..future.len().min(HISTORY)];
-        reversed.iter_mut().rev().zip(future).for_each(|(place, sample)| *place = *sample);
+        reversed.iter_mut().rev().zip(future).for_each(|(slot, sample)| *slot = *sample);
         let mut backward = Self::new(reversed);
         gap.iter_mut().rev().for_each(|sample| *sample = backward.sample());
         let length = gap.len();

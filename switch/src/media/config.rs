@@ -2,18 +2,18 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-/// Where the media plane lives.
+/// The media plane's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MediaConfig {
     /// The address that RTP sockets are bound to.
     pub address: IpAddr,
-    /// The address that peers are told in SDP; differs from `address` behind a static NAT.
+    /// The address announced in SDP. It differs from `address` behind a static NAT.
     pub advertised: IpAddr,
     /// UDP ports. Each leg takes an even one for RTP and the odd one above it for RTCP
     /// (RFC 3550 §11).
     pub ports: RangeInclusive<u16>,
-    /// After so long without a packet a peer is taken for gone; zero: never.
-    pub silence: Duration,
-    /// Threads; 0 means the number of cores less one, and at least one.
+    /// A peer is presumed gone after this long without a packet. Zero disables the check.
+    pub silence_timeout: Duration,
+    /// The number of media threads. 0 means one less than the number of cores, but at least one.
     pub shards: usize,
 }

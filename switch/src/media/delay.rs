@@ -13,9 +13,9 @@ const MARGIN: i64 = 80;
 
 const SECOND: i64 = 8_000;
 /// Seconds for which a single stall counts.
-const RECENT: usize = 3;
+const RECENT_S: usize = 3;
 /// Seconds for which stalls count if they recur.
-const REMEMBERED: usize = 20;
+const HISTORY_S: usize = 20;
 
 #[derive(Debug, Default)]
 pub(super) struct DelayEstimator {
@@ -23,11 +23,11 @@ pub(super) struct DelayEstimator {
     newest: Option<(Stamp, i64)>,
     /// When the current second ends.
     second_end: i64,
-    /// The least and the greatest lateness in the current second.
+    /// The minimum and maximum lateness in the current second.
     range: Option<(i64, i64)>,
     /// The spread of lateness in each past second, newest first.
-    spreads: [i64; REMEMBERED],
-    /// The lateness to expect from the past seconds.
+    spreads: [i64; HISTORY_S],
+    /// The expected lateness, based on the past seconds.
     expected: i64,
 }
 
@@ -58,33 +58,34 @@ impl DelayEstimator {
             self.newest = Some((packet, due));
         }
         let late = at - due;
-        let (least, greatest) = self.range.unwrap_or((late, late));
-        self.range = Some((least.min(late), greatest.max(late)));
+        let (min, max) = self.range.unwrap_or((late, late));
+        self.range = Some((min.min(late), max.max(late)));
         due + self.fastest()
     }
 
     /// How long after its on-time arrival a packet should be played.
     pub(super) fn target(&self) -> i64 {
-        let current = self.range.map_or(0, |(_, greatest)| greatest - self.fastest());
+        let current = self.range.map_or(0, |(_, max)| max - self.fastest());
         let late = self.expected.max(current);
         (late + late / 8 + MARGIN).clamp(MIN_DELAY, MAX_DELAY)
     }
 
-    /// Negative if a packet of this second was faster than any of the last.
+    /// The lowest lateness. Negative if a packet in this second was faster than all in the previous
+    /// one.
     fn fastest(&self) -> i64 {
-        self.range.map_or(0, |(least, _)| least.min(0))
+        self.range.map_or(0, |(min, _)| min.min(0))
     }
 
     fn close_second(&mut self, now: i64) {
         self.second_end = now + SECOND;
-        let Some((least, greatest)) = self.range.take() else { return };
+        let Some((min, max)) = self.range.take() else { return };
         // This follows clock drift and route changes.
         if let Some((_, due)) = &mut self.newest {
-            *due += least;
+            *due += min;
         }
         self.spreads.rotate_right(1);
-        self.spreads[0] = greatest - least;
-        let recent = self.spreads[..RECENT].iter().copied().max().unwrap_or(0);
+        self.spreads[0] = max - min;
+        let recent = self.spreads[..RECENT_S].iter().copied().max().unwrap_or(0);
         let mut sorted = self.spreads;
         sorted.sort_unstable();
         let [.., second, worst] = sorted;

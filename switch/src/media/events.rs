@@ -1,13 +1,13 @@
-//! How a leg reports to its owner.
+//! Delivers a leg's media events to its owner.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    Event, EventKind, EventSink, KeySource, LegId, Owner, PlayEnd, PlayId,
+    DtmfSource, Event, EventKind, EventSink, LegId, Owner, PlayEnd, PlayId,
 };
 
-/// The sink, and what every event of one leg carries.
+/// The sink, and the fields common to all of a leg's events.
 pub(super) struct LegEvents {
     pub(super) owner: Owner,
     pub(super) leg: LegId,
@@ -15,22 +15,18 @@ pub(super) struct LegEvents {
 }
 
 impl LegEvents {
-    /// A play is over.
-    pub(super) fn finished(&self, play: PlayId, end: PlayEnd) {
+    pub(super) fn play_finished(&self, play: PlayId, end: PlayEnd) {
         self.emit(EventKind::PlayFinished { play, end });
     }
 
-    /// A play got to a mark.
-    pub(super) fn mark(&self, play: PlayId, mark: u32) {
+    pub(super) fn play_mark(&self, play: PlayId, mark: u32) {
         self.emit(EventKind::PlayMark { play, mark });
     }
 
-    /// A key was pressed.
-    pub(super) fn key(&self, key: char, source: KeySource) {
-        self.emit(EventKind::Key { key, source });
+    pub(super) fn dtmf(&self, key: char, source: DtmfSource) {
+        self.emit(EventKind::Dtmf { key, source });
     }
 
-    /// The first audio came before the answer.
     pub(super) fn early_audio(&self) {
         self.emit(EventKind::EarlyAudio);
     }
@@ -39,7 +35,6 @@ impl LegEvents {
         self.emit(EventKind::EarlyAudioStopped);
     }
 
-    /// The peer has sent nothing for so long.
     pub(super) fn media_lost(&self, silent: Duration) {
         let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
         self.emit(EventKind::MediaLost { silent_ms });

@@ -1,11 +1,11 @@
-//! G.711 to linear samples and from one law to the other, by table; and back.
+//! G.711 encoding, decoding and translation between the two laws.
 
 use yunling_switch_contract::Codec;
 
-const ALAW: [i16; 256] = table(Codec::Pcma);
-const ULAW: [i16; 256] = table(Codec::Pcmu);
+const ALAW: [i16; 256] = build_linear_table(Codec::Pcma);
+const ULAW: [i16; 256] = build_linear_table(Codec::Pcmu);
 
-/// The 16-bit samples of a law, by their code.
+/// The table from a law's codes to 16-bit samples.
 pub(super) const fn linear(codec: Codec) -> &'static [i16; 256] {
     match codec {
         Codec::Pcma => &ALAW,
@@ -13,25 +13,25 @@ pub(super) const fn linear(codec: Codec) -> &'static [i16; 256] {
     }
 }
 
-/// The codes of one law in the other, by their code.
+/// The table from one law's codes to the other's.
 pub(super) const fn translation(from: Codec, to: Codec) -> &'static [u8; 256] {
-    const SAME: [u8; 256] = translated(Codec::Pcma, Codec::Pcma);
-    const TO_ULAW: [u8; 256] = translated(Codec::Pcma, Codec::Pcmu);
-    const TO_ALAW: [u8; 256] = translated(Codec::Pcmu, Codec::Pcma);
+    const IDENTITY: [u8; 256] = build_translation(Codec::Pcma, Codec::Pcma);
+    const TO_ULAW: [u8; 256] = build_translation(Codec::Pcma, Codec::Pcmu);
+    const TO_ALAW: [u8; 256] = build_translation(Codec::Pcmu, Codec::Pcma);
     match (from, to) {
         (Codec::Pcma, Codec::Pcmu) => &TO_ULAW,
         (Codec::Pcmu, Codec::Pcma) => &TO_ALAW,
-        (Codec::Pcma, Codec::Pcma) | (Codec::Pcmu, Codec::Pcmu) => &SAME,
+        (Codec::Pcma, Codec::Pcma) | (Codec::Pcmu, Codec::Pcmu) => &IDENTITY,
     }
 }
 
-const fn translated(from: Codec, to: Codec) -> [u8; 256] {
+const fn build_translation(from: Codec, to: Codec) -> [u8; 256] {
     let mut codes = [0; 256];
     let mut code = 0;
     while code < 256 {
         codes[code] = match (from, to) {
-            (Codec::Pcma, Codec::Pcmu) => encoded(ALAW[code], Codec::Pcmu),
-            (Codec::Pcmu, Codec::Pcma) => encoded(ULAW[code], Codec::Pcma),
+            (Codec::Pcma, Codec::Pcmu) => encode(ALAW[code], Codec::Pcmu),
+            (Codec::Pcmu, Codec::Pcma) => encode(ULAW[code], Codec::Pcma),
             _ => code as u8,
         };
         code += 1;
@@ -39,44 +39,44 @@ const fn translated(from: Codec, to: Codec) -> [u8; 256] {
     codes
 }
 
-/// A sample in a law.
-pub(super) const fn encoded(sample: i16, codec: Codec) -> u8 {
+/// Encodes a 16-bit sample.
+pub(super) const fn encode(sample: i16, codec: Codec) -> u8 {
     match codec {
-        Codec::Pcma => encoded_alaw(sample),
-        Codec::Pcmu => encoded_ulaw(sample),
+        Codec::Pcma => encode_alaw(sample),
+        Codec::Pcmu => encode_ulaw(sample),
     }
 }
 
-/// ITU-T G.711 table 1, the other way.
-const fn encoded_alaw(sample: i16) -> u8 {
+/// The inverse of ITU-T G.711 table 1.
+const fn encode_alaw(sample: i16) -> u8 {
     let sign = if sample >= 0 { 0x80 } else { 0 };
-    // 11 bits of magnitude; that of −1 is 0, as of 0.
+    // 11 bits of magnitude. Both −1 and 0 have magnitude 0.
     let magnitude = (if sample >= 0 { sample } else { !sample } as u16) >> 4;
     let segment = if magnitude < 16 { 0 } else { 12 - magnitude.leading_zeros() as u16 };
     let step = if segment == 0 { magnitude } else { magnitude >> (segment - 1) } & 0x0F;
     (sign | (segment << 4 | step) as u8) ^ 0x55
 }
 
-/// ITU-T G.711 table 2, the other way.
-const fn encoded_ulaw(sample: i16) -> u8 {
+/// The inverse of ITU-T G.711 table 2.
+const fn encode_ulaw(sample: i16) -> u8 {
     const BIAS: i32 = 33 << 2;
-    const LOUDEST: i32 = 32_635;
+    const MAX_MAGNITUDE: i32 = 32_635;
     let sign = if sample >= 0 { 0 } else { 0x80 };
     let wide = sample as i32;
     let magnitude = if wide >= 0 { wide } else { -wide };
-    let magnitude = if magnitude > LOUDEST { LOUDEST } else { magnitude } + BIAS;
+    let magnitude = if magnitude > MAX_MAGNITUDE { MAX_MAGNITUDE } else { magnitude } + BIAS;
     let segment = 24 - magnitude.leading_zeros() as i32;
     let step = (magnitude >> (segment + 3)) & 0x0F;
     !(sign | (segment << 4 | step) as u8)
 }
 
-const fn table(codec: Codec) -> [i16; 256] {
+const fn build_linear_table(codec: Codec) -> [i16; 256] {
     let mut table = [0; 256];
     let mut code = 0;
     while code < 256 {
         table[code] = match codec {
-            Codec::Pcma => alaw(code as u8),
-            Codec::Pcmu => ulaw(code as u8),
+            Codec::Pcma => decode_alaw(code as u8),
+            Codec::Pcmu => decode_ulaw(code as u8),
         };
         code += 1;
     }
@@ -85,7 +85,7 @@ const fn table(codec: Codec) -> [i16; 256] {
 
 /// ITU-T G.711 table 1: even bits inverted, three bits of segment, four of step; 13 bits, scaled
 /// to 16.
-const fn alaw(code: u8) -> i16 {
+const fn decode_alaw(code: u8) -> i16 {
     let code = code ^ 0x55;
     let segment = (code & 0x70) >> 4;
     let step = ((code & 0x0F) as i16) << 4;
@@ -97,7 +97,7 @@ const fn alaw(code: u8) -> i16 {
 }
 
 /// ITU-T G.711 table 2: all bits inverted, a bias of 33 in 14 bits; scaled to 16.
-const fn ulaw(code: u8) -> i16 {
+const fn decode_ulaw(code: u8) -> i16 {
     const BIAS: i16 = 33 << 2;
     let code = !code;
     let step = ((code & 0x0F) as i16) << 3;
@@ -119,37 +119,37 @@ mod tests {
     }
 
     #[test]
-    fn every_code_comes_back_as_it_was() {
+    fn every_code_round_trips() {
         for codec in [Codec::Pcma, Codec::Pcmu] {
             for code in 0..=255_u8 {
                 let sample = linear(codec)[usize::from(code)];
-                let again = linear(codec)[usize::from(encoded(sample, codec))];
+                let again = linear(codec)[usize::from(encode(sample, codec))];
                 assert_eq!(again, sample, "{codec} {code:#x}");
             }
         }
     }
 
     #[test]
-    fn each_sample_takes_the_nearest_code_or_the_one_beside_it() {
+    fn encoding_error_is_bounded() {
         for codec in [Codec::Pcma, Codec::Pcmu] {
             for sample in i16::MIN..=i16::MAX {
-                let heard = i32::from(linear(codec)[usize::from(encoded(sample, codec))]);
-                // half of the largest step of its segment, and what lies beyond the loudest code
+                let decoded = i32::from(linear(codec)[usize::from(encode(sample, codec))]);
+                // Half the segment's largest step, plus any clipping beyond the loudest code.
                 let allowed =
                     i32::from(sample).abs() / 32 + 8 + (i32::from(sample).abs() - 32_124).max(0);
-                let error = (heard - i32::from(sample)).abs();
-                assert!(error <= allowed, "{codec} {sample}: {heard}");
+                let error = (decoded - i32::from(sample)).abs();
+                assert!(error <= allowed, "{codec} {sample}: {decoded}");
             }
         }
     }
 
     #[test]
-    fn a_law_is_translated_by_its_samples() {
+    fn translation_preserves_sample_values() {
         let codes = translation(Codec::Pcma, Codec::Pcmu);
         for code in 0..=255_u8 {
-            let here = i32::from(linear(Codec::Pcma)[usize::from(code)]);
-            let there = i32::from(linear(Codec::Pcmu)[usize::from(codes[usize::from(code)])]);
-            assert!((here - there).abs() <= here.abs() / 16 + 8, "{code:#x}: {here} {there}");
+            let alaw = i32::from(linear(Codec::Pcma)[usize::from(code)]);
+            let ulaw = i32::from(linear(Codec::Pcmu)[usize::from(codes[usize::from(code)])]);
+            assert!((alaw - ulaw).abs() <= alaw.abs() / 16 + 8, "{code:#x}: {alaw} {ulaw}");
         }
         assert_eq!(translation(Codec::Pcmu, Codec::Pcmu)[7], 7);
     }

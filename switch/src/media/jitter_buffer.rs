@@ -6,23 +6,23 @@
 
 use super::concealment::{Concealment, FADE, HISTORY, MIN_HISTORY};
 use super::delay::{DelayEstimator, MAX_DELAY};
-use super::heard::{Said, What};
+use super::packet_batch::{PacketMeta, PayloadKind};
 use super::packet_queue::{Gap, PacketQueue, Stamp};
-use super::timeline::{Timeline, count};
+use super::timeline::{Timeline, to_count};
 
-/// Blocks that are queued at most: over a second of 10 ms packets.
+/// The queue's capacity in blocks: over a second of 10 ms packets.
 const CAPACITY: usize = 128;
 /// Audio that is further behind than this is dropped.
 const MAX_BACKLOG: i64 = MAX_DELAY + 800;
 /// The delay is left alone from 5 ms below the target to 10 ms above it.
-const TOO_SHORT: i64 = 40;
-const TOO_LONG: i64 = 80;
+const TOLERANCE_BELOW: i64 = 40;
+const TOLERANCE_ABOVE: i64 = 80;
 /// The last 40 ms of a gap are interpolated if the audio after it has arrived.
-const INTERPOLATED: i64 = 320;
+const MAX_INTERPOLATED: i64 = 320;
 /// Listeners read at most this far behind each other: the longest frame.
-const LONGEST_FRAME: i64 = 480;
+const MAX_FRAME: i64 = 480;
 
-/// What one leg says, for all who hear it mixed.
+/// One leg's received audio, shared by all listeners that mix it.
 #[derive(Debug)]
 pub(super) struct JitterBuffer {
     /// Blocks carry the time at which they would have arrived on time.
@@ -49,13 +49,13 @@ impl JitterBuffer {
         }
     }
 
-    /// Takes a packet that arrived `at`.
-    pub(super) fn write(&mut self, said: &Said, payload: &[u8], at: i64) {
-        let on_time = match said.what {
-            What::Audio(_) => self.delay.measure(Stamp::of(said, payload.len()), at),
-            What::Event | What::Other => at,
+    /// Queues a packet that arrived `at`.
+    pub(super) fn write(&mut self, meta: &PacketMeta, payload: &[u8], at: i64) {
+        let on_time = match meta.kind {
+            PayloadKind::Audio(_) => self.delay.measure(Stamp::new(meta, payload.len()), at),
+            PayloadKind::Event | PayloadKind::Other => at,
         };
-        self.queue.push(said, payload, on_time);
+        self.queue.push(meta, payload, on_time);
     }
 
     /// Adds the frame that ends at `now` to a mix.
@@ -65,7 +65,7 @@ impl JitterBuffer {
             self.skip_to(from);
         }
         if self.played.end() < now {
-            self.played.forget_before(now - LONGEST_FRAME);
+            self.played.discard_before(now - MAX_FRAME);
         }
         while self.played.end() < now {
             self.play(now);
@@ -73,7 +73,7 @@ impl JitterBuffer {
         self.played.add_to(from, mix);
     }
 
-    /// Drops what was due while nobody listened or the shard stalled.
+    /// Drops the audio that was due while there was no listener or the shard stalled.
     fn skip_to(&mut self, position: i64) {
         let due = position - self.delay.target();
         while self
@@ -102,10 +102,10 @@ impl JitterBuffer {
         }
         let gap = last.map_or(Gap::Unknown, |last| last.gap_to(&block.stamp));
         let wanted = block.at + self.delay.target();
-        let at_least = |due: i64| if wanted - due > TOO_SHORT { wanted } else { due };
+        let at_least = |due: i64| if wanted - due > TOLERANCE_BELOW { wanted } else { due };
         let start = match gap {
             Gap::None if end == self.audio_end => {
-                if (-TOO_SHORT..=TOO_LONG).contains(&(end - wanted)) {
+                if (-TOLERANCE_BELOW..=TOLERANCE_ABOVE).contains(&(end - wanted)) {
                     self.on_target_at = end;
                     end
                 } else if self.played.is_pause(block, end - self.on_target_at) {
@@ -122,14 +122,14 @@ impl JitterBuffer {
         };
         if start > end {
             let is_loss = may_be_loss && !matches!(gap, Gap::Pause(_));
-            if !is_loss || start - end > INTERPOLATED || !self.interpolate(start) {
+            if !is_loss || start - end > MAX_INTERPOLATED || !self.interpolate(start) {
                 self.fill(start.min(until), is_loss);
             }
             if self.played.end() < start {
                 return;
             }
         }
-        self.play_block(count(end - start));
+        self.play_block(to_count(end - start));
     }
 
     /// Plays the next block without its first `skipped` samples.
@@ -153,7 +153,7 @@ impl JitterBuffer {
         self.audio_end = self.played.end();
     }
 
-    /// Fills a gap up to a position. Concealment that has begun fades out in any case.
+    /// Fills a gap up to a position. Concealment that has started always fades out.
     fn fill(&mut self, until: i64, is_loss: bool) {
         if is_loss && self.played.end() == self.audio_end {
             self.concealment.get_or_insert_with(|| self.played.concealment());

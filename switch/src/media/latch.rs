@@ -1,17 +1,17 @@
-//! Symmetric RTP: where a leg's packets go, and whose packets it takes.
+//! Symmetric RTP: chooses a leg's destination and accepted source.
 //!
-//! SDP tells an address that may be wrong behind a NAT, so the peer's real source is learnt from
-//! its first packet; but only an address that signalling vouches for is believed, or anybody could
-//! take a call over by sending first. A packet from exactly where SDP says is never in doubt, and
-//! corrects what another one of the same gateway taught us.
+//! The SDP address may be wrong behind a NAT, so the peer's real source is learnt from its first
+//! packet. Only addresses known from signalling are accepted, or an attacker could hijack a call by
+//! sending first. A packet from the exact SDP address overrides a source learnt earlier from the
+//! same gateway.
 
 use std::net::{IpAddr, SocketAddr};
 
 use super::Latching;
 
-/// Packets (one second's) from where the peer was before it moved that are still under way and must
-/// not draw us back. A peer that goes on from there has not moved, whatever its SDP says.
-const STRAGGLERS: u8 = 50;
+/// Packets (one second's worth) from the peer's previous address that are ignored as still in
+/// flight. A peer that sends more from there has not moved, whatever its SDP says.
+const MAX_STRAGGLERS: u8 = 50;
 
 /// How long the latched source must be silent before another may take over: 200 ms.
 const RELATCH_SAMPLES: u32 = 1_600;
@@ -22,37 +22,45 @@ pub(super) struct Latch {
     destination: SocketAddr,
     latched: bool,
     allowed: Vec<IpAddr>,
-    /// What SDP said last.
-    told: SocketAddr,
-    /// Where the peer was before it moved, and how many more packets from there are thrown away.
-    left: Option<(SocketAddr, u8)>,
+    /// The address in the latest SDP.
+    sdp_address: SocketAddr,
+    /// The peer's address before it moved, and how many more packets from there to drop.
+    previous: Option<(SocketAddr, u8)>,
     latching: Latching,
     /// When the peer's last packet arrived, in samples.
-    heard_at: u32,
+    last_packet_at: u32,
 }
 
-/// Whose packet it is.
+/// The classification of a packet's source.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Source {
-    /// The peer's.
+    /// The latched peer.
     Peer,
-    /// Perhaps the peer's: [`Latch::hold`] it if the packet proves to be sound.
+    /// Possibly the peer. Call [`Latch::latch_to`] if the packet is valid.
     Candidate,
-    /// The peer's, from before it moved: no longer of use.
+    /// The peer's previous address. The packet is stale.
     Straggler,
-    /// Somebody else's.
+    /// Any other source.
     Foreign,
 }
 
 impl Latch {
-    /// Before the first packet: send to where SDP said.
-    pub(super) fn new(told: SocketAddr, allowed: Vec<IpAddr>) -> Self {
+    /// Creates a latch that sends to the SDP address until the first packet arrives.
+    pub(super) fn new(sdp_address: SocketAddr, allowed: Vec<IpAddr>) -> Self {
         let latching = Latching::default();
-        Self { destination: told, latched: false, allowed, told, left: None, latching, heard_at: 0 }
+        Self {
+            destination: sdp_address,
+            latched: false,
+            allowed,
+            sdp_address,
+            previous: None,
+            latching,
+            last_packet_at: 0,
+        }
     }
 
-    /// The same latch with a trunk's exceptions.
-    pub(super) fn with(self, latching: &Latching) -> Self {
+    /// Applies a trunk's exceptions.
+    pub(super) fn with_latching(self, latching: &Latching) -> Self {
         Self { latching: latching.clone(), ..self }
     }
 
@@ -60,60 +68,59 @@ impl Latch {
         self.allowed.contains(&ip) || self.latching.ranges.iter().any(|range| range.contains(&ip))
     }
 
-    /// After a re-INVITE: the next sound packet from an allowed address decides anew. Until then
-    /// packets go to the new address, or, if SDP says what it said before, to where they went.
-    pub(super) fn renew(&mut self, told: SocketAddr, allowed: Vec<IpAddr>) {
-        self.left = None;
+    /// Unlatches after a re-INVITE, so that the next valid packet from an allowed address decides.
+    /// Until then, packets go to the new SDP address, or to the previous destination if the SDP
+    /// address is unchanged.
+    pub(super) fn update(&mut self, sdp_address: SocketAddr, allowed: Vec<IpAddr>) {
+        self.previous = None;
         self.allowed = allowed;
-        if told != self.told || !self.allows(self.destination.ip()) {
-            if self.latched && self.destination != told {
-                self.left = Some((self.destination, STRAGGLERS));
+        if sdp_address != self.sdp_address || !self.allows(self.destination.ip()) {
+            if self.latched && self.destination != sdp_address {
+                self.previous = Some((self.destination, MAX_STRAGGLERS));
             }
-            self.destination = told;
+            self.destination = sdp_address;
         }
-        self.told = told;
+        self.sdp_address = sdp_address;
         self.latched = false;
     }
 
-    /// Where to send.
     pub(super) fn destination(&self) -> SocketAddr {
         self.destination
     }
 
-    /// Judges a packet by its source and its time of arrival, in samples.
-    pub(super) fn judge_at(&mut self, from: SocketAddr, arrived: u32) -> Source {
-        let is_silent = arrived.wrapping_sub(self.heard_at) > RELATCH_SAMPLES;
-        let source = match self.judge(from) {
+    /// Classifies a packet by its source and its arrival time, in samples.
+    pub(super) fn classify_at(&mut self, from: SocketAddr, arrived: u32) -> Source {
+        let is_silent = arrived.wrapping_sub(self.last_packet_at) > RELATCH_SAMPLES;
+        let source = match self.classify(from) {
             Source::Foreign if self.latching.relatch && is_silent && self.allows(from.ip()) => {
                 Source::Candidate
             }
             source => source,
         };
         if matches!(source, Source::Peer | Source::Candidate) {
-            self.heard_at = arrived;
+            self.last_packet_at = arrived;
         }
         source
     }
 
-    fn judge(&mut self, from: SocketAddr) -> Source {
+    fn classify(&mut self, from: SocketAddr) -> Source {
         if self.latched && from == self.destination {
             return Source::Peer;
         }
-        if let Some((left, stragglers @ 1..)) = &mut self.left
-            && from == *left
+        if let Some((previous, stragglers @ 1..)) = &mut self.previous
+            && from == *previous
         {
             *stragglers -= 1;
             return Source::Straggler;
         }
-        // Exactly where SDP says that the peer is: whatever was first, such as the last packets of
-        // a ringback server behind the same gateway, gives way to it. Only once, because nobody
-        // takes over from there.
-        let may_take_over = !self.latched || from == self.told;
+        // The exact SDP address overrides an earlier source, such as a ringback server behind the
+        // same gateway. This happens only once, because no other source overrides the SDP address.
+        let may_take_over = !self.latched || from == self.sdp_address;
         if may_take_over && self.allows(from.ip()) { Source::Candidate } else { Source::Foreign }
     }
 
-    /// From now on this is the peer, and nobody else but where SDP says that it is.
-    pub(super) fn hold(&mut self, from: SocketAddr) {
+    /// Latches to this source. Only the SDP address can override it.
+    pub(super) fn latch_to(&mut self, from: SocketAddr) {
         self.destination = from;
         self.latched = true;
     }
@@ -132,12 +139,12 @@ mod tests {
     }
 
     #[test]
-    fn the_first_allowed_source_is_held() {
+    fn latches_to_the_first_allowed_source() {
         let mut latch = latch();
         assert_eq!(latch.destination(), at("192.0.2.1:4000"));
-        assert_eq!(latch.judge(at("198.51.100.7:4000")), Source::Foreign);
-        assert_eq!(latch.judge(at("192.0.2.9:9999")), Source::Candidate);
-        latch.hold(at("192.0.2.9:9999"));
+        assert_eq!(latch.classify(at("198.51.100.7:4000")), Source::Foreign);
+        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Candidate);
+        latch.latch_to(at("192.0.2.9:9999"));
         assert_eq!(latch.destination(), at("192.0.2.9:9999"));
         for (from, source) in [
             ("192.0.2.9:9999", Source::Peer),
@@ -145,16 +152,16 @@ mod tests {
             ("192.0.2.9:4000", Source::Foreign),
             ("198.51.100.7:4000", Source::Foreign),
         ] {
-            assert_eq!(latch.judge(at(from)), source, "{from}");
+            assert_eq!(latch.classify(at(from)), source, "{from}");
         }
     }
 
     #[test]
     fn a_trunk_may_allow_further_ranges() {
         let ranges = vec!["198.51.100.0/24".parse().unwrap_or_default()];
-        let mut latch = latch().with(&Latching { ranges, relatch: false });
-        assert_eq!(latch.judge_at(at("203.0.113.5:4000"), 0), Source::Foreign);
-        assert_eq!(latch.judge_at(at("198.51.100.7:4000"), 0), Source::Candidate);
+        let mut latch = latch().with_latching(&Latching { ranges, relatch: false });
+        assert_eq!(latch.classify_at(at("203.0.113.5:4000"), 0), Source::Foreign);
+        assert_eq!(latch.classify_at(at("198.51.100.7:4000"), 0), Source::Candidate);
     }
 
     #[test]
@@ -165,73 +172,73 @@ mod tests {
             (true, "198.51.100.7:7000", 11_601, Source::Foreign),
             (false, "192.0.2.9:7000", 11_601, Source::Foreign),
         ] {
-            let mut latch = latch().with(&Latching { relatch, ..Latching::default() });
-            latch.hold(at("192.0.2.9:9999"));
-            assert_eq!(latch.judge_at(at("192.0.2.9:9999"), 10_000), Source::Peer);
-            assert_eq!(latch.judge_at(at(from), arrived), source, "{relatch} {from} {arrived}");
+            let mut latch = latch().with_latching(&Latching { relatch, ..Latching::default() });
+            latch.latch_to(at("192.0.2.9:9999"));
+            assert_eq!(latch.classify_at(at("192.0.2.9:9999"), 10_000), Source::Peer);
+            assert_eq!(latch.classify_at(at(from), arrived), source, "{relatch} {from} {arrived}");
         }
     }
 
     #[test]
-    fn where_sdp_says_the_peer_is_takes_over_once() {
+    fn the_sdp_address_takes_over_once() {
         for first in ["192.0.2.1:6000", "192.0.2.9:9999"] {
             let mut latch = latch();
-            latch.hold(at(first));
-            assert_eq!(latch.judge(at("192.0.2.1:4000")), Source::Candidate, "{first}");
-            latch.hold(at("192.0.2.1:4000"));
+            latch.latch_to(at(first));
+            assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Candidate, "{first}");
+            latch.latch_to(at("192.0.2.1:4000"));
             assert_eq!(latch.destination(), at("192.0.2.1:4000"));
-            assert_eq!(latch.judge(at(first)), Source::Foreign, "there and not back");
+            assert_eq!(latch.classify(at(first)), Source::Foreign, "there and not back");
         }
     }
 
     #[test]
-    fn an_address_that_nobody_vouches_for_never_takes_over() {
+    fn a_disallowed_address_never_takes_over() {
         let mut latch = Latch::new(at("192.0.2.1:4000"), vec![at("192.0.2.9:0").ip()]);
-        assert_eq!(latch.judge(at("192.0.2.1:4000")), Source::Foreign);
-        latch.hold(at("192.0.2.9:9999"));
-        assert_eq!(latch.judge(at("192.0.2.1:4000")), Source::Foreign);
+        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Foreign);
+        latch.latch_to(at("192.0.2.9:9999"));
+        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Foreign);
     }
 
     #[test]
     fn the_same_sdp_again_keeps_sending_to_the_learnt_address() {
         let mut latch = latch();
-        latch.hold(at("192.0.2.9:9999"));
-        latch.renew(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip(), at("192.0.2.9:0").ip()]);
+        latch.latch_to(at("192.0.2.9:9999"));
+        latch.update(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip(), at("192.0.2.9:0").ip()]);
         assert_eq!(latch.destination(), at("192.0.2.9:9999"));
-        assert_eq!(latch.judge(at("192.0.2.1:4000")), Source::Candidate);
-        latch.hold(at("192.0.2.1:4000"));
-        assert_eq!(latch.judge(at("192.0.2.9:9999")), Source::Foreign);
+        assert_eq!(latch.classify(at("192.0.2.1:4000")), Source::Candidate);
+        latch.latch_to(at("192.0.2.1:4000"));
+        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Foreign);
     }
 
     #[test]
     fn another_sdp_moves_the_destination_at_once() {
         let mut latch = latch();
-        latch.hold(at("192.0.2.9:9999"));
-        latch.renew(at("203.0.113.5:6000"), vec![at("203.0.113.5:0").ip()]);
+        latch.latch_to(at("192.0.2.9:9999"));
+        latch.update(at("203.0.113.5:6000"), vec![at("203.0.113.5:0").ip()]);
         assert_eq!(latch.destination(), at("203.0.113.5:6000"));
-        assert_eq!(latch.judge(at("192.0.2.9:9999")), Source::Straggler);
-        assert_eq!(latch.judge(at("203.0.113.5:6000")), Source::Candidate);
+        assert_eq!(latch.classify(at("192.0.2.9:9999")), Source::Straggler);
+        assert_eq!(latch.classify(at("203.0.113.5:6000")), Source::Candidate);
     }
 
     #[test]
-    fn stragglers_do_not_draw_us_back_but_a_peer_that_stays_does() {
+    fn old_address_is_accepted_again_only_after_the_straggler_limit() {
         let (before, now) = ("192.0.2.9:9999", "192.0.2.9:6000");
         let mut latch = latch();
-        latch.hold(at(before));
-        latch.renew(at(now), vec![at(now).ip()]);
-        for _ in 0..STRAGGLERS {
-            assert_eq!(latch.judge(at(before)), Source::Straggler);
+        latch.latch_to(at(before));
+        latch.update(at(now), vec![at(now).ip()]);
+        for _ in 0..MAX_STRAGGLERS {
+            assert_eq!(latch.classify(at(before)), Source::Straggler);
         }
-        assert_eq!(latch.judge(at(before)), Source::Candidate);
-        latch.hold(at(now));
-        assert_eq!(latch.judge(at(before)), Source::Foreign);
+        assert_eq!(latch.classify(at(before)), Source::Candidate);
+        latch.latch_to(at(now));
+        assert_eq!(latch.classify(at(before)), Source::Foreign);
     }
 
     #[test]
-    fn an_address_that_is_no_longer_allowed_is_left() {
+    fn an_address_that_is_no_longer_allowed_is_dropped() {
         let mut latch = latch();
-        latch.hold(at("192.0.2.9:9999"));
-        latch.renew(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip()]);
+        latch.latch_to(at("192.0.2.9:9999"));
+        latch.update(at("192.0.2.1:4000"), vec![at("192.0.2.1:0").ip()]);
         assert_eq!(latch.destination(), at("192.0.2.1:4000"));
     }
 }

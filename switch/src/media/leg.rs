@@ -1,42 +1,41 @@
-//! One leg on its shard: what it plays, and the frames that it sends.
+//! A leg on its shard: its plays and the frames that it sends.
 
 use std::net::UdpSocket;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{
-    Codec, KeySource, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Tap, TapTrack,
+    Codec, DtmfSource, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Tap, TapTrack,
 };
 
+use super::dtmf_queue::{DtmfPacket, DtmfQueue};
 use super::events::LegEvents;
 use super::flow::Flow;
-use super::handle::{Ending, LegKey, Life};
-use super::heard::{Heard, Now, Said, What};
+use super::handle::{EndGuard, LegKey, LegShared};
 use super::jitter_buffer::JitterBuffer;
 use super::meter::Meter;
+use super::packet_batch::{ClockPair, PacketBatch, PacketMeta, PayloadKind};
 use super::playout::Playout;
-use super::pressed::{KeyPacket, Pressed};
 use super::relay::DATAGRAM_LEN;
 use super::silence::Silence;
-use super::socket::{Inbox, LegSockets, Port};
+use super::socket::{LegSockets, Port, RecvBuffers};
 use super::srtp::Srtp;
 use super::taps::Taps;
-use super::timeline::limited;
+use super::timeline::clip;
 use super::webrtc::WebRtc;
-use super::{Agreed, g711, rtp, wheel};
+use super::{MediaParams, g711, rtp, wheel};
 use crate::random;
 
 pub(super) const SAMPLES_PER_MS: u16 = 8;
 
-/// Before the first connect a leg has no frames; this is only its answer to [`Leg::period`].
-const USUAL_FRAME_MS: u8 = 20;
+/// The frame length assumed before the first connect, when the leg sends no frames yet.
+const DEFAULT_FRAME_MS: u8 = 20;
 
 /// The frame that is due.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Due {
-    /// When.
+pub(super) struct DueFrame {
     pub(super) at: Instant,
-    /// Slots that the shard has left out since its start.
+    /// The number of slots that the shard has skipped since it started.
     pub(super) skipped: u64,
     /// Whether another leg's packets are relayed to this one.
     pub(super) is_relayed: bool,
@@ -47,21 +46,26 @@ pub(super) struct Leg {
     key: LegKey,
     events: LegEvents,
     sockets: LegSockets,
-    /// From the first connect on.
+    /// `None` until the first connect.
     flow: Option<Flow>,
     playout: Option<Playout>,
-    /// Played over what is heard.
+    /// A play that is mixed over the leg's other audio.
     overlay: Option<Playout>,
-    keys_awaited: bool,
+    dtmf_awaited: bool,
     taps: Option<Box<Taps>>,
-    /// From the first key on that came by signalling.
-    pressed: Option<Box<Pressed>>,
-    /// Last, so that the ports are back in the pool when the owner hears of the end.
-    ending: Ending,
+    /// Digits received by SIP INFO, to forward to listeners. Created with the first one.
+    info_dtmf: Option<Box<DtmfQueue>>,
+    /// Dropped last, so that the ports are back in the pool when the owner learns of the end.
+    end_guard: EndGuard,
 }
 
 impl Leg {
-    pub(super) fn new(key: LegKey, events: LegEvents, ending: Ending, sockets: LegSockets) -> Self {
+    pub(super) fn new(
+        key: LegKey,
+        events: LegEvents,
+        end_guard: EndGuard,
+        sockets: LegSockets,
+    ) -> Self {
         Self {
             key,
             events,
@@ -69,10 +73,10 @@ impl Leg {
             flow: None,
             playout: None,
             overlay: None,
-            keys_awaited: false,
+            dtmf_awaited: false,
             taps: None,
-            pressed: None,
-            ending,
+            info_dtmf: None,
+            end_guard,
         }
     }
 
@@ -88,49 +92,54 @@ impl Leg {
     }
 
     pub(super) fn is_abandoned(&self) -> bool {
-        self.ending.0.is_abandoned()
+        self.end_guard.0.is_abandoned()
     }
 
-    /// Starts or changes the traffic, as was `ordered` at that time (since Unix's epoch). True if
-    /// this is the first time.
-    pub(super) fn connect(&mut self, agreed: Agreed, ordered: Duration, now: Instant) -> bool {
+    /// Starts or updates the media. `requested_at` is the time of the command since the Unix epoch.
+    /// Returns true the first time.
+    pub(super) fn connect(
+        &mut self,
+        params: MediaParams,
+        requested_at: Duration,
+        now: Instant,
+    ) -> bool {
         let previous = self.sockets.srtp.take();
-        self.sockets.srtp = agreed.srtp.map(|keys| Srtp::new(keys, previous));
+        self.sockets.srtp = params.srtp.map(|keys| Srtp::new(keys, previous));
         let first = match &mut self.flow {
             Some(flow) => {
-                flow.renew(agreed, now);
+                flow.update(params, now);
                 false
             }
             None => {
-                // What came before says nothing of where the peer is.
-                self.sockets.drain(ordered);
-                self.flow = Some(Flow::new(agreed, now));
+                // Earlier packets must not be used for latching.
+                self.sockets.drain(requested_at);
+                self.flow = Some(Flow::new(params, now));
                 true
             }
         };
-        self.set_detector();
+        self.update_detector();
         first
     }
 
     /// The time between frames, in slots of the wheel.
     pub(super) fn period(&self) -> u64 {
-        wheel::period(self.flow.as_ref().map_or(USUAL_FRAME_MS, |flow| flow.agreed.frame_ms()))
+        wheel::period(self.flow.as_ref().map_or(DEFAULT_FRAME_MS, |flow| flow.params.frame_ms()))
     }
 
-    /// Plays, cutting what plays in its place; refused before the answer.
+    /// Starts a play, interrupting the current play or overlay. It is refused before the answer.
     pub(super) fn play(&mut self, play: PlayId, items: Vec<PlayItem>, mode: PlayMode) {
         let Some(flow) = self.flow.as_mut().filter(|flow| flow.is_answered()) else {
-            self.events.finished(play, PlayEnd::Refused);
+            self.events.play_finished(play, PlayEnd::Refused);
             return;
         };
         match mode {
-            PlayMode::Over => {
-                self.finish_overlay(PlayEnd::Cut);
+            PlayMode::Overlay => {
+                self.finish_overlay(PlayEnd::Interrupted);
                 self.overlay = Some(Playout::new(play, items));
             }
             PlayMode::Once | PlayMode::Repeated => {
                 flow.sender.begin_spurt();
-                self.finish_play(PlayEnd::Cut);
+                self.finish_play(PlayEnd::Interrupted);
                 self.playout = Some(match mode {
                     PlayMode::Repeated => Playout::repeated(play, items),
                     _ => Playout::new(play, items),
@@ -139,28 +148,26 @@ impl Leg {
         }
     }
 
-    /// Whether something is played over what the leg hears.
     pub(super) fn has_overlay(&self) -> bool {
         self.overlay.is_some()
     }
 
-    /// What the leg is called.
     pub(super) fn id(&self) -> &LegId {
         &self.events.leg
     }
 
-    /// The samples of a frame of its own.
+    /// The number of samples in each frame that the leg sends.
     pub(super) fn frame_samples(&self) -> usize {
-        let ms = self.flow.as_ref().map_or(USUAL_FRAME_MS, |flow| flow.agreed.frame_ms());
+        let ms = self.flow.as_ref().map_or(DEFAULT_FRAME_MS, |flow| flow.params.frame_ms());
         usize::from(ms) * usize::from(SAMPLES_PER_MS)
     }
 
-    /// Keeps what the peer said just now for those who hear it mixed.
-    pub(super) fn buffer(&mut self, heard: &Heard, now: Now) {
+    /// Queues the peer's packets for listeners that mix them.
+    pub(super) fn buffer_for_mix(&mut self, batch: &PacketBatch, now: ClockPair) {
         let Some(flow) = &mut self.flow else { return };
         let buffer = flow.jitter_buffer.get_or_insert_with(|| Box::new(JitterBuffer::new()));
-        for (said, payload) in heard.packets() {
-            buffer.write(said, payload, now.arrival(said));
+        for (meta, payload) in batch.packets() {
+            buffer.write(meta, payload, now.arrival(meta));
         }
     }
 
@@ -171,35 +178,34 @@ impl Leg {
         }
     }
 
-    /// Sends what another leg's peer said just now on to this leg's peer, unless that has not
-    /// answered, is on hold or is being played something else. Who hears it mixed is passed its
-    /// keys alone.
-    pub(super) fn pass_on(
+    /// Relays another leg's packets to this leg's peer, unless it is unanswered, on hold or hearing
+    /// a play. A listener that hears a mix gets only the DTMF (`dtmf_only`).
+    pub(super) fn forward(
         &mut self,
-        heard: &Heard,
-        keys_alone: bool,
+        batch: &PacketBatch,
+        dtmf_only: bool,
         buffer: &mut [u8; DATAGRAM_LEN],
         meter: &mut Meter,
     ) {
-        let hears = |flow: &&mut Flow| flow.agreed.send && flow.is_answered();
-        let Some(flow) = self.flow.as_mut().filter(hears) else { return };
+        let can_hear = |flow: &&mut Flow| flow.params.send && flow.is_answered();
+        let Some(flow) = self.flow.as_mut().filter(can_hear) else { return };
         if self.playout.is_some() || flow.has_dtmf() {
             return;
         }
-        if let Some(taps) = self.taps.as_mut().filter(|_| !keys_alone) {
-            taps.packets(TapTrack::Outbound, heard);
+        if let Some(taps) = self.taps.as_mut().filter(|_| !dtmf_only) {
+            taps.on_packets(TapTrack::Outbound, batch);
         }
         let now = Instant::now();
-        let is_passed = |said: &Said| !keys_alone || said.what == What::Event;
-        for packet in heard.packets().filter(|packet| is_passed(packet.0)) {
-            if flow.relay.has_room(now) {
-                let count = |left| meter.passed(left);
-                flow.with_relay(&mut self.sockets, buffer, count, |relay, outlet| {
-                    relay.pass_on(packet, outlet, now)
+        let is_forwarded = |meta: &PacketMeta| !dtmf_only || meta.kind == PayloadKind::Event;
+        for packet in batch.packets().filter(|packet| is_forwarded(packet.0)) {
+            if flow.relay.try_acquire(now) {
+                let on_sent = |was_sent| meter.relayed(was_sent);
+                flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
+                    relay.forward(packet, outlet, now)
                 });
             } else {
-                flow.sender.leave_out(packet.0);
-                meter.passed(false);
+                flow.sender.omit(packet.0);
+                meter.relayed(false);
             }
         }
     }
@@ -207,17 +213,17 @@ impl Leg {
     /// Stops this play, if it is the current one.
     pub(super) fn stop(&mut self, play: PlayId) {
         if self.playout.as_ref().is_some_and(|playout| playout.play() == play) {
-            self.finish_play(PlayEnd::Cut);
+            self.finish_play(PlayEnd::Interrupted);
         }
         if self.overlay.as_ref().is_some_and(|overlay| overlay.play() == play) {
-            self.finish_overlay(PlayEnd::Cut);
+            self.finish_overlay(PlayEnd::Interrupted);
         }
     }
 
-    /// Whether keys are awaited.
-    pub(super) fn await_keys(&mut self, on: bool) {
-        self.keys_awaited = on;
-        self.set_detector();
+    /// Sets whether DTMF is expected.
+    pub(super) fn await_dtmf(&mut self, on: bool) {
+        self.dtmf_awaited = on;
+        self.update_detector();
     }
 
     pub(super) fn tap(&mut self, taps: Vec<Arc<dyn Tap>>) {
@@ -234,46 +240,46 @@ impl Leg {
         }
     }
 
-    /// The peer pressed a key by signalling, which counts unless it came in the media as well.
-    pub(super) fn press(&mut self, key: char) {
-        if self.flow.as_mut().is_some_and(|flow| !flow.hearing.signalled(key)) {
+    /// Reports and queues a digit received by SIP INFO, unless it also arrived in the media.
+    pub(super) fn on_info_dtmf(&mut self, key: char) {
+        if self.flow.as_mut().is_some_and(|flow| !flow.receiver.on_info_dtmf(key)) {
             return;
         }
-        self.events.key(key, KeySource::Info);
-        let made = || Box::new(Pressed::new(u32::from_be_bytes(random::bytes())));
-        self.pressed.get_or_insert_with(made).press(key);
+        self.events.dtmf(key, DtmfSource::Info);
+        let new_queue = || Box::new(DtmfQueue::new(u32::from_be_bytes(random::bytes())));
+        self.info_dtmf.get_or_insert_with(new_queue).push(key);
     }
 
-    /// Whether such a key is on its way to those who hear the leg. They hear nothing else meanwhile.
-    pub(super) fn is_pressing(&self) -> bool {
-        self.pressed.as_ref().is_some_and(|pressed| pressed.is_under_way())
+    /// Whether an INFO digit is being forwarded. Meanwhile, the leg's own packets are not relayed.
+    pub(super) fn has_info_dtmf(&self) -> bool {
+        self.info_dtmf.as_ref().is_some_and(|queue| queue.is_active())
     }
 
-    /// What goes out of it with the frame that is due; `timestamp` is the present.
-    pub(super) fn pressed(&mut self, timestamp: u32) -> Option<KeyPacket> {
+    /// Returns the INFO digit's packet for the due frame. `timestamp` is the current time.
+    pub(super) fn next_info_dtmf(&mut self, timestamp: u32) -> Option<DtmfPacket> {
         let samples = u16::try_from(self.frame_samples()).ok()?;
-        self.pressed.as_mut()?.next(timestamp, samples)
+        self.info_dtmf.as_mut()?.next(timestamp, samples)
     }
 
-    /// Sends the frame that is due, and a report if one is. `buffer` is scratch; `background` is what
-    /// the leg hears mixed, if it hears anything so.
-    pub(super) fn frame(
+    /// Sends the due frame, and an RTCP report if one is due. `buffer` is scratch space, and
+    /// `background` is the leg's mix, if it has one.
+    pub(super) fn send_frame(
         &mut self,
-        due: Due,
+        due: DueFrame,
         background: Option<&mut [i32]>,
         buffer: &mut [u8; DATAGRAM_LEN],
         meter: &mut Meter,
     ) {
         let Some(flow) = &mut self.flow else { return };
-        if !flow.is_answered() && flow.hearing.has_early_audio_stopped(due.at) {
+        if !flow.is_answered() && flow.receiver.poll_early_audio_stopped(due.at) {
             self.events.early_audio_stopped();
         }
-        let codec = flow.agreed.codec;
-        let samples = u16::from(flow.agreed.frame_ms()) * SAMPLES_PER_MS;
-        let carries_key = flow.has_dtmf() || flow.relay.is_pressing(due.at);
-        if flow.agreed.send && (carries_key || due.is_relayed && self.playout.is_none()) {
-            let count = |left| meter.passed(left);
-            flow.with_relay(&mut self.sockets, buffer, count, |relay, outlet| {
+        let codec = flow.params.codec;
+        let samples = u16::from(flow.params.frame_ms()) * SAMPLES_PER_MS;
+        let carries_dtmf = flow.has_dtmf() || flow.relay.is_sending_dtmf(due.at);
+        if flow.params.send && (carries_dtmf || due.is_relayed && self.playout.is_none()) {
+            let on_sent = |was_sent| meter.relayed(was_sent);
+            flow.with_relay(&mut self.sockets, buffer, on_sent, |relay, outlet| {
                 relay.flush_if_idle(outlet, due.at);
             });
         } else {
@@ -284,150 +290,153 @@ impl Leg {
         let (header, payload) = datagram.split_at_mut(rtp::HEADER_LEN);
 
         let mut filled = 0;
-        let mut over = None;
-        // On hold the play stands still: what nobody would hear is not said, and no mark is passed.
-        let flows = |playout: &&mut Playout| flow.agreed.send || playout.is_over();
-        if let Some(playout) = self.playout.as_mut().filter(flows) {
+        let mut finished = None;
+        // On hold, the play is paused and passes no mark.
+        let can_advance = |playout: &&mut Playout| flow.params.send || playout.is_finished();
+        if let Some(playout) = self.playout.as_mut().filter(can_advance) {
             let play = playout.play();
-            filled = playout.fill(payload, codec, |mark| self.events.mark(play, mark));
-            over = (filled == 0).then_some(play);
+            filled = playout.fill(payload, codec, |mark| self.events.play_mark(play, mark));
+            finished = (filled == 0).then_some(play);
         }
-        let plays = self.playout.is_some() && over.is_none();
-        if let Some(taps) = self.taps.as_mut().filter(|_| !plays && flow.agreed.send) {
-            filled = taps.speak(payload, codec);
+        let is_playing = self.playout.is_some() && finished.is_none();
+        if let Some(taps) = self.taps.as_mut().filter(|_| !is_playing && flow.params.send) {
+            filled = taps.fill_frame(payload, codec);
         }
-        let mut overlay_over = None;
-        let mut mixes = false;
+        let mut overlay_finished = None;
+        let mut is_mixing = false;
         match background {
-            Some(mix) if !plays && flow.is_answered() => {
-                mixes = true;
-                overlay_over = add_overlay(&mut self.overlay, codec, payload, mix, &self.events);
+            Some(mix) if !is_playing && flow.is_answered() => {
+                is_mixing = true;
+                overlay_finished =
+                    add_overlay(&mut self.overlay, codec, payload, mix, &self.events);
                 for (code, sum) in payload.iter_mut().zip(mix.iter()) {
-                    *code = g711::encoded(limited(*sum), codec);
+                    *code = g711::encode(clip(*sum), codec);
                 }
             }
             _ => payload[filled..].fill(codec.silence()),
         }
 
-        flow.pass_over(due.skipped);
-        let is_supplied = if mixes {
-            flow.relay.is_pressing(due.at)
+        flow.skip_slots(due.skipped);
+        let is_supplied = if is_mixing {
+            flow.relay.is_sending_dtmf(due.at)
         } else {
-            flow.relay.supplies(due.at) || flow.relay.awaits_audio(due.at)
+            flow.relay.is_active(due.at) || flow.relay.awaits_audio(due.at)
         };
-        if sent_dtmf || (is_supplied && !plays && filled == 0 && !flow.has_dtmf()) {
-            // The peer is sent another leg's packets as they come; in a mix, its keys.
+        if sent_dtmf || (is_supplied && !is_playing && filled == 0 && !flow.has_dtmf()) {
+            // Send no frame: the peer is getting relayed packets or DTMF instead.
         } else if flow.may_send(due.at) {
             if let Some(taps) = &mut self.taps {
-                taps.sent(payload, codec);
+                taps.on_sent(payload, codec);
             }
-            let numbers = flow.sender.next(flow.agreed.audio_type(), samples, due.at);
-            header.copy_from_slice(&numbers.to_bytes());
-            let left = self.sockets.send_rtp(datagram, flow.hearing.peer());
-            if left {
-                flow.sender.sent(usize::from(samples));
+            let rtp_header = flow.sender.next(flow.params.audio_type(), samples, due.at);
+            header.copy_from_slice(&rtp_header.to_bytes());
+            let was_sent = self.sockets.send_rtp(datagram, flow.receiver.peer());
+            if was_sent {
+                flow.sender.on_sent(usize::from(samples));
             }
             let lateness = due.at.elapsed();
-            flow.worst_lateness = flow.worst_lateness.max(lateness);
-            meter.frame(left, lateness);
+            flow.max_lateness = flow.max_lateness.max(lateness);
+            meter.frame(was_sent, lateness);
         } else {
-            flow.sender.pass(u32::from(samples));
+            flow.sender.skip_on_hold(u32::from(samples));
         }
         if let Some(taps) = &mut self.taps {
             taps.tick(usize::from(samples));
         }
         if let Some(webrtc) = &mut self.sockets.webrtc {
             webrtc.on_time(&self.sockets.rtp, due.at);
-        } else if flow.reports.is_due(due.at) {
-            flow.report(&mut self.sockets, due.at, false);
+        } else if flow.rtcp.is_due(due.at) {
+            flow.send_report(&mut self.sockets, due.at, false);
         }
-        if let Some(play) = over {
+        if let Some(play) = finished {
             self.playout = None;
-            self.events.finished(play, PlayEnd::Completed);
+            self.events.play_finished(play, PlayEnd::Completed);
         }
-        if let Some(play) = overlay_over {
+        if let Some(play) = overlay_finished {
             self.overlay = None;
-            self.events.finished(play, PlayEnd::Completed);
+            self.events.play_finished(play, PlayEnd::Completed);
         }
     }
 
-    /// Reads one of its sockets, once.
+    /// Reads one batch from one of the leg's sockets.
     pub(super) fn receive(
         &mut self,
         port: Port,
-        inbox: &mut Inbox,
-        heard: &mut Heard,
+        recv_buffers: &mut RecvBuffers,
+        batch: &mut PacketBatch,
         meter: &mut Meter,
     ) {
         let Some(flow) = &mut self.flow else {
-            inbox.receive(self.socket(port), |_| ());
+            recv_buffers.receive(self.socket(port), |_| ());
             return;
         };
         if self.taps.is_some() {
-            heard.want();
+            batch.set_wanted();
         }
-        self.sockets.receive(port, inbox, flow.agreed.remote, |datagram| match port {
-            Port::Rtp => flow.hearing.take(datagram, &flow.agreed, &self.events, heard, meter),
-            Port::Rtcp => flow.reports.take(datagram, &flow.sender, meter),
+        self.sockets.receive(port, recv_buffers, flow.params.remote, |datagram| match port {
+            Port::Rtp => {
+                flow.receiver.on_datagram(datagram, &flow.params, &self.events, batch, meter)
+            }
+            Port::Rtcp => flow.rtcp.on_datagram(datagram, &flow.sender, meter),
         });
         if let Some(taps) = &mut self.taps {
-            taps.packets(TapTrack::Inbound, heard);
+            taps.on_packets(TapTrack::Inbound, batch);
         }
     }
 
-    /// Tells if the peer has fallen silent for longer than it may.
-    pub(super) fn look_for_silence(&mut self, longest: Duration, now: Instant) {
+    /// Reports the peer's silence if it has exceeded `timeout`.
+    pub(super) fn check_silence(&mut self, timeout: Duration, now: Instant) {
         let flow = self.flow.as_mut();
-        match flow.and_then(|flow| flow.look_for_silence(&self.sockets, longest, now)) {
+        match flow.and_then(|flow| flow.check_silence(&self.sockets, timeout, now)) {
             Some(Silence::Lost(silent)) => self.events.media_lost(silent),
-            Some(Silence::OnHold(since)) => self.ending.0.report_silent_hold(since),
+            Some(Silence::OnHold(since)) => self.end_guard.0.report_silent_hold(since),
             None => {}
         }
     }
 
-    /// Ends the traffic: leaves the figures, says goodbye by RTCP, finishes the play.
+    /// Ends the media: stores the statistics, sends an RTCP BYE and finishes the plays.
     pub(super) fn end(&mut self) {
         if let Some(flow) = &mut self.flow {
-            self.ending.leave(flow.figures());
-            flow.report(&mut self.sockets, Instant::now(), true);
+            self.end_guard.set_stats(flow.stats());
+            flow.send_report(&mut self.sockets, Instant::now(), true);
         }
         self.finish_play(PlayEnd::LegEnded);
         self.finish_overlay(PlayEnd::LegEnded);
-        for play in self.ending.0.take_lost_plays() {
-            self.events.finished(play, PlayEnd::LegEnded);
+        for play in self.end_guard.0.take_lost_plays() {
+            self.events.play_finished(play, PlayEnd::LegEnded);
         }
     }
 
-    /// Gives up the sockets; what is left answers for an ended leg until its handle goes.
+    /// Releases the sockets. The result stands in for the leg until its handle is dropped.
     pub(super) fn into_ended(self) -> EndedLeg {
-        EndedLeg { key: self.key, life: Arc::clone(&self.ending.0), events: self.events }
+        EndedLeg { key: self.key, shared: Arc::clone(&self.end_guard.0), events: self.events }
     }
 
-    /// A play whose last sample has left is completed, whatever comes.
+    /// Finishes the play. If its last sample was sent, it is `Completed` regardless of `end`.
     fn finish_play(&mut self, end: PlayEnd) {
         if let Some(playout) = self.playout.take() {
-            let end = if playout.is_over() { PlayEnd::Completed } else { end };
-            self.events.finished(playout.play(), end);
+            let end = if playout.is_finished() { PlayEnd::Completed } else { end };
+            self.events.play_finished(playout.play(), end);
         }
     }
 
     fn finish_overlay(&mut self, end: PlayEnd) {
         if let Some(overlay) = self.overlay.take() {
-            let end = if overlay.is_over() { PlayEnd::Completed } else { end };
-            self.events.finished(overlay.play(), end);
+            let end = if overlay.is_finished() { PlayEnd::Completed } else { end };
+            self.events.play_finished(overlay.play(), end);
         }
     }
 
-    fn set_detector(&mut self) {
+    fn update_detector(&mut self) {
         if let Some(flow) = &mut self.flow {
-            // Gateways send tones even after they have agreed to telephone-event.
-            flow.hearing.listen_for_tones(self.keys_awaited && flow.is_answered());
+            // Gateways send tones even after negotiating telephone-event.
+            flow.receiver.set_tone_detection(self.dtmf_awaited && flow.is_answered());
         }
     }
 }
 
-/// Adds an announcement's next frame to a mix; gives the play if it is over. `scratch` takes its
-/// codes.
+/// Adds the overlay's next frame to a mix, using `scratch` for the encoded samples. Returns the
+/// play's ID if it has finished.
 fn add_overlay(
     overlay: &mut Option<Playout>,
     codec: Codec,
@@ -437,7 +446,7 @@ fn add_overlay(
 ) -> Option<PlayId> {
     let overlay = overlay.as_mut()?;
     let play = overlay.play();
-    let filled = overlay.fill(scratch, codec, |mark| events.mark(play, mark));
+    let filled = overlay.fill(scratch, codec, |mark| events.play_mark(play, mark));
     let linear = g711::linear(codec);
     for (sum, code) in mix.iter_mut().zip(&scratch[..filled]) {
         *sum += i32::from(linear[usize::from(*code)]);
@@ -445,11 +454,11 @@ fn add_overlay(
     (filled == 0).then_some(play)
 }
 
-/// What remains of a leg that ended by itself.
+/// A leg that has ended while its handle still exists.
 pub(super) struct EndedLeg {
     key: LegKey,
     events: LegEvents,
-    life: Arc<Life>,
+    shared: Arc<LegShared>,
 }
 
 impl EndedLeg {
@@ -457,16 +466,16 @@ impl EndedLeg {
         self.key
     }
 
-    /// A play comes too late.
+    /// Finishes a late play with `LegEnded`.
     pub(super) fn play(&self, play: PlayId) {
-        self.events.finished(play, PlayEnd::LegEnded);
+        self.events.play_finished(play, PlayEnd::LegEnded);
     }
 
-    /// Reports the plays that were lost since, and tells whether the handle is gone too.
+    /// Reports newly lost plays, and returns whether the handle has been dropped.
     pub(super) fn sweep(&self) -> bool {
-        for play in self.life.take_lost_plays() {
+        for play in self.shared.take_lost_plays() {
             self.play(play);
         }
-        self.life.is_dropped()
+        self.shared.is_dropped()
     }
 }

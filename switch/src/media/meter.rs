@@ -1,17 +1,16 @@
-//! A shard's figures, handed to the metrics recorder once a second.
+//! A shard's metrics, published once a second.
 
 use std::time::{Duration, Instant};
 
 use metrics::{counter, gauge};
 
-/// How often the figures are handed over.
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// A frame that leaves later than this after its due time counts as late. Receivers hold at least
-/// two frames of 20 ms back.
-const LATE: Duration = Duration::from_millis(10);
+/// A frame sent more than this after its due time counts as late. Receivers buffer at least two 20
+/// ms frames.
+const LATE_THRESHOLD: Duration = Duration::from_millis(10);
 
-/// What a shard counts between two publications.
+/// A shard's counters since they were last published.
 #[derive(Debug)]
 pub(super) struct Meter {
     shard: String,
@@ -21,7 +20,7 @@ pub(super) struct Meter {
     foreign: u64,
     late: u64,
     skipped_ms: u64,
-    worst_lateness: Duration,
+    max_lateness: Duration,
     due: Instant,
 }
 
@@ -35,25 +34,25 @@ impl Meter {
             foreign: 0,
             late: 0,
             skipped_ms: 0,
-            worst_lateness: Duration::ZERO,
+            max_lateness: Duration::ZERO,
             due: now + INTERVAL,
         }
     }
 
-    /// A frame was sent, or the system would not take it.
-    pub(super) fn frame(&mut self, left: bool, lateness: Duration) {
-        if left {
+    /// Counts a frame that was sent or failed to send.
+    pub(super) fn frame(&mut self, was_sent: bool, lateness: Duration) {
+        if was_sent {
             self.sent += 1
         } else {
             self.unsent += 1
         }
-        self.late += u64::from(lateness > LATE);
-        self.worst_lateness = self.worst_lateness.max(lateness);
+        self.late += u64::from(lateness > LATE_THRESHOLD);
+        self.max_lateness = self.max_lateness.max(lateness);
     }
 
-    /// A packet of another leg was passed on, or the system would not take it.
-    pub(super) fn passed(&mut self, left: bool) {
-        if left { self.sent += 1 } else { self.unsent += 1 }
+    /// Counts a relayed packet that was sent or failed to send.
+    pub(super) fn relayed(&mut self, was_sent: bool) {
+        if was_sent { self.sent += 1 } else { self.unsent += 1 }
     }
 
     pub(super) fn received(&mut self) {
@@ -64,7 +63,7 @@ impl Meter {
         self.foreign += 1;
     }
 
-    /// The shard moved its schedule.
+    /// Records a shift of the shard's schedule.
     pub(super) fn skipped(&mut self, ms: u64) {
         self.skipped_ms += ms;
     }
@@ -73,8 +72,8 @@ impl Meter {
         now >= self.due
     }
 
-    /// Hands the figures over. The recorder is asked anew each time, so that one that is installed
-    /// after the start is served too.
+    /// Publishes and resets the counters. The metrics are looked up each time, so that a recorder
+    /// installed after start-up also gets them.
     pub(super) fn publish(&mut self, now: Instant, legs: usize) {
         let shard = || self.shard.clone();
         counter!("media_sent_packets_total", "shard" => shard()).increment(self.sent);
@@ -84,7 +83,7 @@ impl Meter {
         counter!("media_late_frames_total", "shard" => shard()).increment(self.late);
         counter!("media_skipped_milliseconds_total", "shard" => shard()).increment(self.skipped_ms);
         gauge!("media_worst_lateness_seconds", "shard" => shard())
-            .set(self.worst_lateness.as_secs_f64());
+            .set(self.max_lateness.as_secs_f64());
         gauge!("media_legs", "shard" => shard()).set(legs as f64);
         let shard = std::mem::take(&mut self.shard);
         *self = Self { shard, ..Self::new(0, now) };
@@ -96,16 +95,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_publication_begins_a_new_second() {
+    fn publishing_resets_the_counters() {
         let start = Instant::now();
         let mut meter = Meter::new(3, start);
         meter.frame(true, Duration::from_millis(30));
-        meter.frame(false, LATE);
+        meter.frame(false, LATE_THRESHOLD);
         assert_eq!((meter.sent, meter.unsent, meter.late), (1, 1, 1));
         assert!(!meter.is_due(start + INTERVAL / 2));
         assert!(meter.is_due(start + INTERVAL));
         meter.publish(start + INTERVAL, 1);
-        assert_eq!((meter.sent, meter.worst_lateness, &*meter.shard), (0, Duration::ZERO, "3"));
+        assert_eq!((meter.sent, meter.max_lateness, &*meter.shard), (0, Duration::ZERO, "3"));
         assert!(!meter.is_due(start + INTERVAL));
     }
 }

@@ -1,70 +1,70 @@
-//! The media plane: RTP to and from each leg, on threads of its own.
+//! The media plane: RTP to and from each leg, on dedicated threads.
 //!
-//! A [`MediaPlane`] has K *shards*, OS threads named `media-0`…, each of which owns a share of the
-//! legs outright: their sockets, their plays and their figures. Nothing else touches them, so the
-//! work of a packet takes no lock, allocates nothing and writes no log line. The signalling half
-//! holds a [`MediaLeg`] and sends commands; what happens on the leg goes to the event sink from
-//! the shard's thread.
+//! A [`MediaPlane`] has several *shards*: OS threads named `media-0`…, each of which exclusively
+//! owns some legs with their sockets, plays and statistics. Handling a packet therefore takes no
+//! lock, allocates nothing and logs nothing. The signalling side sends commands through a
+//! [`MediaLeg`], and the shard's thread delivers events to the sink.
 //!
-//! Where to look: `shard` is the loop, `wheel` says when each leg's next frame is due, `leg` sends
-//! it, `hearing` and `reports` take what comes to the RTP and the RTCP port. `ties` says who hears
-//! whom. One party's packets go through `relay` as they come; several parties are mixed, each from
-//! its `jitter_buffer`. `takes` are the recordings, which `stereo` mixes from one `track` per leg.
-//! `taps` copy audio to media streams. The modules that decide are pure, and say so.
+//! Modules (those without I/O are marked as pure):
+//! - `shard` is the loop, `wheel` schedules each leg's next frame, and `leg` sends it.
+//! - `receiver` handles the RTP port, and `rtcp_session` the RTCP port.
+//! - `audio_routes` holds the listen sets. A single source goes through `relay` as its packets
+//!   arrive; several are mixed, each from its `jitter_buffer`.
+//! - `recordings` runs the recordings, which `stereo` mixes from one `track` per leg.
+//! - `taps` copies audio to media streams.
 //!
-//! Choices:
-//! - An answered leg always hears something: silence frames go out between plays, because carriers
-//!   drop calls whose media stops. The marker bit is set on the first packet and at the start of
-//!   each play.
-//! - A play is finished when the time of its last frame is over, not when that frame has left.
-//! - While the peer holds us (`send` is off) a play stands still: what nobody would hear is not said,
-//!   and no mark is passed.
-//! - Where telephone-event was negotiated, keys come by it alone. A peer that negotiates it and
-//!   presses in-band all the same is not heard: most gateways that strip tones leave their first
-//!   milliseconds in, and a key that counts twice is worse than one pressed again.
-//! - A key that comes by INFO as well counts once (`key_pairs`), for who hears the leg, too.
-//! - A shard that falls behind by less than 200 ms sends what it owes at once; beyond that it moves
-//!   its schedule: no sample of a play is lost, and RTP timestamps jump by the time that passed.
-//! - Early media is heard from the first description on; until the answer its peer is sent a packet of
-//!   silence now and then, which opens the way through gateways that wait for one, and nobody's voice.
-//! - Who hears one party hears its packets: undecoded, cut to its own packet length, keys as keys (as
-//!   tones where no telephone-event was agreed on), gaps as gaps. Who hears several, or one under an
-//!   announcement, hears no keys.
-//! - Recordings hold no telephone-events: what is pressed may be a card's number.
-//! - A panic in one leg ends that leg alone: its play finishes with
-//!   [`yunling_switch_contract::PlayEnd::LegEnded`], and [`MediaLeg::ended`] tells the owner.
+//! Behaviour:
+//! - An answered leg is sent silence between plays, because carriers drop calls whose media stops.
+//!   The marker bit is set on the first packet and at the start of each play.
+//! - A play finishes when its last frame's duration has passed, not when that frame is sent.
+//! - While the peer holds the call (`send` is off), a play is paused and passes no mark.
+//! - In-band DTMF is detected while DTMF is expected, even if telephone-event was negotiated. A
+//!   digit that arrives in more than one way (tone, telephone-event or INFO) counts once
+//!   (`dtmf_dedup`), also for the leg's listeners.
+//! - A shard that is less than 200 ms behind sends the overdue frames at once. Beyond that it
+//!   shifts its schedule: no sample of a play is lost, and RTP timestamps jump by the elapsed time.
+//! - Early media is received from the first SDP on. Until the answer, the peer is sent only an
+//!   occasional silence packet, which opens gateways that wait for one.
+//! - A leg with a single source gets that source's packets undecoded and cut to its own packet
+//!   length, with gaps preserved. With several sources or an overlay, it gets a mix. In both cases,
+//!   DTMF is forwarded as telephone-events, or as tones if they were not negotiated.
+//! - Recordings omit telephone-events, because the digits may be a card number.
+//! - A panic in one leg ends only that leg: its play finishes with
+//!   [`yunling_switch_contract::PlayEnd::LegEnded`], and [`MediaLeg::ended`] completes.
 
-mod agreed;
+mod affinity;
+mod audio_routes;
 mod cname;
 mod concealment;
 mod config;
 mod delay;
+mod dtmf_dedup;
+mod dtmf_queue;
+mod dtmf_tone;
 mod events;
-mod figures;
 mod flow;
 mod g711;
 mod goertzel;
 mod handle;
-mod heard;
-mod hearing;
-mod homes;
 mod jitter_buffer;
-mod key_pairs;
-mod key_tone;
 mod latch;
 mod leg;
 mod meter;
+mod packet_batch;
 mod packet_queue;
 mod packetizer;
+mod params;
+mod peer_stats;
 mod plane;
 mod playout;
 mod poll;
 mod ports;
-mod pressed;
+mod receiver;
 mod reception;
+mod recordings;
 mod relay;
-mod reports;
 mod rtcp;
+mod rtcp_session;
 mod rtp;
 mod sender;
 mod shard;
@@ -72,10 +72,8 @@ mod silence;
 mod socket;
 mod srtp;
 mod stereo;
-mod takes;
 mod taps;
 mod telephone_event;
-mod ties;
 mod timeline;
 mod track;
 mod wall_clock;
@@ -83,11 +81,11 @@ mod webrtc;
 mod wheel;
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests;
 
-pub(crate) use agreed::{Agreed, Latching, Phase};
 pub use config::MediaConfig;
 pub(crate) use handle::MediaLeg;
+pub(crate) use params::{Latching, MediaParams, Phase};
 pub(crate) use plane::{MediaPlane, MediaStartError};
 pub(crate) use webrtc::{Certificate, WebRtc};

@@ -8,16 +8,16 @@ use std::collections::VecDeque;
 use yunling_switch_contract::Codec;
 
 use super::g711;
-use super::heard::{Said, What};
+use super::packet_batch::{PacketMeta, PayloadKind};
 
-/// The most samples in a block.
+/// The maximum number of samples in a block.
 const BLOCK: usize = 160;
-/// How many blocks are searched for a reordered packet's place.
-const SEARCHED: usize = 200;
-/// A packet goes directly behind its predecessor if their timestamps are this close (1.5 s).
-const NEAR: i32 = 12_000;
+/// The number of blocks searched for a reordered packet's position.
+const MAX_SEARCH: usize = 200;
+/// A packet goes directly after its predecessor if their timestamps are this close (1.5 s).
+const MAX_ADJACENT_GAP: i32 = 12_000;
 /// A timestamp further back than this (8 s) is a restarted clock, not a reordered packet.
-const STALE: i32 = 64_000;
+const MAX_REORDER_AGE: i32 = 64_000;
 
 #[derive(Debug)]
 pub(super) struct PacketQueue {
@@ -37,7 +37,7 @@ pub(super) struct Block {
     codes: [u8; BLOCK],
 }
 
-/// A block's place in its stream.
+/// A block's position in its stream.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Stamp {
     ssrc: u32,
@@ -49,7 +49,7 @@ pub(super) struct Stamp {
     pub(super) ends_spurt: bool,
 }
 
-/// What lies between two blocks. Lengths are in samples.
+/// The gap between two blocks. Lengths are in samples.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Gap {
     None,
@@ -62,9 +62,9 @@ pub(super) enum Gap {
 }
 
 impl Stamp {
-    pub(super) fn of(said: &Said, length: usize) -> Self {
+    pub(super) fn new(meta: &PacketMeta, length: usize) -> Self {
         let length = u16::try_from(length).unwrap_or(u16::MAX);
-        let Said { ssrc, sequence, timestamp, .. } = *said;
+        let PacketMeta { ssrc, sequence, timestamp, .. } = *meta;
         Self { ssrc, sequence, timestamp, length, packet_length: length, ends_spurt: false }
     }
 
@@ -76,9 +76,9 @@ impl Stamp {
     pub(super) fn is_behind(&self, newest: &Self) -> bool {
         let (packets, samples) = self.since(newest);
         self.ssrc == newest.ssrc
-            && usize::from(packets.unsigned_abs()) <= SEARCHED
+            && usize::from(packets.unsigned_abs()) <= MAX_SEARCH
             && packets <= 0
-            && (-STALE..=0).contains(&samples)
+            && (-MAX_REORDER_AGE..=0).contains(&samples)
     }
 
     /// Sequence numbers and samples since another block of the same source.
@@ -115,15 +115,16 @@ impl Block {
 }
 
 impl PacketQueue {
-    /// A queue of at most `capacity` blocks. What arrives while it is full is dropped.
+    /// Creates a queue of at most `capacity` blocks. Audio that arrives while it is full is
+    /// dropped.
     pub(super) fn new(capacity: usize) -> Self {
         Self { blocks: VecDeque::new(), capacity, popped: None }
     }
 
     /// Queues a packet, unless it is a duplicate or its successor has been removed.
-    pub(super) fn push(&mut self, said: &Said, payload: &[u8], at: i64) {
-        let packet = Stamp::of(said, payload.len());
-        let What::Audio(codec) = said.what else {
+    pub(super) fn push(&mut self, meta: &PacketMeta, payload: &[u8], at: i64) {
+        let packet = Stamp::new(meta, payload.len());
+        let PayloadKind::Audio(codec) = meta.kind else {
             let newest = self.blocks.back_mut().map(|block| &mut block.stamp);
             if let Some(newest) = newest.or(self.popped.as_mut()) {
                 newest.ends_spurt |= packet.since(newest).0 > 0;
@@ -131,13 +132,13 @@ impl PacketQueue {
             return;
         };
         let Some(index) = self.index_for(&packet) else { return };
-        let room = self.capacity - self.blocks.len();
-        for (number, part) in payload.chunks(BLOCK).take(room).enumerate() {
+        let space = self.capacity - self.blocks.len();
+        for (number, chunk) in payload.chunks(BLOCK).take(space).enumerate() {
             let offset = (number * BLOCK) as u32;
             let timestamp = packet.timestamp.wrapping_add(offset);
-            let stamp = Stamp { timestamp, length: part.len() as u16, ..packet };
+            let stamp = Stamp { timestamp, length: chunk.len() as u16, ..packet };
             let mut codes = [0; BLOCK];
-            codes[..part.len()].copy_from_slice(part);
+            codes[..chunk.len()].copy_from_slice(chunk);
             let block = Block { stamp, at: at + i64::from(offset), codec, codes };
             self.blocks.insert(index + number, block);
         }
@@ -146,11 +147,11 @@ impl PacketQueue {
     fn index_for(&self, packet: &Stamp) -> Option<usize> {
         let end = self.blocks.len();
         let queued = self.blocks.iter().enumerate().map(|(at, block)| (at + 1, &block.stamp));
-        let known = queued.rev().chain(self.popped.iter().map(|stamp| (0, stamp))).take(SEARCHED);
+        let known = queued.rev().chain(self.popped.iter().map(|stamp| (0, stamp))).take(MAX_SEARCH);
         let mut index = end;
         for (after, other) in known.filter(|(_, other)| other.ssrc == packet.ssrc) {
             match packet.since(other) {
-                (1.., 0..=NEAR) => return Some(after),
+                (1.., 0..=MAX_ADJACENT_GAP) => return Some(after),
                 (1.., _) => break,
                 (0, _) => return (!packet.is_behind(other)).then_some(end),
                 _ if packet.is_behind(other) => index = after.checked_sub(1)?,
@@ -193,8 +194,8 @@ impl PacketQueue {
             if distance != filled as i64 {
                 break;
             }
-            for (place, sample) in buffer[filled..].iter_mut().zip(block.samples()) {
-                *place = sample;
+            for (out, sample) in buffer[filled..].iter_mut().zip(block.samples()) {
+                *out = sample;
                 filled += 1;
             }
         }

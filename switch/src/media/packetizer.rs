@@ -1,22 +1,24 @@
-//! Cuts relayed G.711 into the packet length that the listener negotiated, without decoding it. Pure.
+//! Cuts relayed G.711 into the packet length that the listener negotiated, without decoding it.
+//! Pure.
 //!
-//! Frames lie on a grid of timestamps and are numbered by their place in it, so loss and reordering
-//! reach the listener as they are. A frame leaves as soon as it is complete.
+//! Frames lie on a grid of timestamps and are numbered by their position in it, so loss and
+//! reordering reach the listener unchanged. A frame is sent as soon as it is complete.
 
 use yunling_switch_contract::Codec;
 
-use super::heard::{Said, What};
+use super::packet_batch::{PacketMeta, PayloadKind};
 use super::packet_queue::{Gap, Stamp};
 
 /// The longest frame, 60 ms.
 const MAX_FRAME: usize = 480;
-/// An incomplete frame waits until the stream is 80 ms past it, and then leaves padded with silence.
-const WAIT: i64 = 640;
-/// Incomplete frames that are kept at most.
+/// An incomplete frame waits until the stream is 80 ms past it, and is then sent padded with
+/// silence.
+const MAX_WAIT: i64 = 640;
+/// The maximum number of incomplete frames.
 const MAX_OPEN: usize = 8;
 
-/// Takes each frame, as a packet of a stream with an SSRC and sequence numbers of its own.
-pub(super) type Emit<'a> = &'a mut dyn FnMut(&Said, &[u8]);
+/// Receives each frame, as a packet of a stream with its own SSRC and sequence numbers.
+pub(super) type Emit<'a> = &'a mut dyn FnMut(&PacketMeta, &[u8]);
 
 #[derive(Debug, Default)]
 pub(super) struct Packetizer {
@@ -41,7 +43,7 @@ struct Grid {
     seen: u64,
     /// Frames before this one are closed.
     first_open: i64,
-    /// One more than the highest frame that has left.
+    /// One more than the highest frame index emitted.
     frames: i64,
 }
 
@@ -53,18 +55,25 @@ struct Frame {
 }
 
 impl Packetizer {
-    /// Whether a talk spurt is being cut. Its packets must all come here, whatever their length.
+    /// Whether a talk spurt is being repacketised. If so, all its packets must be pushed, whatever
+    /// their length.
     pub(super) fn is_active(&self) -> bool {
         self.grid.is_some()
     }
 
     /// Takes an audio packet, and emits the frames of `frame` samples that it completes.
-    pub(super) fn push(&mut self, said: &Said, mut payload: &[u8], frame: usize, emit: Emit<'_>) {
-        let What::Audio(codec) = said.what else { return };
-        let stamp = Stamp::of(said, payload.len());
+    pub(super) fn push(
+        &mut self,
+        meta: &PacketMeta,
+        mut payload: &[u8],
+        frame: usize,
+        emit: Emit<'_>,
+    ) {
+        let PayloadKind::Audio(codec) = meta.kind else { return };
+        let stamp = Stamp::new(meta, payload.len());
         let continues = |grid: &Grid| {
             let newest = &grid.newest.0;
-            (grid.ssrc, grid.codec, grid.frame) == (said.ssrc, codec, frame)
+            (grid.ssrc, grid.codec, grid.frame) == (meta.ssrc, codec, frame)
                 && (stamp.is_behind(newest)
                     || matches!(newest.gap_to(&stamp), Gap::None | Gap::Loss(_)))
         };
@@ -72,19 +81,19 @@ impl Packetizer {
             self.flush(emit);
         }
         let grid = self.grid.get_or_insert(Grid {
-            ssrc: said.ssrc,
+            ssrc: meta.ssrc,
             codec,
             frame,
-            origin: (said.timestamp, said.marker),
+            origin: (meta.timestamp, meta.marker),
             newest: (stamp, 0),
             seen: 0,
             first_open: 0,
             frames: 0,
         });
-        let Some(mut position) = grid.place(stamp) else { return };
+        let Some(mut position) = grid.locate(stamp) else { return };
         let length = frame as i64;
         while let Some(oldest) = self.open.first()
-            && ((oldest.index + 1) * length + WAIT <= position || self.open.len() >= MAX_OPEN)
+            && ((oldest.index + 1) * length + MAX_WAIT <= position || self.open.len() >= MAX_OPEN)
         {
             grid.first_open = oldest.index + 1;
             grid.emit(self.sequence, oldest.index, &oldest.codes, emit);
@@ -93,9 +102,9 @@ impl Packetizer {
         while !payload.is_empty() {
             let (index, offset) =
                 (position.div_euclid(length), position.rem_euclid(length) as usize);
-            let part;
-            (part, payload) = payload.split_at(payload.len().min(frame - offset));
-            position += part.len() as i64;
+            let chunk;
+            (chunk, payload) = payload.split_at(payload.len().min(frame - offset));
+            position += chunk.len() as i64;
             if index < grid.first_open {
                 continue;
             }
@@ -105,8 +114,8 @@ impl Packetizer {
                     at
                 });
             let open = &mut self.open[at];
-            open.codes[offset..][..part.len()].copy_from_slice(part);
-            open.filled += part.len();
+            open.codes[offset..][..chunk.len()].copy_from_slice(chunk);
+            open.filled += chunk.len();
             if open.filled >= frame {
                 grid.emit(self.sequence, index, &open.codes, emit);
                 self.open.remove(at);
@@ -114,7 +123,7 @@ impl Packetizer {
         }
     }
 
-    /// A packet without audio has arrived, so the next gap is not loss.
+    /// Notes a packet without audio, so that the next gap is not treated as loss.
     pub(super) fn pause(&mut self) {
         if let Some(grid) = &mut self.grid {
             grid.newest.0.ends_spurt = true;
@@ -132,8 +141,8 @@ impl Packetizer {
 }
 
 impl Grid {
-    /// A packet's distance from the origin; none for a duplicate.
-    fn place(&mut self, stamp: Stamp) -> Option<i64> {
+    /// Records a packet and returns its distance from the origin, or `None` for a duplicate.
+    fn locate(&mut self, stamp: Stamp) -> Option<i64> {
         let (packets, samples) = stamp.since(&self.newest.0);
         let position = self.newest.1 + i64::from(samples);
         let packets = u32::from(packets.unsigned_abs());
@@ -153,8 +162,8 @@ impl Grid {
         // Both numbers wrap.
         let sequence = first_sequence.wrapping_add(index as u16);
         let timestamp = origin.wrapping_add((index * self.frame as i64) as u32);
-        let mut said = Said::audio(self.codec, !self.ssrc, sequence, timestamp);
-        said.marker = marker && index == 0;
-        emit(&said, &codes[..self.frame]);
+        let mut meta = PacketMeta::audio(self.codec, !self.ssrc, sequence, timestamp);
+        meta.marker = marker && index == 0;
+        emit(&meta, &codes[..self.frame]);
     }
 }

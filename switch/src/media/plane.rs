@@ -1,4 +1,4 @@
-//! Starting and stopping the shards, and opening legs on them.
+//! Starts and stops the shards, and opens legs on them.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -13,9 +13,9 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use yunling_switch_contract::{EventSink, LegId, Owner, PortReservation, Recording, RecordingId};
 
+use super::affinity::ShardAffinity;
 use super::events::LegEvents;
-use super::handle::{Command, Ending, LegKey, Life, ShardLink};
-use super::homes::Homes;
+use super::handle::{Command, EndGuard, LegKey, LegShared, ShardLink};
 use super::leg::Leg;
 use super::poll::Poll;
 use super::ports::{self, PortLease, PortPool};
@@ -24,13 +24,13 @@ use super::socket::LegSockets;
 use super::{MediaConfig, MediaLeg};
 use crate::recording::{Recorder, RecorderLink};
 
-/// Commands that may wait for one shard. A shard empties its queue at each wake-up.
-pub(super) const COMMAND_QUEUE: usize = 8_192;
+/// Commands queued per shard. A shard empties its queue on each wake-up.
+pub(super) const COMMAND_QUEUE_CAPACITY: usize = 8_192;
 
-/// How long a port rests after its leg: late packets of one call must not reach the next.
+/// How long a released port stays unused, so that one call's late packets do not reach the next.
 const QUARANTINE: Duration = Duration::from_secs(4);
 
-/// Busy ports that one `open` passes over before it gives up.
+/// The number of busy ports that `open` tries before it gives up.
 const BIND_ATTEMPTS: usize = 32;
 
 /// The media plane of one node.
@@ -42,8 +42,8 @@ pub(crate) struct MediaPlane {
     threads: Mutex<Vec<JoinHandle<()>>>,
     stop: Arc<AtomicBool>,
     next_key: AtomicU64,
-    /// Where the open legs of an owner sit: together, for they may hear one another.
-    homes: Arc<Homes>,
+    /// Keeps each owner's legs on one shard, so that they can hear each other.
+    affinity: Arc<ShardAffinity>,
     recorder: Mutex<Option<Recorder>>,
 }
 
@@ -59,7 +59,7 @@ impl MediaPlane {
         Self::start_with(config, sink, QUARANTINE)
     }
 
-    /// [`Self::start`] with another quarantine, for tests.
+    /// Like [`Self::start`], with a custom quarantine for tests.
     pub(super) fn start_with(
         config: &MediaConfig,
         sink: Arc<dyn EventSink>,
@@ -82,7 +82,7 @@ impl MediaPlane {
             threads: Mutex::new(Vec::new()),
             stop: Arc::new(AtomicBool::new(false)),
             next_key: AtomicU64::new(0),
-            homes: Arc::default(),
+            affinity: Arc::default(),
             recorder: Mutex::new(Some(recorder)),
         };
         for number in 0..shard_count(config.shards) {
@@ -92,16 +92,17 @@ impl MediaPlane {
     }
 
     fn start_shard(&mut self, number: usize, recorder: RecorderLink) -> io::Result<()> {
-        let (commands, queue) = mpsc::channel(COMMAND_QUEUE);
+        let (commands, queue) = mpsc::channel(COMMAND_QUEUE_CAPACITY);
         let wake = EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)?;
         let link =
             ShardLink { commands, wake: Arc::new(wake), legs: Arc::new(AtomicUsize::new(0)) };
         let poll = Poll::new(Arc::clone(&link.wake))?;
         let (legs, stop) = (Arc::clone(&link.legs), Arc::clone(&self.stop));
-        let silence = self.config.silence;
-        let thread = std::thread::Builder::new()
-            .name(format!("media-{number}"))
-            .spawn(move || Shard::new(number, queue, poll, legs, stop, recorder, silence).run())?;
+        let silence_timeout = self.config.silence_timeout;
+        let thread =
+            std::thread::Builder::new().name(format!("media-{number}")).spawn(move || {
+                Shard::new(number, queue, poll, legs, stop, recorder, silence_timeout).run()
+            })?;
         self.threads.get_mut().push(thread);
         self.shards.push(link);
         Ok(())
@@ -113,55 +114,61 @@ impl MediaPlane {
     }
 
     #[cfg(test)]
-    pub(crate) fn open(&self, leg: LegId, owner: Owner) -> Result<MediaLeg, NoPorts> {
+    pub(crate) fn open(&self, leg: LegId, owner: Owner) -> Result<MediaLeg, MediaOpenError> {
         self.open_with(leg, owner, None)
     }
 
-    /// Opens a leg: binds a port pair and hands it to its owner's shard, or the one with the fewest
-    /// legs. Nothing is sent before [`MediaLeg::connect`], and what arrives is thrown away.
+    /// Opens a leg: binds a port pair and gives it to the owner's shard, or to the least loaded
+    /// one. Until [`MediaLeg::connect`], nothing is sent and received packets are dropped.
     ///
     /// # Errors
-    /// See [`NoPorts`].
+    /// See [`MediaOpenError`].
     pub(crate) fn open_with(
         &self,
         leg: LegId,
         owner: Owner,
         reservation: Option<PortReservation>,
-    ) -> Result<MediaLeg, NoPorts> {
-        let home = self.homes.settle(owner, || self.freest()).ok_or(NoPorts::Stopped)?;
-        let shard = &self.shards[home.shard()];
+    ) -> Result<MediaLeg, MediaOpenError> {
+        let lease = self
+            .affinity
+            .assign(owner, || self.least_loaded_shard())
+            .ok_or(MediaOpenError::Stopped)?;
+        let shard = &self.shards[lease.shard()];
         let sockets = self.bind(reservation)?;
         let local = SocketAddr::new(self.config.advertised, sockets.port());
         let key = LegKey(self.next_key.fetch_add(1, Ordering::Relaxed));
-        let life = Arc::new(Life::default());
+        let shared = Arc::new(LegShared::default());
         let events = LegEvents { owner, leg, sink: Arc::clone(&self.sink) };
-        let leg = Leg::new(key, events, Ending(Arc::clone(&life)), sockets);
+        let leg = Leg::new(key, events, EndGuard(Arc::clone(&shared)), sockets);
         shard.legs.fetch_add(1, Ordering::Relaxed);
         if !shard.send(Command::Open(Box::new(leg))) {
             shard.legs.fetch_sub(1, Ordering::Relaxed);
-            return Err(NoPorts::Stalled);
+            return Err(MediaOpenError::Overloaded);
         }
-        Ok(MediaLeg::new(key, shard.clone(), life, local, home))
+        Ok(MediaLeg::new(key, shard.clone(), shared, local, lease))
     }
 
-    /// The shard with the fewest legs among those that run.
-    fn freest(&self) -> Option<usize> {
+    /// The running shard with the fewest legs.
+    fn least_loaded_shard(&self) -> Option<usize> {
         let running = |number: &usize| !self.shards[*number].commands.is_closed();
         (0..self.shards.len())
             .filter(running)
             .min_by_key(|number| self.shards[*number].legs.load(Ordering::Relaxed))
     }
 
-    /// Begins a recording, or changes whom one takes down. False if the shard's queue is full or the
-    /// plane is stopped: nothing was begun then.
+    /// Starts a recording, or changes its legs. Returns false, with no effect, if the shard's queue
+    /// is full or the plane is stopped.
     pub(crate) fn record(&self, recording: Recording) -> bool {
-        let Some(home) = self.homes.settle(recording.owner, || self.freest()) else { return false };
-        self.shards[home.shard()].send(Command::Record(Box::new(recording), home))
+        let Some(lease) = self.affinity.assign(recording.owner, || self.least_loaded_shard())
+        else {
+            return false;
+        };
+        self.shards[lease.shard()].send(Command::Record(Box::new(recording), lease))
     }
 
-    /// Ends a recording, if it runs.
+    /// Stops a recording if it is running.
     pub(crate) fn stop_recording(&self, owner: Owner, id: RecordingId) {
-        if let Some(shard) = self.homes.shard_of(owner)
+        if let Some(shard) = self.affinity.shard_of(owner)
             && !self.shards[shard].send(Command::StopRecording(id))
         {
             tracing::error!(
@@ -171,8 +178,9 @@ impl MediaPlane {
         }
     }
 
-    /// A bound pair from the pool. Ports that another process holds are put back and passed over.
-    fn bind(&self, reservation: Option<PortReservation>) -> Result<LegSockets, NoPorts> {
+    /// Binds a pair from the pool. Ports held by another process are returned to the pool and
+    /// skipped.
+    fn bind(&self, reservation: Option<PortReservation>) -> Result<LegSockets, MediaOpenError> {
         let take = if reservation.is_some() { PortLease::take_reserved } else { PortLease::take };
         let mut last_failure = None;
         for _ in 0..BIND_ATTEMPTS {
@@ -184,15 +192,17 @@ impl MediaPlane {
                 Err(failure) if failure.kind() == io::ErrorKind::AddrInUse => {
                     last_failure = Some(failure);
                 }
-                Err(failure) => return Err(NoPorts::Socket(failure)),
+                Err(failure) => return Err(MediaOpenError::Socket(failure)),
             }
         }
-        Err(last_failure
-            .map_or_else(|| NoPorts::AllTaken(self.config.ports.clone()), NoPorts::Socket))
+        Err(last_failure.map_or_else(
+            || MediaOpenError::AllTaken(self.config.ports.clone()),
+            MediaOpenError::Socket,
+        ))
     }
 
-    /// Ends every leg and joins the threads, which takes a few milliseconds. Idempotent. Handles
-    /// that are left see their legs as ended.
+    /// Ends every leg and joins the threads, which takes a few milliseconds. Idempotent. Remaining
+    /// handles see their legs as ended.
     pub(crate) fn close(&self) {
         self.stop.store(true, Ordering::Release);
         for shard in &self.shards {
@@ -215,18 +225,18 @@ impl Drop for MediaPlane {
     }
 }
 
-/// How many shards a configured number means.
+/// Resolves the configured number of shards, where 0 means automatic.
 fn shard_count(configured: usize) -> usize {
     match configured {
         0 => std::thread::available_parallelism().map_or(1, |cores| (cores.get() - 1).max(1)),
-        some => some,
+        count => count,
     }
 }
 
-/// The media plane cannot start.
+/// The reason why the media plane failed to start.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum MediaStartError {
-    /// Fault of the configuration, field `rtp.ports`.
+    /// `rtp.ports` is invalid.
     #[error(
         "rtp.ports: {}-{} holds no pair of an even port and the odd one above it; expected a range \
          such as 20000-29999",
@@ -234,31 +244,26 @@ pub(crate) enum MediaStartError {
         .0.end()
     )]
     NoPortPair(RangeInclusive<u16>),
-    /// Fault of the configuration, field `rtp.address`.
+    /// `rtp.address` is invalid.
     #[error("rtp.address: cannot bind to {address}: {source}; expected an address of this machine")]
-    Address {
-        /// As configured.
-        address: IpAddr,
-        /// What the system said.
-        source: io::Error,
-    },
-    /// Fault of this machine: descriptors or threads cannot be made.
+    Address { address: IpAddr, source: io::Error },
+    /// The system could not create descriptors or threads.
     #[error("cannot start a media thread: {0}")]
     Shard(io::Error),
 }
 
-/// No media for another leg. Nothing was opened.
+/// The reason why a leg's media could not be opened.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NoPorts {
-    /// Every pair is in use or in quarantine: the node is full, or `rtp.ports` too small.
+pub(crate) enum MediaOpenError {
+    /// Every pair is in use or in quarantine: the node is full, or `rtp.ports` is too small.
     #[error("all RTP port pairs in {}-{} are in use or were just released", .0.start(), .0.end())]
     AllTaken(RangeInclusive<u16>),
-    /// Fault of this machine: sockets cannot be made, or other programs sit on the ports.
+    /// The system could not create sockets, or other programs hold the ports.
     #[error("cannot bind RTP ports: {0}")]
     Socket(io::Error),
-    /// The shard does not keep up with its commands: too much work for this node.
+    /// The shard's command queue is full, because this node has too much work.
     #[error("the media threads are overloaded")]
-    Stalled,
+    Overloaded,
     /// The plane is closed, or its threads have died.
     #[error("the media plane is stopped")]
     Stopped,

@@ -1,52 +1,50 @@
-//! A cursor over the items of one play: it hands out encoded samples frame by frame, with no seam
-//! where items meet.
+//! A cursor over a play's items. It yields encoded samples frame by frame, without gaps between
+//! items.
 
 use yunling_switch_contract::{Codec, PlayId, PlayItem, SAMPLE_RATE_HZ};
 
-/// Where a play stands.
+/// The playback position within a play.
 #[derive(Debug)]
 pub(super) struct Playout {
     play: PlayId,
     items: Vec<PlayItem>,
-    /// The item under the cursor.
+    /// The current item.
     index: usize,
-    /// Samples of it that were handed out.
-    taken: u64,
-    /// It begins anew at its end.
+    /// The number of samples consumed from the current item.
+    offset: u64,
+    /// Whether the play loops.
     repeats: bool,
 }
 
 impl Playout {
-    /// A play at its beginning.
     pub(super) fn new(play: PlayId, items: Vec<PlayItem>) -> Self {
-        Self { play, items, index: 0, taken: 0, repeats: false }
+        Self { play, items, index: 0, offset: 0, repeats: false }
     }
 
-    /// The same again and again; one without a sample is over all the same.
+    /// Creates a looping play. A play without samples still finishes.
     pub(super) fn repeated(play: PlayId, items: Vec<PlayItem>) -> Self {
-        let sounds = items.iter().any(|item| match item {
+        let has_samples = items.iter().any(|item| match item {
             PlayItem::Prompt(prompt) => prompt.duration_ms() > 0,
             PlayItem::Silence { ms } => *ms > 0,
             PlayItem::Mark(_) => false,
         });
-        Self { repeats: sounds, ..Self::new(play, items) }
+        Self { repeats: has_samples, ..Self::new(play, items) }
     }
 
-    /// Its name.
     pub(super) fn play(&self) -> PlayId {
         self.play
     }
 
-    /// Whether every sample was handed out and every mark passed.
-    pub(super) fn is_over(&self) -> bool {
+    /// Whether every sample was consumed and every mark passed.
+    pub(super) fn is_finished(&self) -> bool {
         self.index == self.items.len()
     }
 
-    /// Fills a frame, as far as samples are left, and gives their number; 0 means that the play is
-    /// over and has been since the frame before. A mark is passed with the frame that holds the
-    /// first sample after it, and one at the end with the frame that is no longer full.
+    /// Fills a frame with as many samples as remain, and returns their number. 0 means that the
+    /// play ended with the previous frame. A mark is reported with the frame that holds the first
+    /// sample after it, and a trailing mark with the first frame that is not full.
     ///
-    /// The codec may change between frames: both laws hold the same samples.
+    /// The codec may change between frames, since both laws hold the same samples.
     pub(super) fn fill(
         &mut self,
         frame: &mut [u8],
@@ -57,7 +55,7 @@ impl Playout {
         while filled < frame.len()
             && let Some(item) = self.items.get(self.index)
         {
-            let room = frame.len() - filled;
+            let space = frame.len() - filled;
             let (length, copied) = match item {
                 PlayItem::Mark(mark) => {
                     on_mark(*mark);
@@ -66,26 +64,26 @@ impl Playout {
                 PlayItem::Silence { ms } => {
                     let length = u64::from(*ms) * u64::from(SAMPLE_RATE_HZ / 1_000);
                     let count =
-                        usize::try_from(length - self.taken).unwrap_or(usize::MAX).min(room);
+                        usize::try_from(length - self.offset).unwrap_or(usize::MAX).min(space);
                     frame[filled..filled + count].fill(codec.silence());
                     (length, count)
                 }
                 PlayItem::Prompt(prompt) => {
                     let samples = prompt.samples(codec);
-                    // A prompt was counted in `usize` to begin with.
-                    let taken = usize::try_from(self.taken).unwrap_or(usize::MAX);
-                    let left = samples.get(taken..).unwrap_or_default();
-                    let count = left.len().min(room);
-                    frame[filled..filled + count].copy_from_slice(&left[..count]);
+                    // A prompt's length fits in `usize`.
+                    let offset = usize::try_from(self.offset).unwrap_or(usize::MAX);
+                    let remaining = samples.get(offset..).unwrap_or_default();
+                    let count = remaining.len().min(space);
+                    frame[filled..filled + count].copy_from_slice(&remaining[..count]);
                     (samples.len() as u64, count)
                 }
             };
             filled += copied;
-            self.taken += copied as u64;
-            if self.taken >= length {
+            self.offset += copied as u64;
+            if self.offset >= length {
                 self.index += 1;
-                self.taken = 0;
-                if self.repeats && self.is_over() {
+                self.offset = 0;
+                if self.repeats && self.is_finished() {
                     self.index = 0;
                 }
             }
@@ -103,14 +101,15 @@ mod tests {
 
     use super::*;
 
-    /// A prompt whose samples are told apart: in µ-law each is the A-law one's complement.
+    /// Builds a prompt whose µ-law bytes are the complement of its A-law bytes, to distinguish
+    /// them.
     fn prompt(samples: &[u8]) -> PlayItem {
         let ulaw: Arc<[u8]> = samples.iter().map(|sample| !sample).collect();
         PlayItem::Prompt(Prompt::new("test", Arc::from(samples), ulaw))
     }
 
-    /// Plays to the end; gives all samples, and each mark with the number of whole frames before
-    /// the one that it came with.
+    /// Plays to the end. Returns all samples, and each mark with the index of the frame that
+    /// reported it.
     fn play(items: Vec<PlayItem>, frame: usize) -> (Vec<u8>, Vec<(u32, usize)>) {
         let mut playout = Playout::new(PlayId(1), items);
         let (mut samples, mut marks) = (Vec::new(), Vec::new());
@@ -121,9 +120,9 @@ mod tests {
             if filled == 0 {
                 break;
             }
-            assert!(filled == frame || playout.is_over(), "only the last frame may be short");
+            assert!(filled == frame || playout.is_finished(), "only the last frame may be short");
         }
-        assert!(playout.is_over());
+        assert!(playout.is_finished());
         (samples, marks)
     }
 
@@ -154,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_over_at_once() {
+    fn an_empty_play_finishes_at_once() {
         for items in [vec![], vec![PlayItem::Silence { ms: 0 }], vec![prompt(&[])]] {
             assert_eq!(play(items, 160), (vec![], vec![]));
         }
@@ -162,22 +161,22 @@ mod tests {
     }
 
     #[test]
-    fn a_repeated_play_has_no_seam_and_no_end() {
+    fn a_repeated_play_loops_without_a_gap() {
         let mut playout = Playout::repeated(PlayId(1), vec![prompt(&[1, 2, 3]), PlayItem::Mark(4)]);
         let mut marks = 0;
         let mut frame = [0; 5];
         assert_eq!(playout.fill(&mut frame, Codec::Pcma, |_| marks += 1), 5);
         assert_eq!((frame, marks), ([1, 2, 3, 1, 2], 1));
-        assert!(!playout.is_over());
+        assert!(!playout.is_finished());
         for items in [vec![], vec![PlayItem::Mark(1)], vec![PlayItem::Silence { ms: 0 }]] {
-            let mut nothing = Playout::repeated(PlayId(1), items);
-            assert_eq!(nothing.fill(&mut frame, Codec::Pcma, |_| ()), 0);
-            assert!(nothing.is_over());
+            let mut empty = Playout::repeated(PlayId(1), items);
+            assert_eq!(empty.fill(&mut frame, Codec::Pcma, |_| ()), 0);
+            assert!(empty.is_finished());
         }
     }
 
     #[test]
-    fn the_codec_may_change_on_the_way() {
+    fn the_codec_may_change_between_frames() {
         let mut playout = Playout::new(PlayId(1), vec![prompt(&[1, 2, 3, 4])]);
         let mut frame = [0; 2];
         playout.fill(&mut frame, Codec::Pcma, |_| ());

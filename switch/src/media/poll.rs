@@ -1,8 +1,8 @@
-//! What a media thread sleeps on: orders, the time, and its legs' sockets.
+//! Waits for a media thread's commands, timer and sockets.
 //!
-//! A thread whose legs only play is woken by its slots, and reads the sockets then: packets' kernel
-//! time stamps say when they came. One that passes packets on is woken by the sockets too, but only
-//! so often (see [`Pace`]), because a wake-up costs more than a packet.
+//! A thread whose legs only play wakes for its slots and reads the sockets then; kernel timestamps
+//! give the packets' arrival times. A thread that relays packets is also woken by its sockets, but
+//! at a limited rate (see [`PollPacer`]), because a wake-up costs more than a packet.
 
 use std::io;
 use std::sync::Arc;
@@ -16,35 +16,36 @@ use nix::sys::timerfd::{ClockId, Expiration, TimerFd, TimerFlags, TimerSetTimeFl
 use super::leg::Leg;
 use super::socket::Port;
 
-/// Sockets that one look tells of.
-pub(super) const READY_AT_ONCE: usize = 256;
+/// The maximum number of ready sockets that one poll returns.
+pub(super) const MAX_READY: usize = 256;
 
-/// The time between two looks at the sockets while packets keep coming. A packet that comes back
-/// through two bridges is still here within a millisecond.
-const PACE: Duration = Duration::from_micros(400);
+/// The interval between polls while packets keep arriving. A packet that passes through two bridges
+/// is still delayed by less than a millisecond.
+const POLL_INTERVAL: Duration = Duration::from_micros(400);
 
-/// Looks that may follow at once after a pause: a burst of packets is passed on as it comes.
-const LOOKS_AT_ONCE: u32 = 4;
+/// The number of back-to-back polls allowed after a pause, so that a burst is relayed without
+/// delay.
+const POLL_BURST: u32 = 4;
 
 /// The kernel lets a thread sleep this much longer than it asked for (`PR_SET_TIMERSLACK`).
 const TIMER_SLACK: Duration = Duration::from_micros(50);
 
-/// What woke the thread, where it was not a socket.
+/// The epoll tokens that are not sockets.
 const WOKEN_BY_TIMER: u64 = u64::MAX;
 const WOKEN_BY_COMMAND: u64 = u64::MAX - 1;
 
-/// What the thread sleeps on.
+/// A media thread's epoll sets and timer.
 pub(super) struct Poll {
     wake: Arc<EventFd>,
     timer: TimerFd,
-    /// When `timer` goes off; none if it is not set.
+    /// When `timer` fires; `None` if it is not set.
     armed: Option<Instant>,
-    pace: Pace,
-    /// Of `wake` and `timer`.
-    orders: Epoll,
-    /// Of the legs' sockets besides.
+    pacer: PollPacer,
+    /// Watches `wake` and `timer`.
+    control: Epoll,
+    /// Watches `wake`, `timer` and the legs' sockets.
     all: Epoll,
-    ready: Box<[EpollEvent; READY_AT_ONCE]>,
+    ready: Box<[EpollEvent; MAX_READY]>,
 }
 
 impl Poll {
@@ -53,11 +54,11 @@ impl Poll {
             ClockId::CLOCK_MONOTONIC,
             TimerFlags::TFD_NONBLOCK | TimerFlags::TFD_CLOEXEC,
         )?;
-        let [orders, all] = [
+        let [control, all] = [
             Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?,
             Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?,
         ];
-        for epoll in [&orders, &all] {
+        for epoll in [&control, &all] {
             epoll.add(&timer, EpollEvent::new(EpollFlags::EPOLLIN, WOKEN_BY_TIMER))?;
             epoll.add(&wake, EpollEvent::new(EpollFlags::EPOLLIN, WOKEN_BY_COMMAND))?;
         }
@@ -65,14 +66,14 @@ impl Poll {
             wake,
             timer,
             armed: None,
-            pace: Pace::new(Instant::now()),
-            orders,
+            pacer: PollPacer::new(Instant::now()),
+            control,
             all,
-            ready: Box::new([EpollEvent::empty(); READY_AT_ONCE]),
+            ready: Box::new([EpollEvent::empty(); MAX_READY]),
         })
     }
 
-    /// Sleeps until a command comes, or `until`.
+    /// Sleeps until a command arrives, or `until`.
     pub(super) fn sleep(&mut self, until: Option<Instant>) {
         let now = Instant::now();
         match until {
@@ -81,44 +82,45 @@ impl Poll {
             None => self.disarm(),
         }
         let mut events = [EpollEvent::empty(); 2];
-        let count = self.orders.wait(&mut events, EpollTimeout::NONE).unwrap_or(0);
+        let count = self.control.wait(&mut events, EpollTimeout::NONE).unwrap_or(0);
         if events[..count].iter().any(|event| event.data() == WOKEN_BY_COMMAND) {
             self.clear_wake();
         }
     }
 
-    /// The same until a socket can be read, too, but not sooner than the pace allows; gives what
-    /// [`Self::look`] gives.
+    /// Like `sleep`, but also wakes for a readable socket, subject to pacing. Returns the same
+    /// count as [`Self::poll_ready`].
     pub(super) fn sleep_for_packets(&mut self, until: Instant) -> usize {
         let mut now = Instant::now();
-        let pause = self.pace.pause(now).min(until.saturating_duration_since(now));
+        let pause = self.pacer.pause(now).min(until.saturating_duration_since(now));
         if pause > TIMER_SLACK {
             std::thread::sleep(pause - TIMER_SLACK);
             now = Instant::now();
         }
-        let longest = if until <= now {
+        let timeout = if until <= now {
             EpollTimeout::ZERO
         } else {
             self.arm(until, now);
             EpollTimeout::NONE
         };
-        let count = self.all.wait(&mut *self.ready, longest).unwrap_or(0);
-        self.pace.looked(Instant::now());
-        self.take_note(count)
+        let count = self.all.wait(&mut *self.ready, timeout).unwrap_or(0);
+        self.pacer.on_poll(Instant::now());
+        self.clear_wake_if_set(count)
     }
 
-    /// Looks which sockets can be read, and gives their number; [`Self::socket`] names them.
-    pub(super) fn look(&mut self) -> usize {
+    /// Polls without blocking, and returns the number of events. [`Self::socket`] identifies each.
+    pub(super) fn poll_ready(&mut self) -> usize {
         let count = self.all.wait(&mut *self.ready, EpollTimeout::ZERO).unwrap_or(0);
-        self.take_note(count)
+        self.clear_wake_if_set(count)
     }
 
-    /// The same between two takings of commands: what a command woke stays awake.
-    pub(super) fn look_again(&mut self) -> usize {
+    /// Like `poll_ready`, but leaves a command's wake-up pending. For use between reads of the
+    /// command queue.
+    pub(super) fn poll_more(&mut self) -> usize {
         self.all.wait(&mut *self.ready, EpollTimeout::ZERO).unwrap_or(0)
     }
 
-    /// One of the last look; none if it was no socket.
+    /// The leg index and port of an event from the last poll, or `None` if it was not a socket.
     pub(super) fn socket(&self, index: usize) -> Option<(u32, Port)> {
         match self.ready[index].data() {
             WOKEN_BY_TIMER | WOKEN_BY_COMMAND => None,
@@ -127,23 +129,23 @@ impl Poll {
     }
 
     /// Watches a leg's sockets, until they are closed.
-    pub(super) fn watch(&self, seat: u32, leg: &Leg) -> io::Result<()> {
+    pub(super) fn watch(&self, leg_index: u32, leg: &Leg) -> io::Result<()> {
         for port in [Port::Rtp, Port::Rtcp] {
-            let event = EpollEvent::new(EpollFlags::EPOLLIN, token(seat, port));
+            let event = EpollEvent::new(EpollFlags::EPOLLIN, token(leg_index, port));
             self.all.add(leg.socket(port), event)?;
         }
         Ok(())
     }
 
-    fn take_note(&self, count: usize) -> usize {
+    fn clear_wake_if_set(&self, count: usize) -> usize {
         if self.ready[..count].iter().any(|event| event.data() == WOKEN_BY_COMMAND) {
             self.clear_wake();
         }
         count
     }
 
-    /// Makes the timer go off at an instant, or sooner: one that is still to go off is left, for a
-    /// wake-up too many is cheaper. Setting it anew also clears what it reported before.
+    /// Arms the timer to fire by `until`. An earlier pending timer is left alone, because a
+    /// spurious wake-up is cheaper. Arming also clears a previous expiry.
     fn arm(&mut self, until: Instant, now: Instant) {
         if self.armed.is_some_and(|armed| (now..=until).contains(&armed)) {
             return;
@@ -160,37 +162,37 @@ impl Poll {
         self.armed = None;
     }
 
-    /// Only clears the counter; another wake-up may have been first to read nothing.
+    /// Clears the counter. The read fails harmlessly if it is already clear.
     fn clear_wake(&self) {
         let _ = self.wake.read();
     }
 }
 
-/// How often the sockets are looked at: one look each [`PACE`], and [`LOOKS_AT_ONCE`] after a pause.
-/// The virtual scheduling of a leaky bucket (ITU-T I.371, appendix 1). Pure.
+/// Limits polling to once per [`POLL_INTERVAL`], with a burst of [`POLL_BURST`] after a pause. This
+/// is the virtual scheduling form of a leaky bucket (ITU-T I.371, appendix 1). Pure.
 #[derive(Debug)]
-struct Pace {
-    /// When the next look would be due if they came evenly.
-    even: Instant,
+struct PollPacer {
+    /// When the next poll would be due if polls were evenly spaced.
+    next_due: Instant,
 }
 
-impl Pace {
+impl PollPacer {
     fn new(now: Instant) -> Self {
-        Self { even: now }
+        Self { next_due: now }
     }
 
-    /// How long the next look has to wait.
+    /// How long the next poll must wait.
     fn pause(&self, now: Instant) -> Duration {
-        self.even.saturating_duration_since(now + PACE * (LOOKS_AT_ONCE - 1))
+        self.next_due.saturating_duration_since(now + POLL_INTERVAL * (POLL_BURST - 1))
     }
 
-    fn looked(&mut self, now: Instant) {
-        self.even = self.even.max(now) + PACE;
+    fn on_poll(&mut self, now: Instant) {
+        self.next_due = self.next_due.max(now) + POLL_INTERVAL;
     }
 }
 
-fn token(seat: u32, port: Port) -> u64 {
-    u64::from(seat) << 1 | u64::from(port == Port::Rtcp)
+fn token(leg_index: u32, port: Port) -> u64 {
+    u64::from(leg_index) << 1 | u64::from(port == Port::Rtcp)
 }
 
 fn from_token(token: u64) -> (u32, Port) {
@@ -198,42 +200,42 @@ fn from_token(token: u64) -> (u32, Port) {
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use nix::sys::eventfd::EfdFlags;
 
     use super::*;
 
     #[test]
-    fn a_burst_is_looked_at_as_it_comes_and_a_stream_at_a_pace() {
+    fn pacer_allows_a_burst_then_spaces_polls() {
         let start = Instant::now();
-        let mut pace = Pace::new(start);
+        let mut pacer = PollPacer::new(start);
         let mut now = start;
         let mut pauses = Vec::new();
         for _ in 0..1_000 {
-            let pause = pace.pause(now);
+            let pause = pacer.pause(now);
             pauses.push(pause);
             now += pause;
-            pace.looked(now);
+            pacer.on_poll(now);
         }
-        let (burst, stream) = pauses.split_at(LOOKS_AT_ONCE as usize);
+        let (burst, stream) = pauses.split_at(POLL_BURST as usize);
         assert!(burst.iter().all(Duration::is_zero));
-        assert!(stream.iter().all(|pause| *pause == PACE));
-        // Looks that are further apart than that wait for nothing.
-        let mut later = now + PACE * LOOKS_AT_ONCE;
+        assert!(stream.iter().all(|pause| *pause == POLL_INTERVAL));
+        // Polls at the interval or slower never wait.
+        let mut later = now + POLL_INTERVAL * POLL_BURST;
         for _ in 0..100 {
-            assert!(pace.pause(later).is_zero());
-            pace.looked(later);
-            later += PACE;
+            assert!(pacer.pause(later).is_zero());
+            pacer.on_poll(later);
+            later += POLL_INTERVAL;
         }
     }
 
     #[test]
     fn every_socket_has_its_token() {
-        for seat in [0, 1, u32::MAX] {
+        for leg_index in [0, 1, u32::MAX] {
             for port in [Port::Rtp, Port::Rtcp] {
-                let token = token(seat, port);
-                assert_eq!(from_token(token), (seat, port));
+                let token = token(leg_index, port);
+                assert_eq!(from_token(token), (leg_index, port));
                 assert!(![WOKEN_BY_TIMER, WOKEN_BY_COMMAND].contains(&token));
             }
         }
@@ -244,22 +246,22 @@ mod tests {
         (Poll::new(Arc::clone(&wake)).unwrap(), wake)
     }
 
-    /// Longer than any of these sleeps, on a busy machine too.
+    /// Longer than any of these sleeps, even on a busy machine.
     const FAR: Duration = Duration::from_secs(3_600);
 
     #[test]
-    fn it_sleeps_until_it_is_time() {
+    fn sleeps_until_the_deadline() {
         let (mut poll, wake) = poll();
         let (done, is_done) = std::sync::mpsc::channel();
         std::thread::spawn(move || {
-            // The second time is sooner than the first, the third is over.
+            // The second deadline is shorter than the first, and the third has already passed.
             for ms in [30, 10, 0] {
                 let until = Instant::now() + Duration::from_millis(ms);
                 poll.sleep(Some(until));
                 done.send(("any", ms, Instant::now() >= until, 1)).unwrap();
             }
             for ms in [30, 10, 0] {
-                // A command ends a sleep whose time is far; the next one's is not.
+                // A command interrupts a long sleep. The next sleep must still end on time.
                 wake.write(1).unwrap();
                 poll.sleep(Some(Instant::now() + FAR));
                 let until = Instant::now() + Duration::from_millis(ms);
@@ -273,11 +275,11 @@ mod tests {
             }
         });
         for _ in 0..6 {
-            // Who sleeps for ever is not waited for.
+            // Time out if the thread never wakes.
             let slept = is_done.recv_timeout(Duration::from_secs(30));
-            let (how, ms, is_time, sleeps) = slept.expect("it wakes when it is time");
-            assert!(is_time, "{how}, {ms} ms: too soon");
-            assert!(sleeps <= 2, "{how}, {ms} ms: {sleeps} sleeps in place of one");
+            let (mode, ms, is_time, sleeps) = slept.expect("it wakes when it is time");
+            assert!(is_time, "{mode}, {ms} ms: too soon");
+            assert!(sleeps <= 2, "{mode}, {ms} ms: {sleeps} sleeps in place of one");
         }
     }
 
@@ -290,6 +292,6 @@ mod tests {
         let far = Instant::now() + FAR;
         let count = poll.sleep_for_packets(far);
         assert_eq!((count, poll.socket(0)), (1, None));
-        assert_eq!(poll.look(), 0);
+        assert_eq!(poll.poll_ready(), 0);
     }
 }

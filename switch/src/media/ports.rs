@@ -1,4 +1,4 @@
-//! Which UDP port pairs are free.
+//! The pool of free UDP port pairs.
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
@@ -8,32 +8,32 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use yunling_switch_contract::PortReservation;
 
-/// The free pairs, in the order in which they will be used: a pair that comes back goes to the end
-/// of the queue, and rests there for the quarantine before it is given out again.
+/// The free pairs, in order of use. A released pair goes to the back of the queue, and is not
+/// reused until its quarantine ends.
 #[derive(Debug)]
 pub(super) struct PortPool {
-    free: VecDeque<Free>,
+    free: VecDeque<FreePair>,
     quarantine: Duration,
     pairs: usize,
-    /// So many of the rested pairs are promised to legs that are about to be dialled.
+    /// The number of available pairs reserved for legs that are about to be dialled.
     reserved: usize,
 }
 
 #[derive(Debug)]
-struct Free {
-    /// The even port; RTCP has the one above.
+struct FreePair {
+    /// The even port. RTCP uses the next one.
     rtp: u16,
-    /// Absent: never used.
-    since: Option<Instant>,
+    /// `None` if the pair has never been used.
+    released_at: Option<Instant>,
 }
 
 impl PortPool {
-    /// All pairs of an even port and the odd one above it that lie within `ports`.
+    /// Creates a pool of all the even/odd pairs within `ports`.
     pub(super) fn new(ports: RangeInclusive<u16>, quarantine: Duration) -> Self {
         let last = *ports.end();
         let free: VecDeque<_> = ports
             .filter(|port| port % 2 == 0 && *port != 0 && *port < last)
-            .map(|rtp| Free { rtp, since: None })
+            .map(|rtp| FreePair { rtp, released_at: None })
             .collect();
         Self { pairs: free.len(), free, quarantine, reserved: 0 }
     }
@@ -42,13 +42,14 @@ impl PortPool {
         self.free.is_empty()
     }
 
-    /// Whether more than `count` pairs have rested long enough.
+    /// Whether more than `count` pairs are out of quarantine.
     fn has_more_than(&self, count: usize, now: Instant) -> bool {
-        let has_rested = |since| now.saturating_duration_since(since) >= self.quarantine;
-        self.free.get(count).is_some_and(|free| free.since.is_none_or(has_rested))
+        let is_available = |since| now.saturating_duration_since(since) >= self.quarantine;
+        self.free.get(count).is_some_and(|free| free.released_at.is_none_or(is_available))
     }
 
-    /// The pair that has rested longest, by its RTP port; none if all are in use, resting or reserved.
+    /// Takes the pair that has been free longest, and returns its RTP port. Returns `None` if all
+    /// are in use, quarantined or reserved.
     pub(super) fn take(&mut self, now: Instant) -> Option<u16> {
         self.take_leaving(self.reserved, now)
     }
@@ -57,13 +58,12 @@ impl PortPool {
         self.has_more_than(count, now).then(|| self.free.pop_front()).flatten().map(|free| free.rtp)
     }
 
-    /// Takes a pair back.
-    pub(super) fn give_back(&mut self, rtp: u16, now: Instant) {
-        self.free.push_back(Free { rtp, since: Some(now) });
+    pub(super) fn release(&mut self, rtp: u16, now: Instant) {
+        self.free.push_back(FreePair { rtp, released_at: Some(now) });
     }
 }
 
-/// Reserves a pair, if `spare_percent` of all pairs stay free besides.
+/// Reserves a pair, provided that `spare_percent` of all pairs remain free.
 pub(super) fn reserve(
     pool: &Arc<Mutex<PortPool>>,
     spare_percent: u32,
@@ -85,7 +85,7 @@ pub(super) fn reserve(
     })
 }
 
-/// A pair in use; goes back to its pool when dropped.
+/// A pair in use. It returns to its pool when dropped.
 #[derive(Debug)]
 pub(super) struct PortLease {
     rtp: u16,
@@ -118,19 +118,19 @@ impl PortLease {
 
 impl Drop for PortLease {
     fn drop(&mut self) {
-        self.pool.lock().give_back(self.rtp, Instant::now());
+        self.pool.lock().release(self.rtp, Instant::now());
     }
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 
-    const REST: Duration = Duration::from_secs(4);
+    const QUARANTINE: Duration = Duration::from_secs(4);
 
     #[test]
-    fn pairs_are_even_and_whole() {
+    fn pairs_start_on_even_ports_within_the_range() {
         for (range, pairs) in [
             (20_000..=20_005, vec![20_000, 20_002, 20_004]),
             (20_001..=20_004, vec![20_002]),
@@ -140,7 +140,7 @@ mod tests {
             (0..=3, vec![2]),
             (RangeInclusive::new(1, 0), vec![]),
         ] {
-            let mut pool = PortPool::new(range.clone(), REST);
+            let mut pool = PortPool::new(range.clone(), QUARANTINE);
             let now = Instant::now();
             let got: Vec<_> = std::iter::from_fn(|| pool.take(now)).collect();
             assert_eq!(got, pairs, "{range:?}");
@@ -148,23 +148,24 @@ mod tests {
     }
 
     #[test]
-    fn a_pair_rests_and_the_longest_rested_is_next() {
-        let mut pool = PortPool::new(100..=105, REST);
+    fn released_pairs_are_quarantined_and_reused_in_order() {
+        let mut pool = PortPool::new(100..=105, QUARANTINE);
         let start = Instant::now();
         let (first, second) = (pool.take(start).unwrap(), pool.take(start).unwrap());
-        pool.give_back(second, start);
-        pool.give_back(first, start + Duration::from_secs(1));
+        pool.release(second, start);
+        pool.release(first, start + Duration::from_secs(1));
         assert_eq!(pool.take(start), Some(104), "an unused pair comes before those given back");
-        assert_eq!(pool.take(start + REST - Duration::from_millis(1)), None);
-        assert_eq!(pool.take(start + REST), Some(second));
-        assert_eq!(pool.take(start + REST), None);
-        assert_eq!(pool.take(start + REST + Duration::from_secs(1)), Some(first));
-        assert_eq!(pool.take(start + REST * 9), None, "all in use");
+        assert_eq!(pool.take(start + QUARANTINE - Duration::from_millis(1)), None);
+        assert_eq!(pool.take(start + QUARANTINE), Some(second));
+        assert_eq!(pool.take(start + QUARANTINE), None);
+        assert_eq!(pool.take(start + QUARANTINE + Duration::from_secs(1)), Some(first));
+        assert_eq!(pool.take(start + QUARANTINE * 9), None, "all in use");
     }
 
     #[test]
     fn a_reserved_pair_goes_to_no_other_leg() {
-        let (pool, now) = (Arc::new(Mutex::new(PortPool::new(100..=109, REST))), Instant::now());
+        let (pool, now) =
+            (Arc::new(Mutex::new(PortPool::new(100..=109, QUARANTINE))), Instant::now());
         let mut reserved: Vec<_> = std::iter::from_fn(|| reserve(&pool, 20, now)).collect();
         assert_eq!(reserved.len(), 4, "one of five pairs is spare");
         let _spare = PortLease::take(&pool, now).unwrap();
@@ -172,7 +173,7 @@ mod tests {
         let used = PortLease::take_reserved(&pool, now).unwrap();
         drop((reserved.pop(), used));
         assert!(reserve(&pool, 0, now).is_none(), "the used pair is resting");
-        assert!(reserve(&pool, 0, Instant::now() + REST).is_some());
+        assert!(reserve(&pool, 0, Instant::now() + QUARANTINE).is_some());
         reserved.pop();
         assert!(
             PortLease::take(&pool, now).is_some(),

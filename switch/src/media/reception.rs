@@ -1,27 +1,25 @@
-//! What was received, by sequence numbers and timestamps: loss and jitter (RFC 3550 §6.4.1, §A.1,
-//! §A.3, §A.8).
+//! Loss and jitter statistics of a received stream (RFC 3550 §6.4.1, §A.1, §A.3, §A.8).
 
-/// Sequence numbers that may be missing at once (§A.1).
+/// The largest accepted gap in sequence numbers (§A.1).
 const MAX_DROPOUT: u16 = 3_000;
 
-/// Sequence numbers by which a packet may come late (§A.1).
+/// The largest accepted reordering, in sequence numbers (§A.1).
 const MAX_MISORDER: u16 = 100;
 
-/// Transit times that differ by more than this, in samples, are a clock that was set (ours, or the
-/// peer's timestamps), not jitter.
+/// A larger change in transit time is a clock step (ours or the peer's), not jitter.
 const CLOCK_STEP_SAMPLES: u32 = 16_000;
 
-/// One peer's stream, through all changes of its SSRC.
+/// The statistics of one peer's stream, across SSRC changes.
 ///
-/// Unlike §A.1 a new source is not on probation: `latch` has already made sure whose it is.
+/// Unlike in §A.1, a new source has no probation, because `latch` has already verified it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Reception {
     run: Option<Run>,
-    /// Of all runs.
+    /// Packets received in all runs.
     received: u64,
-    /// Of the runs before this one.
+    /// Packets lost in earlier runs.
     lost_before: u64,
-    /// Samples, scaled by 16 as in §A.8.
+    /// In samples, scaled by 16 as in §A.8.
     jitter_16: u32,
 }
 
@@ -33,7 +31,7 @@ struct Run {
     highest: u16,
     /// Shifted count of wraps.
     cycles: u32,
-    /// What the next packet must be, if the last one jumped too far.
+    /// The sequence number that would confirm the last packet's large jump.
     jumped_to: Option<u16>,
     received: u32,
     /// Transit time of the last packet that counts for jitter.
@@ -65,40 +63,40 @@ impl Run {
         self.extended_highest().wrapping_sub(u32::from(self.base)).wrapping_add(1)
     }
 
-    /// Negative where there were duplicates.
+    /// Negative if there were duplicates.
     fn lost(&self) -> i64 {
         i64::from(self.expected()) - i64::from(self.received)
     }
 }
 
-/// What became of a packet.
+/// The result of checking a packet's sequence number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Taken {
-    /// It goes on from what came before.
-    Yes,
-    /// It is the first of another SSRC.
+pub(super) enum SequenceCheck {
+    /// The packet continues the stream.
+    Accepted,
+    /// The packet is the first of another SSRC.
     NewSource,
-    /// Its sequence number jumped too far; the next one will tell.
-    No,
+    /// The sequence number jumped too far. The next packet may confirm the jump.
+    Rejected,
 }
 
-/// A reception report block's figures (§6.4.1).
+/// The statistics in a reception report block (§6.4.1).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ReportBlock {
     pub(super) ssrc: u32,
-    /// Of the time since the last report, in 256ths.
+    /// The loss since the last report, in 256ths.
     pub(super) fraction_lost: u8,
     /// −2^23 to 2^23 − 1.
     pub(super) cumulative_lost: i32,
     pub(super) extended_highest: u32,
-    /// Samples.
+    /// In samples.
     pub(super) jitter: u32,
 }
 
 impl Reception {
     /// Counts a packet by its sequence number (§A.1).
-    pub(super) fn packet(&mut self, ssrc: u32, sequence: u16) -> Taken {
-        let taken = match &mut self.run {
+    pub(super) fn on_packet(&mut self, ssrc: u32, sequence: u16) -> SequenceCheck {
+        let check = match &mut self.run {
             Some(run) if run.ssrc == ssrc => {
                 let ahead = sequence.wrapping_sub(run.highest);
                 if ahead < MAX_DROPOUT {
@@ -107,38 +105,38 @@ impl Reception {
                     }
                     run.highest = sequence;
                     run.jumped_to = None;
-                    Taken::Yes
+                    SequenceCheck::Accepted
                 } else if ahead <= u16::MAX - MAX_MISORDER {
                     if run.jumped_to == Some(sequence) {
                         self.restart(ssrc, sequence);
-                        Taken::Yes
+                        SequenceCheck::Accepted
                     } else {
                         run.jumped_to = Some(sequence.wrapping_add(1));
-                        return Taken::No;
+                        return SequenceCheck::Rejected;
                     }
                 } else {
-                    Taken::Yes
+                    SequenceCheck::Accepted
                 }
             }
             Some(_) => {
                 self.restart(ssrc, sequence);
-                Taken::NewSource
+                SequenceCheck::NewSource
             }
             None => {
                 self.run = Some(Run::new(ssrc, sequence));
-                Taken::Yes
+                SequenceCheck::Accepted
             }
         };
         if let Some(run) = &mut self.run {
             run.received = run.received.wrapping_add(1);
         }
         self.received += 1;
-        taken
+        check
     }
 
-    /// Measures jitter from a packet that was taken (§A.8). Both times in samples; only their
-    /// differences matter. Not for telephone-event, whose timestamps stand still.
-    pub(super) fn arrival(&mut self, timestamp: u32, arrived: u32) {
+    /// Updates the jitter from an accepted packet (§A.8). Both times are in samples, and only their
+    /// differences matter. Not for telephone-events, whose timestamps do not advance.
+    pub(super) fn update_jitter(&mut self, timestamp: u32, arrived: u32) {
         let Some(run) = &mut self.run else { return };
         let transit = arrived.wrapping_sub(timestamp);
         if let Some(before) = run.transit.replace(transit) {
@@ -149,12 +147,12 @@ impl Reception {
         }
     }
 
-    /// Packets taken.
+    /// The number of packets accepted.
     pub(super) fn received(&self) -> u64 {
         self.received
     }
 
-    /// Packets that never came; duplicates do not make up for lost ones of another SSRC.
+    /// The number of packets lost. Duplicates do not offset the loss of another SSRC.
     pub(super) fn lost(&self) -> u64 {
         let now = self.run.as_ref().map_or(0, Run::lost);
         self.lost_before + u64::try_from(now).unwrap_or(0)
@@ -165,7 +163,7 @@ impl Reception {
         self.jitter_16 >> 4
     }
 
-    /// The block for a report that is being sent, if anything was received; begins the next
+    /// Returns the block for an outgoing report, if anything was received, and starts the next
     /// interval (§A.3).
     pub(super) fn report(&mut self) -> Option<ReportBlock> {
         let jitter = self.jitter();
@@ -197,7 +195,7 @@ impl Reception {
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use proptest::prelude::*;
 
@@ -206,13 +204,13 @@ mod tests {
     fn received(sequences: impl IntoIterator<Item = u16>) -> Reception {
         let mut reception = Reception::default();
         for sequence in sequences {
-            reception.packet(1, sequence);
+            reception.on_packet(1, sequence);
         }
         reception
     }
 
     #[test]
-    fn loss_is_what_sequence_numbers_leave_out() {
+    fn loss_is_counted_from_sequence_gaps() {
         let cases: &[(&str, &[u16], u64, u64)] = &[
             ("none", &[], 0, 0),
             ("in order", &[5, 6, 7], 3, 0),
@@ -231,10 +229,10 @@ mod tests {
     }
 
     #[test]
-    fn a_new_source_begins_anew_and_keeps_what_was_lost() {
+    fn a_new_ssrc_restarts_the_run_and_retains_loss() {
         let mut reception = received([1, 3]);
-        assert_eq!(reception.packet(2, 500), Taken::NewSource);
-        assert_eq!(reception.packet(2, 502), Taken::Yes);
+        assert_eq!(reception.on_packet(2, 500), SequenceCheck::NewSource);
+        assert_eq!(reception.on_packet(2, 502), SequenceCheck::Accepted);
         assert_eq!((reception.received(), reception.lost()), (4, 2));
         assert_eq!(reception.report().unwrap().ssrc, 2);
     }
@@ -248,7 +246,7 @@ mod tests {
             (51, 1, 4)
         );
         for sequence in 5..10 {
-            reception.packet(1, sequence);
+            reception.on_packet(1, sequence);
         }
         let second = reception.report().unwrap();
         assert_eq!(
@@ -271,10 +269,10 @@ mod tests {
         // Arrivals alternate 40 samples early and late: |D| is 80 from the second packet on.
         let mut reception = Reception::default();
         for n in 0u16..400 {
-            reception.packet(1, n);
+            reception.on_packet(1, n);
             let timestamp = u32::from(n) * 160;
             let shift = if n % 2 == 0 { 40 } else { 120 };
-            reception.arrival(timestamp, timestamp + shift);
+            reception.update_jitter(timestamp, timestamp + shift);
         }
         assert!((78..=80).contains(&reception.jitter()), "{}", reception.jitter());
     }
@@ -283,20 +281,20 @@ mod tests {
     fn a_steady_stream_has_no_jitter_and_a_clock_step_makes_none() {
         let mut reception = Reception::default();
         for n in 0u16..100 {
-            reception.packet(1, n);
+            reception.on_packet(1, n);
             let step = if n < 50 { 0 } else { 800_000 };
-            reception.arrival(u32::from(n) * 160, (u32::from(n) * 160).wrapping_add(step));
+            reception.update_jitter(u32::from(n) * 160, (u32::from(n) * 160).wrapping_add(step));
         }
         assert_eq!(reception.jitter(), 0);
     }
 
     proptest! {
         #[test]
-        fn anything_may_come(packets in prop::collection::vec(any::<(u8, u16, u32, u32, bool)>(), 0..300)) {
+        fn arbitrary_input_never_panics(packets in prop::collection::vec(any::<(u8, u16, u32, u32, bool)>(), 0..300)) {
             let mut reception = Reception::default();
             for (ssrc, sequence, timestamp, arrived, report) in packets {
-                reception.packet(u32::from(ssrc % 3), sequence);
-                reception.arrival(timestamp, arrived);
+                reception.on_packet(u32::from(ssrc % 3), sequence);
+                reception.update_jitter(timestamp, arrived);
                 if report {
                     reception.report();
                 }
@@ -304,7 +302,7 @@ mod tests {
             prop_assert!(reception.jitter() <= CLOCK_STEP_SAMPLES);
         }
 
-        /// Any packets lost from the inside of a run are counted, wherever it begins.
+        /// Every packet lost within a run is counted, whatever the first sequence number.
         #[test]
         fn each_loss_counts(start: u16, kept in prop::collection::vec(any::<bool>(), 0..500)) {
             let mut sequences = vec![start];

@@ -1,9 +1,9 @@
-//! RTP's fixed header (RFC 3550 §5.1), parsed and built.
+//! Parses and builds the fixed RTP header (RFC 3550 §5.1).
 
-/// Octets of a header without contributing sources or extension.
+/// The header's size in bytes, without contributing sources or extension.
 pub(super) const HEADER_LEN: usize = 12;
 
-/// A packet as it came.
+/// A received packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Packet<'a> {
     pub(super) marker: bool,
@@ -15,7 +15,7 @@ pub(super) struct Packet<'a> {
     pub(super) payload: &'a [u8],
 }
 
-/// Parses a datagram; none if it is not RTP version 2 or its lengths contradict each other
+/// Parses a datagram. Returns `None` if it is not RTP version 2 or its lengths are inconsistent
 /// (RFC 3550 §A.1).
 pub(super) fn parse(datagram: &[u8]) -> Option<Packet<'_>> {
     let (&[first, second, s0, s1, t0, t1, t2, t3, c0, c1, c2, c3], mut rest) =
@@ -47,7 +47,7 @@ pub(super) fn parse(datagram: &[u8]) -> Option<Packet<'_>> {
     })
 }
 
-/// What goes into a header of ours.
+/// The header of an outgoing packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Header {
     pub(super) marker: bool,
@@ -58,7 +58,6 @@ pub(super) struct Header {
 }
 
 impl Header {
-    /// The header's octets.
     pub(super) fn to_bytes(self) -> [u8; HEADER_LEN] {
         let mut bytes = [0; HEADER_LEN];
         bytes[0] = 2 << 6;
@@ -71,13 +70,13 @@ impl Header {
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use proptest::prelude::*;
 
     use super::*;
 
-    /// A packet by hand: first octet, then what follows the fixed header.
+    /// Builds a packet from its first byte and the bytes after the fixed header.
     fn packet(first: u8, rest: &[u8]) -> Vec<u8> {
         let mut bytes = vec![first, 0x80 | 8, 0x12, 0x34, 0, 0, 0, 160, 0xDE, 0xAD, 0xBE, 0xEF];
         bytes.extend_from_slice(rest);
@@ -85,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn payload_is_what_is_left() {
+    fn payload_excludes_csrcs_extension_and_padding() {
         let extension = [0xBE, 0xDE, 0, 1, 9, 9, 9, 9];
         for (name, datagram, payload) in [
             ("plain", packet(0x80, &[1, 2, 3]), Some(&[1, 2, 3][..])),
@@ -109,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_where_they_belong() {
+    fn parses_header_fields() {
         let datagram = packet(0x80, &[]);
         let parsed = parse(&datagram).unwrap();
         assert!(parsed.marker);
@@ -121,14 +120,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn anything_may_come(datagram in prop::collection::vec(any::<u8>(), 0..200)) {
+        fn arbitrary_input_never_panics(datagram in prop::collection::vec(any::<u8>(), 0..200)) {
             if let Some(parsed) = parse(&datagram) {
                 prop_assert!(parsed.payload.len() + HEADER_LEN <= datagram.len());
             }
         }
 
         #[test]
-        fn what_is_built_is_parsed(
+        fn built_packets_round_trip(
             marker: bool, payload_type in 0u8..128, sequence: u16, timestamp: u32, ssrc: u32,
             payload in prop::collection::vec(any::<u8>(), 0..480),
         ) {

@@ -1,5 +1,6 @@
-//! A shard's thread: it waits for a slot or a command, reads what came, and sends what is due.
-//! Long because the loop and the one owner of a shard's legs belong together.
+//! A shard's thread: waits for a slot or a command, reads received packets and sends due frames.
+//!
+//! Long because the loop and the sole owner of a shard's legs belong together.
 
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -10,75 +11,75 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use yunling_switch_contract::RecordingId;
 
+use super::audio_routes::AudioRoutes;
 use super::handle::{Command, LegKey};
-use super::heard::{Heard, Now, What};
-use super::leg::{Due, EndedLeg, Leg, SAMPLES_PER_MS};
+use super::leg::{DueFrame, EndedLeg, Leg, SAMPLES_PER_MS};
 use super::meter::Meter;
-use super::poll::{Poll, READY_AT_ONCE};
+use super::packet_batch::{ClockPair, PacketBatch, PayloadKind};
+use super::poll::{MAX_READY, Poll};
+use super::recordings::Recordings;
 use super::relay::DATAGRAM_LEN;
-use super::socket::{Inbox, Port, arriving_now};
-use super::takes::Takes;
-use super::ties::Ties;
+use super::socket::{Port, RecvBuffers, now_in_samples};
 use super::wheel::{SLOT_MS, Wheel};
 use crate::recording::RecorderLink;
 
-/// The most slots that a shard with legs sleeps through: sockets are read at least so often.
-const SLEEP_SLOTS: u64 = 5;
+/// The most slots that a shard with legs sleeps through, which bounds the time between socket
+/// reads.
+const MAX_SLEEP_SLOTS: u64 = 5;
 
-/// A shard that is further behind than this does not catch up, for a burst of so many packets
-/// would only overflow the receivers' buffers.
-const MOST_BEHIND: Duration = Duration::from_millis(200);
+/// A shard that is further behind than this does not catch up, because the burst would overflow the
+/// receivers' buffers.
+const MAX_BEHIND: Duration = Duration::from_millis(200);
 
-/// Commands carried out between two looks at the slots.
-const COMMANDS_AT_ONCE: usize = 256;
+/// The most commands handled before the slots are served again.
+const MAX_COMMAND_BATCH: usize = 256;
 
-/// Reads of one socket before the slots are served: about a second of packets.
-const READS_AT_ONCE: usize = 6;
+/// The most reads of one socket before the slots are served: about a second of packets.
+const MAX_READS: usize = 6;
 
-/// Reads that empty a socket's buffer.
+/// Enough reads to empty a socket's buffer.
 const READS_TO_DRAIN: usize = 40;
 
-/// One media thread and all it owns.
+/// A media thread's state.
 pub(super) struct Shard {
     number: usize,
     queue: mpsc::Receiver<Command>,
     stop: Arc<AtomicBool>,
-    /// Open legs, ended ones too while their handles live.
+    /// The number of open legs, including ended ones whose handles still exist.
     legs: Arc<AtomicUsize>,
     poll: Poll,
-    seats: Vec<Option<Seat>>,
+    entries: Vec<Option<LegEntry>>,
     free: Vec<u32>,
     by_key: HashMap<LegKey, u32>,
     wheel: Wheel,
     schedule: Schedule,
-    /// Empty between slots; keeps its memory.
+    /// Scratch space for the legs due in a slot.
     due: Vec<u32>,
-    inbox: Inbox,
+    recv_buffers: RecvBuffers,
     frame: Box<[u8; DATAGRAM_LEN]>,
-    /// What one leg's peer said just now.
-    heard: Heard,
-    /// Who hears whom.
-    ties: Ties,
-    /// What one leg hears mixed; keeps its memory.
+    /// The packets from the latest socket read.
+    batch: PacketBatch,
+    routes: AudioRoutes,
+    /// Scratch space for one leg's mix.
     mix: Vec<i32>,
-    takes: Takes,
-    /// How long a peer may be silent; zero: for ever.
-    silence: Duration,
+    recordings: Recordings,
+    /// How long a peer may be silent. Zero disables the check.
+    silence_timeout: Duration,
     meter: Meter,
 }
 
-/// A place in the shard's table.
-enum Seat {
+/// An entry in the shard's leg table.
+enum LegEntry {
     Live(Box<Leg>),
-    /// Ended by itself; its handle is still held.
+    /// The leg has ended, but its handle still exists.
     Ended(EndedLeg),
 }
 
-/// When the slots are due: from a fixed beginning, so that nothing drifts.
+/// The slots' due times, computed from a fixed start so that they do not drift.
 struct Schedule {
     start: Instant,
     next: u64,
-    /// Slots left out so far.
+    /// The number of slots skipped so far.
     skipped: u64,
 }
 
@@ -92,17 +93,17 @@ impl Schedule {
         ((slot + self.skipped) * SLOT_MS * u64::from(SAMPLES_PER_MS)).cast_signed()
     }
 
-    /// The same of an instant.
+    /// The position of an instant on the shard's clock.
     fn position_at(&self, now: Instant) -> i64 {
-        let time = now.saturating_duration_since(self.start).as_micros();
-        let samples = time * u128::from(SAMPLES_PER_MS) / 1_000;
+        let elapsed_us = now.saturating_duration_since(self.start).as_micros();
+        let samples = elapsed_us * u128::from(SAMPLES_PER_MS) / 1_000;
         self.position(0) + samples as i64
     }
 
-    /// Moves the schedule if it is too far behind; gives the slots left out.
+    /// Shifts the schedule if it is too far behind. Returns the number of slots skipped.
     fn catch_up(&mut self, now: Instant) -> u64 {
         let behind = now.saturating_duration_since(self.due(self.next));
-        if behind <= MOST_BEHIND {
+        if behind <= MAX_BEHIND {
             return 0;
         }
         let slots = u64::try_from(behind.as_millis()).unwrap_or(u64::MAX) / SLOT_MS;
@@ -113,7 +114,7 @@ impl Schedule {
 }
 
 impl Shard {
-    /// A shard with no legs; made on its own thread.
+    /// Creates an empty shard. Call it on the shard's own thread.
     pub(super) fn new(
         number: usize,
         queue: mpsc::Receiver<Command>,
@@ -121,7 +122,7 @@ impl Shard {
         legs: Arc<AtomicUsize>,
         stop: Arc<AtomicBool>,
         recorder: RecorderLink,
-        silence: Duration,
+        silence_timeout: Duration,
     ) -> Self {
         let now = Instant::now();
         Self {
@@ -130,19 +131,19 @@ impl Shard {
             stop,
             legs,
             poll,
-            seats: Vec::new(),
+            entries: Vec::new(),
             free: Vec::new(),
             by_key: HashMap::new(),
             wheel: Wheel::default(),
             schedule: Schedule { start: now, next: 0, skipped: 0 },
             due: Vec::new(),
-            inbox: Inbox::new(),
+            recv_buffers: RecvBuffers::new(),
             frame: Box::new([0; DATAGRAM_LEN]),
-            heard: Heard::default(),
-            ties: Ties::default(),
+            batch: PacketBatch::default(),
+            routes: AudioRoutes::default(),
             mix: Vec::new(),
-            takes: Takes::new(recorder),
-            silence,
+            recordings: Recordings::new(recorder),
+            silence_timeout,
             meter: Meter::new(number, now),
         }
     }
@@ -150,245 +151,253 @@ impl Shard {
     /// Runs until the plane is closed, then ends every leg.
     pub(super) fn run(mut self) {
         if catch_unwind(AssertUnwindSafe(|| self.serve())).is_err() {
-            // The hook has printed where. Opens go to the other shards from here on.
+            // The panic hook has printed the location. New legs now go to the other shards.
             tracing::error!(shard = self.number, "a media thread panicked; ending its legs");
         }
         self.queue.close();
         while let Ok(command) = self.queue.try_recv() {
-            self.carry_out(command);
+            self.handle_command(command);
         }
-        for seat in self.by_key.values().copied().collect::<Vec<_>>() {
-            self.end(seat);
+        for leg_index in self.by_key.values().copied().collect::<Vec<_>>() {
+            self.end(leg_index);
         }
-        self.takes.end_all(self.position());
+        self.recordings.end_all(self.position());
         self.legs.store(0, Ordering::Relaxed);
-        self.takes.drain();
+        self.recordings.drain();
     }
 
     fn serve(&mut self) {
         let mut more = false;
         while !self.stop.load(Ordering::Acquire) {
-            let ready = if more { self.poll.look() } else { self.sleep() };
-            more = self.take_commands();
+            let ready = if more { self.poll.poll_ready() } else { self.sleep() };
+            more = self.process_commands();
             self.receive(ready);
             self.send();
             let now = Instant::now();
             if self.meter.is_due(now) {
                 self.sweep();
-                self.look_for_silence(now);
+                self.check_silence(now);
                 self.meter.publish(now, self.by_key.len());
             }
         }
     }
 
-    /// Until a leg is due, packets are to be passed on, or a command comes; gives the number of
-    /// sockets that can be read.
+    /// Sleeps until a leg is due, a packet needs relaying or a command arrives. Returns the number
+    /// of ready sockets.
     fn sleep(&mut self) -> usize {
-        // A recording that has ended may still wait for room with the recorder.
-        if self.by_key.is_empty() && self.takes.is_empty() {
+        // A finished recording may still be waiting for space in the recorder's queue.
+        if self.by_key.is_empty() && self.recordings.is_empty() {
             self.meter.publish(Instant::now(), 0);
             self.poll.sleep(None);
-            // Nothing was due meanwhile, so nothing is behind.
+            // Nothing was due while idle, so restart the schedule.
             self.schedule.start = Instant::now();
             self.schedule.next = 0;
             return 0;
         }
-        let due = self.schedule.due(self.wheel.busy(self.schedule.next, SLEEP_SLOTS));
-        if self.ties.passes() {
+        let due = self.schedule.due(self.wheel.next_busy(self.schedule.next, MAX_SLEEP_SLOTS));
+        if self.routes.has_relays() {
             return self.poll.sleep_for_packets(due);
         }
         self.poll.sleep(Some(due));
-        self.poll.look()
+        self.poll.poll_ready()
     }
 
-    /// True if more may be waiting.
-    fn take_commands(&mut self) -> bool {
-        for _ in 0..COMMANDS_AT_ONCE {
+    /// Handles a batch of commands. Returns true if more may be waiting.
+    fn process_commands(&mut self) -> bool {
+        for _ in 0..MAX_COMMAND_BATCH {
             let Ok(command) = self.queue.try_recv() else {
                 return false;
             };
-            self.carry_out(command);
+            self.handle_command(command);
         }
         true
     }
 
-    fn carry_out(&mut self, command: Command) {
+    fn handle_command(&mut self, command: Command) {
         match command {
             Command::Open(leg) => self.open(leg),
-            Command::Connect(key, agreed, ordered) => {
+            Command::Connect(key, params, requested_at) => {
                 let now = Instant::now();
                 let mut first = None;
-                let seat = self.attempt(key, |leg| {
-                    first = leg.connect(*agreed, ordered, now).then(|| leg.period());
+                let leg_index = self.with_leg(key, |leg| {
+                    first = leg.connect(*params, requested_at, now).then(|| leg.period());
                 });
-                if let (Some(seat), Some(period)) = (seat, first) {
-                    self.wheel.spread(seat, self.schedule.next, period);
+                if let (Some(leg_index), Some(period)) = (leg_index, first) {
+                    self.wheel.add(leg_index, self.schedule.next, period);
                 }
             }
-            Command::Hear(key, others) => {
+            Command::Hear(key, sources) => {
                 let mut leg = None;
-                if self.attempt(key, |heard_by| leg = Some(heard_by.id().clone())).is_some()
+                if self.with_leg(key, |listener| leg = Some(listener.id().clone())).is_some()
                     && let Some(leg) = leg
                 {
-                    self.ties.hear(leg, others);
+                    self.routes.set_sources(leg, sources);
                 }
             }
             Command::Play(key, play, items, mode) => {
                 if let Some(ended) = self.ended(key) {
                     ended.play(play);
                 } else {
-                    let seat = self.attempt(key, |leg| leg.play(play, items, mode));
-                    self.settle_overlay(seat);
+                    let leg_index = self.with_leg(key, |leg| leg.play(play, items, mode));
+                    self.update_overlay(leg_index);
                 }
             }
             Command::Stop(key, play) => {
-                let seat = self.attempt(key, |leg| leg.stop(play));
-                self.settle_overlay(seat);
+                let leg_index = self.with_leg(key, |leg| leg.stop(play));
+                self.update_overlay(leg_index);
             }
-            Command::Record(recording, home) => {
+            Command::Record(recording, lease) => {
                 self.drain_recorded(recording.id);
-                self.takes.begin(*recording, home, self.position());
-                self.settle_takes();
+                self.recordings.start(*recording, lease, self.position());
+                self.update_recordings();
             }
             Command::StopRecording(id) => {
                 self.drain_recorded(id);
-                self.takes.end(id, self.position());
-                self.settle_takes();
+                self.recordings.end(id, self.position());
+                self.update_recordings();
             }
-            Command::AwaitKeys(key, on) => {
-                self.attempt(key, |leg| leg.await_keys(on));
+            Command::AwaitDtmf(key, on) => {
+                self.with_leg(key, |leg| leg.await_dtmf(on));
             }
             Command::Tap(key, taps) => {
-                self.attempt(key, |leg| leg.tap(taps));
+                self.with_leg(key, |leg| leg.tap(taps));
             }
-            Command::Press(key, pressed) => {
-                self.attempt(key, |leg| leg.press(pressed));
+            Command::InfoDtmf(key, dtmf) => {
+                self.with_leg(key, |leg| leg.on_info_dtmf(dtmf));
             }
             Command::SendDtmf(key, digits) => {
-                self.attempt(key, |leg| leg.send_dtmf(&digits));
+                self.with_leg(key, |leg| leg.send_dtmf(&digits));
             }
             Command::WebRtc(key, webrtc) => {
-                self.attempt(key, |leg| leg.set_webrtc(webrtc));
+                self.with_leg(key, |leg| leg.set_webrtc(webrtc));
             }
             Command::Close(key) => {
-                if let Some(seat) = self.by_key.get(&key).copied() {
-                    if self.takes.records(seat) {
-                        self.read_up_to(READS_TO_DRAIN, seat, Port::Rtp);
+                if let Some(leg_index) = self.by_key.get(&key).copied() {
+                    if self.recordings.records(leg_index) {
+                        self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
                     }
-                    self.end(seat);
-                    self.vacate(key, seat);
+                    self.end(leg_index);
+                    self.free_entry(key, leg_index);
                 }
             }
         }
     }
 
     fn open(&mut self, leg: Box<Leg>) {
-        let seat = self.free.pop().unwrap_or_else(|| {
-            self.seats.push(None);
-            u32::try_from(self.seats.len() - 1).expect("there are fewer legs than ports")
+        let leg_index = self.free.pop().unwrap_or_else(|| {
+            self.entries.push(None);
+            u32::try_from(self.entries.len() - 1).expect("there are fewer legs than ports")
         });
-        self.by_key.insert(leg.key(), seat);
-        self.ties.seat(leg.id().clone(), seat);
-        if !self.takes.are_over() {
-            self.settle_takes();
+        self.by_key.insert(leg.key(), leg_index);
+        self.routes.add_leg(leg.id().clone(), leg_index);
+        if !self.recordings.none_active() {
+            self.update_recordings();
         }
-        let watched = self.poll.watch(seat, &leg);
-        self.seats[seat as usize] = Some(Seat::Live(leg));
+        let watched = self.poll.watch(leg_index, &leg);
+        self.entries[leg_index as usize] = Some(LegEntry::Live(leg));
         if let Err(error) = watched {
             tracing::error!(%error, "failed to poll a leg's sockets; ending the leg");
-            self.end(seat);
+            self.end(leg_index);
         }
     }
 
-    /// Reads the sockets that have something, `ready` of which are known.
+    /// Reads the ready sockets, starting with the `ready` events of the last poll.
     fn receive(&mut self, mut ready: usize) {
-        // Bounded, because a flood must not hold up what is due.
-        for _ in 0..=self.by_key.len() * 2 / READY_AT_ONCE {
+        // Bounded, so that a flood cannot delay due frames.
+        for _ in 0..=self.by_key.len() * 2 / MAX_READY {
             for index in 0..ready {
-                let Some((seat, port)) = self.poll.socket(index) else { continue };
-                self.read_up_to(READS_AT_ONCE, seat, port);
+                let Some((leg_index, port)) = self.poll.socket(index) else { continue };
+                self.read_up_to(MAX_READS, leg_index, port);
             }
-            if ready < READY_AT_ONCE {
+            if ready < MAX_READY {
                 break;
             }
-            ready = self.poll.look_again();
+            ready = self.poll.poll_more();
         }
     }
 
-    fn read_up_to(&mut self, reads: usize, seat: u32, port: Port) {
+    fn read_up_to(&mut self, reads: usize, leg_index: u32, port: Port) {
         for _ in 0..reads {
-            self.read(seat, port);
-            if !self.inbox.was_full() {
+            self.read(leg_index, port);
+            if !self.recv_buffers.was_full() {
                 break;
             }
         }
     }
 
-    fn read(&mut self, seat: u32, port: Port) {
-        let passed = !self.ties.passed_to(seat).is_empty();
-        self.heard.begin(passed || self.ties.is_mixed(seat) || self.takes.records(seat));
-        let sound = guarded(&mut self.seats, seat, |leg| {
-            leg.receive(port, &mut self.inbox, &mut self.heard, &mut self.meter);
+    fn read(&mut self, leg_index: u32, port: Port) {
+        let is_relayed = !self.routes.relay_listeners(leg_index).is_empty();
+        self.batch.reset(
+            is_relayed || self.routes.is_mixed(leg_index) || self.recordings.records(leg_index),
+        );
+        let ok = catch_leg_panic(&mut self.entries, leg_index, |leg| {
+            leg.receive(port, &mut self.recv_buffers, &mut self.batch, &mut self.meter);
         });
-        if !sound {
-            self.end(seat);
-        } else if !self.heard.is_empty() {
-            self.hand_on(seat);
+        if !ok {
+            self.end(leg_index);
+        } else if !self.batch.is_empty() {
+            self.distribute(leg_index);
         }
     }
 
-    /// What a leg's peer has just said goes to those who hear it.
-    fn hand_on(&mut self, seat: u32) {
-        let is_mixed = self.ties.is_mixed(seat);
-        if is_mixed || self.takes.records(seat) {
-            let now = Now { position: self.position(), arrived: arriving_now() };
-            self.takes.write(seat, &self.heard, now);
-            if is_mixed && !guarded(&mut self.seats, seat, |leg| leg.buffer(&self.heard, now)) {
-                self.end(seat);
+    /// Delivers a leg's received packets to its listeners and recordings.
+    fn distribute(&mut self, leg_index: u32) {
+        let is_mixed = self.routes.is_mixed(leg_index);
+        if is_mixed || self.recordings.records(leg_index) {
+            let now = ClockPair { position: self.position(), arrived: now_in_samples() };
+            self.recordings.write(leg_index, &self.batch, now);
+            if is_mixed
+                && !catch_leg_panic(&mut self.entries, leg_index, |leg| {
+                    leg.buffer_for_mix(&self.batch, now)
+                })
+            {
+                self.end(leg_index);
                 return;
             }
         }
-        let pressing = |seat: &Seat| matches!(seat, Seat::Live(leg) if leg.is_pressing());
-        if !self.seats[seat as usize].as_ref().is_some_and(pressing) {
-            self.pass(seat);
+        let has_info_dtmf =
+            |leg_index: &LegEntry| matches!(leg_index, LegEntry::Live(leg) if leg.has_info_dtmf());
+        if !self.entries[leg_index as usize].as_ref().is_some_and(has_info_dtmf) {
+            self.relay(leg_index);
         }
     }
 
-    /// Passes on what was taken to those who hear it as it comes, and its keys to those who hear it
-    /// mixed.
-    fn pass(&mut self, seat: u32) {
-        for at in 0..self.ties.passed_to(seat).len() {
-            let listener = self.ties.passed_to(seat)[at];
-            if !self.pass_to(listener, false) {
+    /// Relays the batch to the leg's direct listeners, and its DTMF to listeners that hear a mix.
+    fn relay(&mut self, leg_index: u32) {
+        for at in 0..self.routes.relay_listeners(leg_index).len() {
+            let listener = self.routes.relay_listeners(leg_index)[at];
+            if !self.relay_to(listener, false) {
                 break;
             }
         }
-        if self.heard.has_keys() {
-            for listener in self.ties.mixed_to(seat) {
-                self.pass_to(listener, true);
+        if self.batch.has_dtmf() {
+            for listener in self.routes.mix_listeners(leg_index) {
+                self.relay_to(listener, true);
             }
         }
     }
 
-    fn pass_to(&mut self, listener: u32, keys_alone: bool) -> bool {
-        let sound = guarded(&mut self.seats, listener, |leg| {
-            leg.pass_on(&self.heard, keys_alone, &mut self.frame, &mut self.meter);
+    fn relay_to(&mut self, listener: u32, dtmf_only: bool) -> bool {
+        let ok = catch_leg_panic(&mut self.entries, listener, |leg| {
+            leg.forward(&self.batch, dtmf_only, &mut self.frame, &mut self.meter);
         });
-        if !sound {
+        if !ok {
             self.end(listener);
         }
-        sound
+        ok
     }
 
-    /// The present on the shard's clock.
+    /// The current position on the shard's clock.
     fn position(&self) -> i64 {
         self.schedule.position_at(Instant::now())
     }
 
-    /// Mixes what a leg hears of others in the frame that is due; false if it hears nothing so.
-    fn mix(&mut self, seat: u32, slot: u64) -> bool {
-        let sources = self.ties.mixed_for(seat);
-        let Some(Some(Seat::Live(leg))) = self.seats.get(seat as usize) else { return false };
+    /// Mixes a leg's sources for the due frame. Returns false if the leg does not hear a mix.
+    fn mix(&mut self, leg_index: u32, slot: u64) -> bool {
+        let sources = self.routes.mix_sources(leg_index);
+        let Some(Some(LegEntry::Live(leg))) = self.entries.get(leg_index as usize) else {
+            return false;
+        };
         if sources.is_empty() && !leg.has_overlay() {
             return false;
         }
@@ -396,7 +405,7 @@ impl Shard {
         self.mix.resize(leg.frame_samples(), 0);
         let position = self.schedule.position(slot);
         let failed = sources.iter().copied().find(|source| {
-            !guarded(&mut self.seats, *source, |leg| leg.add_to(position, &mut self.mix))
+            !catch_leg_panic(&mut self.entries, *source, |leg| leg.add_to(position, &mut self.mix))
         });
         if let Some(source) = failed {
             self.end(source);
@@ -404,34 +413,34 @@ impl Shard {
         true
     }
 
-    /// Reads the packets that wait for a recording, before it ends or its legs change.
+    /// Reads a recording's waiting packets, before it ends or its legs change.
     fn drain_recorded(&mut self, id: RecordingId) {
-        for leg in self.takes.legs(id) {
-            if let Some(seat) = self.ties.seat_of(&leg) {
-                self.read_up_to(READS_TO_DRAIN, seat, Port::Rtp);
+        for leg in self.recordings.legs(id) {
+            if let Some(leg_index) = self.routes.index_of(&leg) {
+                self.read_up_to(READS_TO_DRAIN, leg_index, Port::Rtp);
             }
         }
     }
 
-    /// After a recording, or a leg of one, has begun or ended.
-    fn settle_takes(&mut self) {
-        self.takes.find_legs(|leg| self.ties.seat_of(leg), self.position());
+    /// Call after a recording or one of its legs has started or ended.
+    fn update_recordings(&mut self) {
+        self.recordings.resolve_legs(|leg| self.routes.index_of(leg), self.position());
     }
 
-    /// An announcement to a leg may have begun or ended.
-    fn settle_overlay(&mut self, seat: Option<u32>) {
-        let Some(seat) = seat else { return };
-        if let Some(Some(Seat::Live(leg))) = self.seats.get(seat as usize) {
-            self.ties.announce(seat, leg.has_overlay());
+    /// Updates the routes after a leg's overlay may have started or ended.
+    fn update_overlay(&mut self, leg_index: Option<u32>) {
+        let Some(leg_index) = leg_index else { return };
+        if let Some(Some(LegEntry::Live(leg))) = self.entries.get(leg_index as usize) {
+            self.routes.set_overlay(leg_index, leg.has_overlay());
         }
     }
 
     /// Serves the slots that are due.
     fn send(&mut self) {
         let now = Instant::now();
-        let left_out = self.schedule.catch_up(now);
-        if left_out > 0 {
-            self.meter.skipped(left_out * SLOT_MS);
+        let skipped_slots = self.schedule.catch_up(now);
+        if skipped_slots > 0 {
+            self.meter.skipped(skipped_slots * SLOT_MS);
         }
         let mut legs = std::mem::take(&mut self.due);
         while self.schedule.due(self.schedule.next) <= now {
@@ -439,110 +448,115 @@ impl Shard {
             self.schedule.next += 1;
             let (at, skipped) = (self.schedule.due(slot), self.schedule.skipped);
             self.wheel.take(slot, &mut legs);
-            for seat in legs.drain(..) {
-                let due = Due { at, skipped, is_relayed: self.ties.is_passed_to(seat) };
-                let (mut period, mut pressed) = (None, None);
-                let is_mixed = self.mix(seat, slot);
+            for leg_index in legs.drain(..) {
+                let due =
+                    DueFrame { at, skipped, is_relayed: self.routes.has_relay_source(leg_index) };
+                let (mut period, mut dtmf) = (None, None);
+                let is_mixed = self.mix(leg_index, slot);
                 let background = is_mixed.then_some(&mut self.mix[..]);
-                let sound = guarded(&mut self.seats, seat, |leg| {
-                    leg.frame(due, background, &mut self.frame, &mut self.meter);
+                let ok = catch_leg_panic(&mut self.entries, leg_index, |leg| {
+                    leg.send_frame(due, background, &mut self.frame, &mut self.meter);
                     period = Some(leg.period());
-                    pressed = leg.pressed(self.schedule.position(slot) as u32);
+                    dtmf = leg.next_info_dtmf(self.schedule.position(slot) as u32);
                 });
-                if let Some(key) = pressed {
-                    self.heard.begin(true);
-                    self.heard.keep(&key.packet(), What::Event, arriving_now());
-                    self.pass(seat);
+                if let Some(key) = dtmf {
+                    self.batch.reset(true);
+                    self.batch.push(&key.packet(), PayloadKind::Event, now_in_samples());
+                    self.relay(leg_index);
                 }
                 if is_mixed {
-                    self.settle_overlay(Some(seat));
+                    self.update_overlay(Some(leg_index));
                 }
                 match period {
-                    Some(period) => self.wheel.insert(seat, slot + period),
-                    None if !sound => self.end(seat),
+                    Some(period) => self.wheel.insert(leg_index, slot + period),
+                    None if !ok => self.end(leg_index),
                     None => {}
                 }
             }
         }
         self.due = legs;
-        self.takes.advance(self.schedule.position_at(now), left_out > 0);
+        self.recordings.advance(self.schedule.position_at(now), skipped_slots > 0);
     }
 
-    /// Ends the legs whose commands were lost, and forgets those whose handle is gone.
+    /// Ends the legs whose commands were lost, and frees those whose handle was dropped.
     fn sweep(&mut self) {
-        for seat in 0..self.seats.len() {
-            if let Some(Seat::Live(leg)) = &self.seats[seat]
+        for leg_index in 0..self.entries.len() {
+            if let Some(LegEntry::Live(leg)) = &self.entries[leg_index]
                 && leg.is_abandoned()
             {
-                self.end(seat as u32);
+                self.end(leg_index as u32);
             }
-            if let Some(Seat::Ended(ended)) = &self.seats[seat]
+            if let Some(LegEntry::Ended(ended)) = &self.entries[leg_index]
                 && ended.sweep()
             {
-                self.vacate(ended.key(), seat as u32);
+                self.free_entry(ended.key(), leg_index as u32);
             }
         }
     }
 
-    fn look_for_silence(&mut self, now: Instant) {
-        if self.silence.is_zero() {
+    fn check_silence(&mut self, now: Instant) {
+        if self.silence_timeout.is_zero() {
             return;
         }
-        for seat in self.seats.iter_mut().flatten() {
-            if let Seat::Live(leg) = seat {
-                leg.look_for_silence(self.silence, now);
+        for leg_index in self.entries.iter_mut().flatten() {
+            if let LegEntry::Live(leg) = leg_index {
+                leg.check_silence(self.silence_timeout, now);
             }
         }
     }
 
-    /// Does something of a leg's, and gives its seat. A leg that panics is ended.
-    fn attempt(&mut self, key: LegKey, work: impl FnOnce(&mut Leg)) -> Option<u32> {
-        let seat = self.by_key.get(&key).copied()?;
-        if guarded(&mut self.seats, seat, work) {
-            Some(seat)
+    /// Runs `work` on a leg and returns its index. A panic ends the leg.
+    fn with_leg(&mut self, key: LegKey, work: impl FnOnce(&mut Leg)) -> Option<u32> {
+        let leg_index = self.by_key.get(&key).copied()?;
+        if catch_leg_panic(&mut self.entries, leg_index, work) {
+            Some(leg_index)
         } else {
-            self.end(seat);
+            self.end(leg_index);
             None
         }
     }
 
     fn ended(&self, key: LegKey) -> Option<&EndedLeg> {
-        match &self.seats[*self.by_key.get(&key)? as usize] {
-            Some(Seat::Ended(ended)) => Some(ended),
+        match &self.entries[*self.by_key.get(&key)? as usize] {
+            Some(LegEntry::Ended(ended)) => Some(ended),
             _ => None,
         }
     }
 
-    /// Ends a leg; its seat stays taken until its handle goes.
-    fn end(&mut self, seat: u32) {
-        match self.seats[seat as usize].take() {
-            Some(Seat::Live(mut leg)) => {
-                self.wheel.remove(seat);
-                self.ties.leave(leg.id(), seat);
-                if !self.takes.are_over() {
-                    self.settle_takes();
+    /// Ends a leg. Its entry remains until its handle is dropped.
+    fn end(&mut self, leg_index: u32) {
+        match self.entries[leg_index as usize].take() {
+            Some(LegEntry::Live(mut leg)) => {
+                self.wheel.remove(leg_index);
+                self.routes.remove_leg(leg.id(), leg_index);
+                if !self.recordings.none_active() {
+                    self.update_recordings();
                 }
                 if catch_unwind(AssertUnwindSafe(|| leg.end())).is_err() {
                     tracing::error!(shard = self.number, "a leg's media panicked while closing");
                 }
-                self.seats[seat as usize] = Some(Seat::Ended(leg.into_ended()));
+                self.entries[leg_index as usize] = Some(LegEntry::Ended(leg.into_ended()));
             }
-            other => self.seats[seat as usize] = other,
+            other => self.entries[leg_index as usize] = other,
         }
     }
 
-    fn vacate(&mut self, key: LegKey, seat: u32) {
+    fn free_entry(&mut self, key: LegKey, leg_index: u32) {
         self.by_key.remove(&key);
-        self.seats[seat as usize] = None;
-        self.free.push(seat);
+        self.entries[leg_index as usize] = None;
+        self.free.push(leg_index);
         self.legs.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
-/// Does something of a live leg's; false if it panicked.
-fn guarded(seats: &mut [Option<Seat>], seat: u32, work: impl FnOnce(&mut Leg)) -> bool {
-    match seats.get_mut(seat as usize) {
-        Some(Some(Seat::Live(leg))) => catch_unwind(AssertUnwindSafe(|| work(leg))).is_ok(),
+/// Runs `work` on a leg if it is live. Returns false if it panicked.
+fn catch_leg_panic(
+    entries: &mut [Option<LegEntry>],
+    leg_index: u32,
+    work: impl FnOnce(&mut Leg),
+) -> bool {
+    match entries.get_mut(leg_index as usize) {
+        Some(Some(LegEntry::Live(leg))) => catch_unwind(AssertUnwindSafe(|| work(leg))).is_ok(),
         _ => true,
     }
 }

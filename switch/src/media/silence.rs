@@ -1,53 +1,54 @@
-//! Whether a peer has fallen silent for longer than it may. Pure.
+//! Detects a peer that has been silent for too long. Pure.
 
 use std::time::{Duration, Instant};
 
-/// What a peer's silence means.
+/// The media expected from a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Expect {
     /// The call is not answered.
     #[default]
     Nothing,
-    /// The peer holds the call and need not send media, so only signalling can tell if it has gone.
+    /// The peer holds the call and need not send media, so only signalling can show that it has
+    /// gone.
     Hold,
     Media,
 }
 
-/// A silence that has just become too long.
+/// A silence that has just exceeded the timeout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Silence {
     /// Reported once, with its length.
     Lost(Duration),
-    /// Reported each time that the limit passes again, with its start.
+    /// Reported each time that the timeout passes again, with its start.
     OnHold(Instant),
 }
 
-/// Watches one peer.
+/// Watches one peer for silence.
 #[derive(Debug, Default)]
 pub(super) struct SilenceWatch {
-    /// Session descriptions after the first.
-    pub(super) descriptions: u64,
-    /// Signs of life and the expectation at the last look.
+    /// The number of SDP exchanges after the first.
+    pub(super) sdp_updates: u64,
+    /// The activity count and expectation at the last check.
     last: (u64, Expect),
     since: Option<Instant>,
     reported_at: Option<Instant>,
 }
 
 impl SilenceWatch {
-    /// Looks. `signs` are the packets that have come so far, to either port: a peer that sends
-    /// nothing while nobody speaks still reports by RTCP.
-    pub(super) fn look(
+    /// Checks for silence. `activity` counts the packets received so far on either port, because a
+    /// peer that suppresses silence still sends RTCP.
+    pub(super) fn check(
         &mut self,
-        signs: u64,
+        activity: u64,
         expect: Expect,
-        longest: Duration,
+        timeout: Duration,
         now: Instant,
     ) -> Option<Silence> {
-        if std::mem::replace(&mut self.last, (signs, expect)) != (signs, expect) {
+        if std::mem::replace(&mut self.last, (activity, expect)) != (activity, expect) {
             (self.since, self.reported_at) = (None, None);
         }
         let since = *self.since.get_or_insert(now);
-        if now < self.reported_at.unwrap_or(since) + longest {
+        if now < self.reported_at.unwrap_or(since) + timeout {
             return None;
         }
         let is_first = self.reported_at.replace(now).is_none();
@@ -66,13 +67,13 @@ mod tests {
     #[test]
     fn a_loss_is_reported_once_and_a_silent_hold_repeatedly() {
         use Expect::{Hold, Media, Nothing};
-        const LONGEST: Duration = Duration::from_secs(3);
+        const TIMEOUT: Duration = Duration::from_secs(3);
         let start = Instant::now();
         let at = |second| start + Duration::from_secs(second);
-        let (lost, held) = (Some(Silence::Lost(LONGEST)), Some(Silence::OnHold(at(25))));
+        let (lost, held) = (Some(Silence::Lost(TIMEOUT)), Some(Silence::OnHold(at(25))));
         let mut watch = SilenceWatch::default();
-        // Second, signs of life so far, what is expected, what is reported.
-        for (second, signs, expect, reported) in [
+        // (second, activity so far, expectation, expected report)
+        for (second, activity, expect, reported) in [
             (0, 0, Nothing, None),
             (8, 0, Nothing, None),
             (9, 0, Media, None),
@@ -93,7 +94,7 @@ mod tests {
             (45, 3, Media, None),
             (46, 3, Media, lost),
         ] {
-            assert_eq!(watch.look(signs, expect, LONGEST, at(second)), reported, "{second}");
+            assert_eq!(watch.check(activity, expect, TIMEOUT, at(second)), reported, "{second}");
         }
     }
 }

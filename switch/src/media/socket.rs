@@ -1,4 +1,4 @@
-//! A leg's two sockets, and reading many datagrams by one system call.
+//! A leg's RTP and RTCP sockets, and batched reads.
 
 use std::io::{self, IoSliceMut};
 use std::net::{IpAddr, SocketAddr, SocketAddrV4, SocketAddrV6, UdpSocket};
@@ -20,20 +20,20 @@ use super::srtp::Srtp;
 use super::wall_clock;
 use super::webrtc::WebRtc;
 
-/// Expedited forwarding (RFC 3246) in the upper six bits of the traffic class: voice.
+/// DSCP expedited forwarding (RFC 3246), for voice, in the upper six bits of the traffic class.
 const TRAFFIC_CLASS: u32 = 46 << 2;
 
-/// Datagrams that one call reads from one socket.
+/// Datagrams read per system call.
 const BATCH: usize = 8;
 
-/// Datagrams that [`LegSockets::drain`] throws away at once: more than the kernel's usual buffer
-/// holds of RTP.
+/// The most datagrams that [`LegSockets::drain`] discards per socket: more RTP than the default
+/// kernel buffer holds.
 const DRAIN_LIMIT: usize = 1_024;
 
-/// Longer than any packet that G.711 or RTCP makes over Ethernet; what is longer is thrown away.
+/// Larger than any G.711 or RTCP packet on Ethernet. Larger datagrams are dropped.
 pub(super) const DATAGRAM_LEN: usize = 1_600;
 
-/// Which of a leg's two sockets.
+/// One of a leg's two sockets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Port {
     Rtp,
@@ -48,7 +48,7 @@ pub(super) struct LegSockets {
     pub(super) webrtc: Option<Box<WebRtc>>,
     /// Set if the SDP gave SRTP keys.
     pub(super) srtp: Option<Box<Srtp>>,
-    /// After the sockets, so that the ports are free when they go back.
+    /// Dropped after the sockets, so that the ports are free when they return to the pool.
     lease: PortLease,
 }
 
@@ -84,38 +84,38 @@ impl LegSockets {
     pub(super) fn receive(
         &mut self,
         port: Port,
-        inbox: &mut Inbox,
+        recv_buffers: &mut RecvBuffers,
         peer: SocketAddr,
-        mut take: impl FnMut(Datagram<'_>),
+        mut on_datagram: impl FnMut(Datagram<'_>),
     ) {
         let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
-        inbox.receive(socket, |datagram| match (&mut self.webrtc, &mut self.srtp) {
+        recv_buffers.receive(socket, |datagram| match (&mut self.webrtc, &mut self.srtp) {
             (Some(webrtc), _) if port == Port::Rtp => webrtc.receive(socket, datagram, |bytes| {
-                take(Datagram { bytes, from: peer, arrived: datagram.arrived });
+                on_datagram(Datagram { bytes, from: peer, arrived: datagram.arrived });
             }),
             (_, Some(srtp)) => {
                 if let Some(plain) = srtp.decrypt(port, datagram.bytes) {
-                    take(Datagram { bytes: &plain, ..datagram });
+                    on_datagram(Datagram { bytes: &plain, ..datagram });
                 }
             }
-            _ => take(datagram),
+            _ => on_datagram(datagram),
         });
     }
 
-    /// Throws away what came to both before an instant (since Unix's epoch): a thread that wakes late
-    /// must not take the first words after it for something older. Bounded, because a flood must not
-    /// hold up the shard; what is left is judged like any other packet.
+    /// Discards datagrams that arrived on either socket before a time (since the Unix epoch). Later
+    /// ones stay, so a thread that wakes late loses no speech. The work is bounded so that a flood
+    /// cannot stall the shard; the rest is handled like any other packet.
     pub(super) fn drain(&self, before: Duration) {
         for socket in [&self.rtp, &self.rtcp] {
             for _ in 0..DRAIN_LIMIT {
-                match waiting_since(socket) {
+                match peek_timestamp(socket) {
                     Err(Errno::EAGAIN) => break,
                     Ok(Some(since)) if since >= before => break,
                     Ok(_) => {
-                        // Whole or cut: it is not wanted.
+                        // Discard it. Truncation does not matter.
                         let _ = socket.recv_from(&mut [0; 1]);
                     }
-                    // What the network said of a datagram of ours; reading it has cleared it.
+                    // An ICMP error for one of our datagrams, which the read has cleared.
                     Err(_) => {}
                 }
             }
@@ -133,30 +133,29 @@ fn bind(address: SocketAddr) -> io::Result<UdpSocket> {
     socket.set_nonblocking(true)?;
     setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
     if address.is_ipv4() {
-        // A wish to the network, not a need: some systems forbid it.
+        // Best effort: some systems forbid it.
         let _ = SockRef::from(&socket).set_tos_v4(TRAFFIC_CLASS);
     }
     Ok(socket)
 }
 
-/// One datagram.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Datagram<'a> {
     pub(super) bytes: &'a [u8],
     pub(super) from: SocketAddr,
-    /// When the kernel got it, in samples; only differences mean anything.
+    /// The kernel's arrival time, in samples. Only differences are meaningful.
     pub(super) arrived: u32,
 }
 
-/// Buffers for reading, made once for a shard.
-pub(super) struct Inbox {
+/// Receive buffers, allocated once per shard.
+pub(super) struct RecvBuffers {
     headers: MultiHeaders<SockaddrStorage>,
     buffers: Box<[[u8; DATAGRAM_LEN]; BATCH]>,
-    /// Datagrams read since [`Inbox::was_full`] was last called.
+    /// Datagrams read since [`RecvBuffers::was_full`] was last called.
     read: usize,
 }
 
-impl Inbox {
+impl RecvBuffers {
     pub(super) fn new() -> Self {
         let headers = MultiHeaders::preallocate(BATCH, Some(cmsg_space!(TimeSpec)));
         Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]), read: 0 }
@@ -167,9 +166,12 @@ impl Inbox {
         std::mem::take(&mut self.read) >= BATCH
     }
 
-    /// Reads up to [`BATCH`] datagrams. An error (an ICMP message, or nothing to read) is the same
-    /// as no datagram: media goes on.
-    pub(super) fn receive(&mut self, socket: &UdpSocket, mut take: impl FnMut(Datagram<'_>)) {
+    /// Reads up to [`BATCH`] datagrams. Errors (an ICMP message, or nothing to read) are ignored.
+    pub(super) fn receive(
+        &mut self,
+        socket: &UdpSocket,
+        mut on_datagram: impl FnMut(Datagram<'_>),
+    ) {
         let mut slices = self.buffers.each_mut().map(|buffer| [IoSliceMut::new(buffer)]);
         let flags = MsgFlags::MSG_DONTWAIT;
         let Ok(messages) =
@@ -185,7 +187,7 @@ impl Inbox {
             if let Some(from) = message.address.as_ref().and_then(socket_addr) {
                 let arrived = arrival(&message);
                 let bytes = message.iovs().next().unwrap_or_default();
-                take(Datagram { bytes, from, arrived });
+                on_datagram(Datagram { bytes, from, arrived });
             }
         }
     }
@@ -199,40 +201,40 @@ fn socket_addr(address: &SockaddrStorage) -> Option<SocketAddr> {
     Some(SocketAddr::new(v6.ip().to_canonical(), v6.port()))
 }
 
-/// When the first datagram that waits came; it goes on waiting.
-fn waiting_since(socket: &UdpSocket) -> nix::Result<Option<Duration>> {
+/// Returns the arrival time of the next datagram without consuming it.
+fn peek_timestamp(socket: &UdpSocket) -> nix::Result<Option<Duration>> {
     let (mut byte, mut control) = ([0], cmsg_space!(TimeSpec));
     let mut slices = [IoSliceMut::new(&mut byte)];
     let flags = MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_PEEK;
     let message = recvmsg(socket.as_raw_fd(), &mut slices, Some(&mut control), flags)?;
-    Ok(stamp(&message))
+    Ok(kernel_timestamp(&message))
 }
 
-/// The kernel's time stamp, so that the shard's own rhythm is not taken for jitter.
+/// Uses the kernel's timestamp, so that the shard's polling is not measured as jitter.
 fn arrival(message: &RecvMsg<'_, '_, SockaddrStorage>) -> u32 {
-    stamp(message).map_or_else(arriving_now, in_samples)
+    kernel_timestamp(message).map_or_else(now_in_samples, to_samples)
 }
 
-/// The same since Unix's epoch.
-fn stamp(message: &RecvMsg<'_, '_, SockaddrStorage>) -> Option<Duration> {
+/// The kernel's timestamp, since the Unix epoch.
+fn kernel_timestamp(message: &RecvMsg<'_, '_, SockaddrStorage>) -> Option<Duration> {
     message.cmsgs().ok()?.find_map(|entry| match entry {
         ControlMessageOwned::ScmTimestampns(stamp) => Some(Duration::from(stamp)),
         _ => None,
     })
 }
 
-/// What [`Datagram::arrived`] of one that came this moment would be.
-pub(super) fn arriving_now() -> u32 {
-    in_samples(wall_clock::since_epoch())
+/// The current time in the unit of [`Datagram::arrived`].
+pub(super) fn now_in_samples() -> u32 {
+    to_samples(wall_clock::since_epoch())
 }
 
-fn in_samples(since_epoch: Duration) -> u32 {
+fn to_samples(since_epoch: Duration) -> u32 {
     let samples = since_epoch.as_micros() * u128::from(SAMPLE_RATE_HZ) / 1_000_000;
     (samples & u128::from(u32::MAX)) as u32
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use std::net::Ipv4Addr;
     use std::sync::Arc;
@@ -243,15 +245,15 @@ mod tests {
     use super::super::ports::PortPool;
     use super::*;
 
-    /// Reads until `count` datagrams have come.
+    /// Reads until `count` datagrams have arrived.
     fn read(
-        inbox: &mut Inbox,
+        recv_buffers: &mut RecvBuffers,
         socket: &UdpSocket,
         count: usize,
     ) -> Vec<(Vec<u8>, SocketAddr, u32)> {
         let mut got = Vec::new();
         while got.len() < count {
-            inbox.receive(socket, |d| got.push((d.bytes.to_vec(), d.from, d.arrived)));
+            recv_buffers.receive(socket, |d| got.push((d.bytes.to_vec(), d.from, d.arrived)));
             std::thread::yield_now();
         }
         got
@@ -259,16 +261,16 @@ mod tests {
 
     #[test]
     fn datagrams_come_whole_in_order_and_stamped() {
-        let here = bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
+        let local = bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
         let peer = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        let to = here.local_addr().unwrap();
-        let mut inbox = Inbox::new();
-        // More than one batch, twice, so that the headers are used again.
+        let to = local.local_addr().unwrap();
+        let mut recv_buffers = RecvBuffers::new();
+        // More than one batch, twice, so that the headers are reused.
         for _ in 0..2 {
             for length in 0..20 {
                 peer.send_to(&vec![7; length], to).unwrap();
             }
-            let got = read(&mut inbox, &here, 20);
+            let got = read(&mut recv_buffers, &local, 20);
             assert!(got.iter().map(|(bytes, ..)| bytes.len()).eq(0..20));
             assert!(got.iter().all(|(_, from, _)| *from == peer.local_addr().unwrap()));
             assert!(got.windows(2).all(|pair| pair[1].2.wrapping_sub(pair[0].2) < 8_000));
@@ -276,32 +278,32 @@ mod tests {
     }
 
     #[test]
-    fn what_came_before_an_instant_is_thrown_away_and_what_came_after_it_is_kept() {
+    fn drain_discards_only_older_datagrams() {
         let pool = Arc::new(Mutex::new(PortPool::new(9_900..=9_999, Duration::ZERO)));
-        let here = std::iter::from_fn(|| PortLease::take(&pool, Instant::now()))
+        let local = std::iter::from_fn(|| PortLease::take(&pool, Instant::now()))
             .find_map(|lease| LegSockets::bind(Ipv4Addr::LOCALHOST.into(), lease).ok())
             .unwrap();
         let peer = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        for socket in [&here.rtp, &here.rtcp] {
+        for socket in [&local.rtp, &local.rtcp] {
             let to = socket.local_addr().unwrap();
-            let say = |what: u8| assert_eq!(peer.send_to(&[what; 40], to).unwrap(), 40);
-            (0..20).for_each(say);
+            let send = |byte: u8| assert_eq!(peer.send_to(&[byte; 40], to).unwrap(), 40);
+            (0..20).for_each(send);
             let between = wall_clock::since_epoch();
-            (20..23).for_each(say);
-            here.drain(between);
-            let got = read(&mut Inbox::new(), socket, 3);
+            (20..23).for_each(send);
+            local.drain(between);
+            let got = read(&mut RecvBuffers::new(), socket, 3);
             assert!(got.iter().map(|(bytes, ..)| bytes[0]).eq(20..23));
         }
     }
 
     #[test]
-    fn what_is_too_long_is_thrown_away() {
-        let here = bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
+    fn oversized_datagrams_are_dropped() {
+        let local = bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
         let peer = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        let to = here.local_addr().unwrap();
+        let to = local.local_addr().unwrap();
         peer.send_to(&[1; DATAGRAM_LEN + 1], to).unwrap();
         peer.send_to(&[2; DATAGRAM_LEN], to).unwrap();
-        let got = read(&mut Inbox::new(), &here, 1);
+        let got = read(&mut RecvBuffers::new(), &local, 1);
         assert_eq!(got[0].0, [2; DATAGRAM_LEN]);
     }
 }

@@ -45,7 +45,7 @@ impl Srtp {
         }
     }
 
-    /// Returns nothing for a packet that is forged, damaged or replayed.
+    /// Returns `None` for a packet that is forged, damaged or replayed.
     pub(super) fn decrypt(&mut self, port: Port, packet: &[u8]) -> Option<BytesMut> {
         let source = *packet.get(if port == Port::Rtp { 8 } else { 4 }..)?.first_chunk()?;
         let is_new = !self.sources.contains(&source);
@@ -109,10 +109,10 @@ mod tests {
             .map(|(port, packet)| side(1, 2).encrypt(port, packet).unwrap().to_vec());
         let target = Target {
             name: "srtp",
-            run_by: "test -p yunling-switch --lib media::srtp",
+            cargo_args: "test -p yunling-switch --lib media::srtp",
             seeds: seeds.to_vec(),
-            words: &[],
-            longest: 1_600,
+            dictionary: &[],
+            max_len: 1_600,
             limits: crate::fuzzing::LIMITS,
         };
         target.run(|input| {

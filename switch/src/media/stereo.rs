@@ -1,27 +1,27 @@
 //! Mixes a recording's tracks into its two channels, once a second. Pure.
 //!
-//! Audio is final only when no packet can be that late any more. So that a crash does not lose it,
-//! each chunk ends with a draft up to the present, which the next chunk overwrites.
+//! Audio is final only once no late packet can change it. To limit the loss in a crash, each chunk
+//! ends with a draft up to the present, which the next chunk overwrites.
 
 use yunling_switch_contract::LegId;
 
-use super::heard::Said;
-use super::timeline::{count, limited};
-use super::track::{HOLD, Track};
+use super::packet_batch::PacketMeta;
+use super::timeline::{clip, to_count};
+use super::track::{SETTLE_DELAY, Track};
 
 const SECOND: i64 = 8_000;
 /// Chunks are whole milliseconds.
 const MILLISECOND: i64 = 8;
 /// Drift is corrected after this many chunks.
 const DRIFT_CHUNKS: u32 = 8;
-/// The most that the clock is advanced each time: 1 %, far more than any real clock drifts.
+/// The largest clock advance per correction: 1 %, far more than any real clock drifts.
 const MAX_CLOCK_STEP: i64 = 640;
 
 /// Interleaved samples, left before right.
 #[derive(Debug)]
 pub(super) struct Chunk {
     pub(super) samples: Vec<i16>,
-    /// How many of them are final.
+    /// The number of samples that are final.
     pub(super) settled: usize,
 }
 
@@ -34,7 +34,7 @@ impl Chunk {
 
 /// One recording's audio. Arguments are positions of the shard's clock.
 #[derive(Debug)]
-pub(super) struct Stereo {
+pub(super) struct StereoMixer {
     sources: Vec<Source>,
     /// Where the next chunk starts, on the recording's clock.
     next: i64,
@@ -48,13 +48,13 @@ pub(super) struct Stereo {
 
 #[derive(Debug)]
 struct Source {
-    /// None once it is no longer recorded; what it has said is kept.
+    /// `None` once the leg is no longer recorded. Its audio so far is retained.
     leg: Option<LegId>,
     channel: usize,
     track: Track,
 }
 
-impl Stereo {
+impl StereoMixer {
     pub(super) fn new(now: i64) -> Self {
         let next = whole_ms(now);
         let due = next + SECOND;
@@ -66,7 +66,8 @@ impl Stereo {
         for source in &mut self.sources {
             source.leg.take_if(|leg| !channels[source.channel].contains(leg));
         }
-        self.sources.retain(|source| source.leg.is_some() || !source.track.is_over(self.next));
+        self.sources
+            .retain(|source| source.leg.is_some() || !source.track.is_empty_from(self.next));
         for (channel, legs) in channels.into_iter().enumerate() {
             for leg in legs.into_iter().map(Some) {
                 if !self.sources.iter().any(|source| source.channel == channel && source.leg == leg)
@@ -83,9 +84,9 @@ impl Stereo {
         sources.filter_map(|(number, source)| Some((number, source.leg.as_ref()?)))
     }
 
-    /// Takes a source's packet that arrived `at`.
-    pub(super) fn write(&mut self, source: usize, said: &Said, payload: &[u8], at: i64) {
-        self.sources[source].track.write(said, payload, at);
+    /// Queues a source's packet that arrived `at`.
+    pub(super) fn write(&mut self, source: usize, meta: &PacketMeta, payload: &[u8], at: i64) {
+        self.sources[source].track.write(meta, payload, at);
     }
 
     pub(super) fn due(&self) -> i64 {
@@ -99,7 +100,7 @@ impl Stereo {
         }
         self.include_late_start();
         let end = self.due + self.clock_lead;
-        let chunk = self.render(self.next.max(end - HOLD), end);
+        let chunk = self.render(self.next.max(end - SETTLE_DELAY), end);
         self.due += SECOND;
         self.chunks += 1;
         if self.chunks.is_multiple_of(DRIFT_CHUNKS) {
@@ -123,7 +124,7 @@ impl Stereo {
     fn include_late_start(&mut self) {
         if !self.has_settled {
             let starts = self.sources.iter().filter_map(|source| source.track.start());
-            let earliest = self.due - SECOND - HOLD;
+            let earliest = self.due - SECOND - SETTLE_DELAY;
             self.next = self.next.min(whole_ms(starts.fold(self.next, i64::min).max(earliest)));
         }
     }
@@ -131,14 +132,14 @@ impl Stereo {
     fn render(&mut self, settled: i64, end: i64) -> Chunk {
         let from = std::mem::replace(&mut self.next, settled);
         self.has_settled |= settled > from;
-        let mut channels = [(); 2].map(|()| vec![0; count(end - from)]);
+        let mut channels = [(); 2].map(|()| vec![0; to_count(end - from)]);
         for source in &mut self.sources {
             source.track.render(from, settled, &mut channels[source.channel]);
         }
         let [left, right] = channels;
-        let pairs = left.iter().zip(&right).map(|(left, right)| [limited(*left), limited(*right)]);
+        let pairs = left.iter().zip(&right).map(|(left, right)| [clip(*left), clip(*right)]);
         let samples = pairs.collect::<Vec<_>>().into_flattened();
-        Chunk { samples, settled: 2 * count(settled - from) }
+        Chunk { samples, settled: 2 * to_count(settled - from) }
     }
 }
 

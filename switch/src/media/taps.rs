@@ -1,4 +1,5 @@
-//! Copies a leg's audio to its taps as continuous 20 ms µ-law frames, and takes their speech.
+//! Copies a leg's audio to its taps as continuous 20 ms µ-law frames, and reads the audio that they
+//! supply.
 //!
 //! There is no jitter buffer, because a voice agent needs low latency more than even spacing.
 
@@ -7,12 +8,12 @@ use std::sync::Arc;
 use yunling_switch_contract::{Codec, TAP_FRAME, Tap, TapTrack};
 
 use super::g711;
-use super::heard::{Heard, Said, What};
+use super::packet_batch::{PacketBatch, PacketMeta, PayloadKind};
 
 /// After this many samples without a packet (100 ms), the peer has paused and silence is supplied.
-const PAUSE: usize = 800;
+const PAUSE_SAMPLES: usize = 800;
 /// A packet at most this many samples behind its successor (1 s) was reordered, and is dropped.
-const REORDERED: i32 = 8_000;
+const MAX_REORDER_SAMPLES: i32 = 8_000;
 
 pub(super) struct Taps {
     taps: Vec<Arc<dyn Tap>>,
@@ -27,12 +28,12 @@ struct Framer {
     filled: usize,
     /// The SSRC and timestamp that continue the last packet.
     expected: Option<(u32, u32)>,
-    /// Samples of time since the last audio.
+    /// The time since the last audio, in samples.
     idle: usize,
 }
 
 impl Taps {
-    /// Keeps partial frames, so that a remaining tap notices no change.
+    /// Replaces the taps. Partial frames are retained, so a remaining tap sees no discontinuity.
     pub(super) fn replace(old: Option<Box<Self>>, taps: Vec<Arc<dyn Tap>>) -> Option<Box<Self>> {
         let (inbound, outbound) = match old {
             Some(old) => (old.inbound, old.outbound),
@@ -41,19 +42,19 @@ impl Taps {
         (!taps.is_empty()).then(|| Box::new(Self { taps, inbound, outbound }))
     }
 
-    /// Takes packets that the peer sent, or that are relayed to it.
-    pub(super) fn packets(&mut self, track: TapTrack, heard: &Heard) {
+    /// Copies packets that the peer sent, or that are relayed to it.
+    pub(super) fn on_packets(&mut self, track: TapTrack, converted: &PacketBatch) {
         let framer = match track {
             TapTrack::Inbound => &mut self.inbound,
             TapTrack::Outbound => &mut self.outbound,
         };
-        for (said, payload) in heard.packets() {
-            framer.packet(said, payload, &self.taps);
+        for (meta, payload) in converted.packets() {
+            framer.packet(meta, payload, &self.taps);
         }
     }
 
-    /// Takes a frame that the leg itself has produced.
-    pub(super) fn sent(&mut self, payload: &[u8], codec: Codec) {
+    /// Copies a frame that the leg itself produced.
+    pub(super) fn on_sent(&mut self, payload: &[u8], codec: Codec) {
         self.outbound.expected = None;
         self.outbound.audio(payload, codec, &self.taps);
     }
@@ -62,18 +63,19 @@ impl Taps {
     pub(super) fn tick(&mut self, samples: usize) {
         for framer in [&mut self.inbound, &mut self.outbound] {
             framer.idle = framer.idle.saturating_add(samples);
-            if framer.idle > PAUSE {
+            if framer.idle > PAUSE_SAMPLES {
                 // The first time, this includes the wait.
-                let owed = if framer.idle - samples <= PAUSE { PAUSE } else { samples };
+                let missing =
+                    if framer.idle - samples <= PAUSE_SAMPLES { PAUSE_SAMPLES } else { samples };
                 framer.expected = None;
-                framer.silence(owed, &self.taps);
+                framer.silence(missing, &self.taps);
             }
         }
     }
 
     /// Fills the start of a frame with a tap's speech, and returns the number of samples.
-    pub(super) fn speak(&self, frame: &mut [u8], codec: Codec) -> usize {
-        let mut lengths = self.taps.iter().map(|tap| tap.speak(frame));
+    pub(super) fn fill_frame(&self, frame: &mut [u8], codec: Codec) -> usize {
+        let mut lengths = self.taps.iter().map(|tap| tap.fill_frame(frame));
         let filled = lengths.find(|filled| *filled > 0).unwrap_or(0).min(frame.len());
         let codes = g711::translation(Codec::Pcmu, codec);
         frame[..filled].iter_mut().for_each(|code| *code = codes[usize::from(*code)]);
@@ -86,18 +88,18 @@ impl Framer {
         Self { track, frame: [0; TAP_FRAME], filled: 0, expected: None, idle: 0 }
     }
 
-    fn packet(&mut self, said: &Said, payload: &[u8], taps: &[Arc<dyn Tap>]) {
-        let What::Audio(codec) = said.what else { return };
-        if let Some((_, expected)) = self.expected.filter(|(ssrc, _)| *ssrc == said.ssrc) {
-            let gap = said.timestamp.wrapping_sub(expected).cast_signed();
+    fn packet(&mut self, meta: &PacketMeta, payload: &[u8], taps: &[Arc<dyn Tap>]) {
+        let PayloadKind::Audio(codec) = meta.kind else { return };
+        if let Some((_, expected)) = self.expected.filter(|(ssrc, _)| *ssrc == meta.ssrc) {
+            let gap = meta.timestamp.wrapping_sub(expected).cast_signed();
             match usize::try_from(gap) {
-                Ok(lost @ ..=PAUSE) => self.silence(lost, taps),
+                Ok(lost @ ..=PAUSE_SAMPLES) => self.silence(lost, taps),
                 // A peer whose timestamps advance slowly is still heard.
-                Err(_) if (-REORDERED..-(payload.len() as i32)).contains(&gap) => return,
+                Err(_) if (-MAX_REORDER_SAMPLES..-(payload.len() as i32)).contains(&gap) => return,
                 _ => {}
             }
         }
-        self.expected = Some((said.ssrc, said.timestamp.wrapping_add(payload.len() as u32)));
+        self.expected = Some((meta.ssrc, meta.timestamp.wrapping_add(payload.len() as u32)));
         self.audio(payload, codec, taps);
     }
 
@@ -116,7 +118,7 @@ impl Framer {
             self.frame[self.filled] = code;
             self.filled = (self.filled + 1) % TAP_FRAME;
             if self.filled == 0 {
-                taps.iter().for_each(|tap| tap.hear(self.track, &self.frame));
+                taps.iter().for_each(|tap| tap.on_frame(self.track, &self.frame));
             }
         }
     }
@@ -132,18 +134,18 @@ mod tests {
 
     const SILENT: u8 = 0xff;
 
-    /// Keeps the inbound samples, and always says the same code.
+    /// Collects the inbound samples, and always supplies the same code.
     #[derive(Debug, Default)]
     struct Probe(Mutex<Vec<u8>>);
 
     impl Tap for Probe {
-        fn hear(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
+        fn on_frame(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
             if track == TapTrack::Inbound {
                 self.0.lock().extend(frame);
             }
         }
 
-        fn speak(&self, frame: &mut [u8]) -> usize {
+        fn fill_frame(&self, frame: &mut [u8]) -> usize {
             frame[..100].fill(0x10);
             100
         }
@@ -162,9 +164,9 @@ mod tests {
     }
 
     fn receive(taps: &mut Taps, timestamp: u32, code: u8, samples: usize) {
-        let mut said = Said::for_test(1, 0, timestamp);
-        said.what = What::Audio(Codec::Pcmu);
-        taps.inbound.packet(&said, &vec![code; samples], &taps.taps);
+        let mut meta = PacketMeta::for_test(1, 0, timestamp);
+        meta.kind = PayloadKind::Audio(Codec::Pcmu);
+        taps.inbound.packet(&meta, &vec![code; samples], &taps.taps);
     }
 
     #[test]
@@ -186,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_is_as_long_as_the_time() {
+    fn a_pause_becomes_silence_of_the_same_length() {
         let (probe, mut taps) = tapped();
         receive(&mut taps, 0, 1, 160);
         (0..50).for_each(|_| taps.tick(160));
@@ -197,9 +199,9 @@ mod tests {
     #[test]
     fn speech_is_converted_to_the_codec_of_the_leg() {
         let mut frame = [0; 160];
-        assert_eq!(tapped().1.speak(&mut frame, Codec::Pcma), 100);
-        let (heard, said) =
+        assert_eq!(tapped().1.fill_frame(&mut frame, Codec::Pcma), 100);
+        let (converted, original) =
             (g711::linear(Codec::Pcma)[usize::from(frame[0])], g711::linear(Codec::Pcmu)[0x10]);
-        assert!((heard - said).abs() < 1_024, "{heard} for {said}");
+        assert!((converted - original).abs() < 1_024, "{converted} for {original}");
     }
 }

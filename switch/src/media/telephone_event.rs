@@ -1,6 +1,6 @@
-//! Keys as telephone-event packets (RFC 4733), each reported once.
+//! Decodes DTMF from telephone-event packets (RFC 4733), reporting each digit once.
 
-/// The keys by event code (RFC 4733 §3.2, table 3).
+/// The DTMF keys by event code (RFC 4733 §3.2, table 3).
 const KEYS: [char; 16] =
     ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9', '*', '#', 'A', 'B', 'C', 'D'];
 
@@ -10,25 +10,25 @@ pub(super) fn code(key: char) -> Option<u8> {
     u8::try_from(at).ok()
 }
 
-/// Samples by which an event may lie in the past and still be a late packet of what was reported;
-/// further back the peer has restarted its clock.
+/// An event up to this far in the past is a late packet of one already reported. Further back, the
+/// peer has restarted its clock.
 const STALE_SAMPLES: i32 = 16_000;
 
-/// Samples between an event's last known end and its next segment that still make one key. A real
-/// second press comes after a pause of at least 40 ms (ITU-T Q.24), that is 320 samples.
+/// The largest gap between an event's last known end and its next segment. A real second press
+/// follows a pause of at least 40 ms (ITU-T Q.24), or 320 samples.
 const SEGMENT_SLACK_SAMPLES: u32 = 160;
 
-/// Samples after an event's end before another press can start: those 40 ms.
+/// The minimum pause between two presses: 40 ms.
 const MIN_PAUSE_SAMPLES: u32 = 320;
 
-/// What was last reported.
+/// Tracks the last reported event.
 #[derive(Debug, Clone, Default)]
 pub(super) struct TelephoneEvents {
-    last: Option<Last>,
+    last: Option<LastEvent>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Last {
+struct LastEvent {
     code: u8,
     /// The timestamp of the first packet of this event, or of this segment of it.
     start: u32,
@@ -38,23 +38,28 @@ struct Last {
 }
 
 impl TelephoneEvents {
-    /// Takes one packet; gives the key if this is the first that is heard of it.
+    /// Handles a packet. Returns the digit if this is the first packet seen of its event.
     ///
-    /// The packets of one event carry the timestamp of its beginning, so the first of them that
-    /// arrives, whichever it is, is certain and all others are repetitions. A key held beyond
-    /// 65,535 samples continues in segments with a new timestamp each (RFC 4733 §2.5.1.3), and some
-    /// senders step the timestamp with every packet: what joins on to an event that has not ended,
-    /// without a marker, is that event still. So is an end packet that a relay has given a new
-    /// timestamp, if it is too early for another press.
-    pub(super) fn packet(&mut self, marker: bool, timestamp: u32, payload: &[u8]) -> Option<char> {
+    /// All packets of an event carry its start timestamp, so whichever arrives first reports the
+    /// digit and the rest are duplicates. A key held beyond 65,535 samples continues in segments
+    /// with new timestamps (RFC 4733 §2.5.1.3), and some senders advance the timestamp with every
+    /// packet. A packet without a marker that adjoins an unfinished event therefore belongs to it.
+    /// So does an end packet that a relay has given a new timestamp, if it is too early for another
+    /// press.
+    pub(super) fn on_packet(
+        &mut self,
+        marker: bool,
+        timestamp: u32,
+        payload: &[u8],
+    ) -> Option<char> {
         let &[code, flags, high, low] = payload.first_chunk::<4>()?;
         let key = *KEYS.get(usize::from(code))?;
         let ended = flags & 0x80 != 0;
         let duration = u16::from_be_bytes([high, low]);
-        let this = Last { code, start: timestamp, timestamp, duration, ended };
+        let current = LastEvent { code, start: timestamp, timestamp, duration, ended };
 
         let Some(last) = &mut self.last else {
-            self.last = Some(this);
+            self.last = Some(current);
             return Some(key);
         };
         let ahead = timestamp.wrapping_sub(last.timestamp);
@@ -67,7 +72,7 @@ impl TelephoneEvents {
         if (-STALE_SAMPLES..0).contains(&signed) {
             return None;
         }
-        let joins_on = code == last.code
+        let continues = code == last.code
             && !marker
             && !last.ended
             && signed > 0
@@ -77,20 +82,21 @@ impl TelephoneEvents {
             && ended
             && ahead < u32::from(last.duration.max(duration)) + pause
             && (last.ended || !marker && duration >= last.duration);
-        let is_same_segment = repeats_end || joins_on && duration > last.duration;
-        *last = if is_same_segment { Last { start: last.start, ..this } } else { this };
-        if joins_on || repeats_end { None } else { Some(key) }
+        let is_same_segment = repeats_end || continues && duration > last.duration;
+        *last = if is_same_segment { LastEvent { start: last.start, ..current } } else { current };
+        if continues || repeats_end { None } else { Some(key) }
     }
 
-    /// The timestamp that a packet of the last event should have had. Others keep theirs.
+    /// Returns the last event's start timestamp for a packet of that event. Other timestamps are
+    /// returned unchanged.
     pub(super) fn start_of(&self, timestamp: u32) -> u32 {
-        let is_within = |last: &Last| {
+        let is_within = |last: &LastEvent| {
             timestamp.wrapping_sub(last.start) <= last.timestamp.wrapping_sub(last.start)
         };
         self.last.filter(is_within).map_or(timestamp, |last| last.start)
     }
 
-    /// Forgets: the peer is another source now.
+    /// Clears the state when the peer's SSRC changes.
     pub(super) fn reset(&mut self) {
         self.last = None;
     }
@@ -105,13 +111,13 @@ mod tests {
     /// Marker, timestamp, code, end, duration.
     type Step = (bool, u32, u8, bool, u16);
 
-    fn heard(steps: &[Step]) -> String {
+    fn detect(steps: &[Step]) -> String {
         let mut events = TelephoneEvents::default();
         steps
             .iter()
             .filter_map(|&(marker, timestamp, code, end, duration)| {
                 let [high, low] = duration.to_be_bytes();
-                events.packet(marker, timestamp, &[code, u8::from(end) << 7 | 10, high, low])
+                events.on_packet(marker, timestamp, &[code, u8::from(end) << 7 | 10, high, low])
             })
             .collect()
     }
@@ -226,39 +232,39 @@ mod tests {
             ),
         ];
         for (name, steps, keys) in cases {
-            assert_eq!(heard(steps), *keys, "{name}");
+            assert_eq!(detect(steps), *keys, "{name}");
         }
     }
 
     #[test]
-    fn a_short_payload_is_nothing() {
-        assert_eq!(TelephoneEvents::default().packet(true, 1, &[1, 0, 0]), None);
+    fn ignores_a_short_payload() {
+        assert_eq!(TelephoneEvents::default().on_packet(true, 1, &[1, 0, 0]), None);
     }
 
     #[test]
-    fn after_a_reset_the_past_does_not_count() {
+    fn reset_clears_the_last_event() {
         let mut events = TelephoneEvents::default();
-        assert_eq!(events.packet(true, 1000, &[1, 0, 0, 160]), Some('1'));
+        assert_eq!(events.on_packet(true, 1000, &[1, 0, 0, 160]), Some('1'));
         events.reset();
-        assert_eq!(events.packet(true, 900, &[1, 0, 0, 160]), Some('1'));
+        assert_eq!(events.on_packet(true, 900, &[1, 0, 0, 160]), Some('1'));
     }
 
     proptest! {
         #[test]
-        fn anything_may_come(
+        fn arbitrary_input_never_panics(
             steps in prop::collection::vec(
                 (any::<bool>(), any::<u32>(), prop::collection::vec(any::<u8>(), 0..8)), 0..40)
         ) {
             let mut events = TelephoneEvents::default();
-            let keys = steps.iter().filter_map(|(m, t, p)| events.packet(*m, *t, p)).count();
+            let keys = steps.iter().filter_map(|(m, t, p)| events.on_packet(*m, *t, p)).count();
             prop_assert!(keys <= steps.len());
         }
 
-        /// However many packets of well-spaced presses are lost, a press with one left is heard once.
+        /// A well-spaced press is reported exactly once if any of its packets arrives.
         #[test]
-        fn losses_change_nothing(kept in prop::collection::vec((0u8..12, 1u8..64), 1..12)) {
+        fn each_press_is_reported_once_despite_loss(kept in prop::collection::vec((0u8..12, 1u8..64), 1..12)) {
             let mut events = TelephoneEvents::default();
-            let mut heard = String::new();
+            let mut detected = String::new();
             let mut pressed = String::new();
             for (press, (code, mask)) in (0u32..).zip(&kept) {
                 pressed.push(KEYS[usize::from(*code)]);
@@ -266,14 +272,14 @@ mod tests {
                     let end = if packet >= 3 { 0x80 } else { 0 };
                     let duration = u16::from(packet.min(3) + 1) * 160;
                     let [high, low] = duration.to_be_bytes();
-                    heard.extend(events.packet(
+                    detected.extend(events.on_packet(
                         packet == 0,
                         press * 1200,
                         &[*code, end, high, low],
                     ));
                 }
             }
-            prop_assert_eq!(heard, pressed);
+            prop_assert_eq!(detected, pressed);
         }
     }
 }

@@ -7,9 +7,9 @@ use super::packet_queue::Block;
 const PAUSE_LEVEL: u32 = 64;
 /// The level doubles after each 2 s without a pause, so noise and music cannot postpone a
 /// correction for ever.
-const PATIENCE: i64 = 16_000;
+const LEVEL_DOUBLING_SAMPLES: i64 = 16_000;
 
-/// A stretch of audio that grows at its end.
+/// A span of audio that grows at its end.
 #[derive(Debug, Default)]
 pub(super) struct Timeline {
     start: i64,
@@ -36,18 +36,18 @@ impl Timeline {
 
     /// Appends silence up to a position, and returns it.
     pub(super) fn pad(&mut self, until: i64) -> &mut [i16] {
-        self.extend(std::iter::repeat_n(0, count(until - self.end())))
+        self.extend(std::iter::repeat_n(0, to_count(until - self.end())))
     }
 
     pub(super) fn truncate(&mut self, end: i64) {
-        self.samples.truncate(count(end - self.start));
+        self.samples.truncate(to_count(end - self.start));
     }
 
     /// Drops the audio before a position, except what concealment needs.
-    pub(super) fn forget_before(&mut self, position: i64) {
-        let forgotten = count(position.min(self.end()) - self.start).saturating_sub(HISTORY);
-        self.samples.drain(..forgotten);
-        self.start += forgotten as i64;
+    pub(super) fn discard_before(&mut self, position: i64) {
+        let discarded = to_count(position.min(self.end()) - self.start).saturating_sub(HISTORY);
+        self.samples.drain(..discarded);
+        self.start += discarded as i64;
     }
 
     pub(super) fn concealment(&self) -> Concealment {
@@ -57,15 +57,15 @@ impl Timeline {
     /// Whether the end of the audio and the next block are both quiet. `waited` is how long the
     /// caller has been looking for a pause.
     pub(super) fn is_pause(&self, next: &Block, waited: i64) -> bool {
-        let level = PAUSE_LEVEL << (waited / PATIENCE).clamp(0, 10);
+        let level = PAUSE_LEVEL << (waited / LEVEL_DOUBLING_SAMPLES).clamp(0, 10);
         let recent = &self.samples[self.samples.len().saturating_sub(HISTORY)..];
         is_below(next.samples(), level) && is_below(recent.iter().copied(), level)
     }
 
-    /// Adds the audio from a position on to a mix.
+    /// Adds the audio from `position` onwards to a mix.
     pub(super) fn add_to(&self, position: i64, mix: &mut [i32]) {
-        let mix = mix.get_mut(count(self.start - position)..).unwrap_or_default();
-        let samples = self.samples.get(count(position - self.start)..).unwrap_or_default();
+        let mix = mix.get_mut(to_count(self.start - position)..).unwrap_or_default();
+        let samples = self.samples.get(to_count(position - self.start)..).unwrap_or_default();
         mix.iter_mut().zip(samples).for_each(|(sum, sample)| *sum += i32::from(*sample));
     }
 }
@@ -76,12 +76,12 @@ fn is_below(samples: impl ExactSizeIterator<Item = i16>, level: u32) -> bool {
 }
 
 /// A distance as a number of samples; zero if it is negative.
-pub(super) fn count(distance: i64) -> usize {
+pub(super) fn to_count(distance: i64) -> usize {
     usize::try_from(distance).unwrap_or(0)
 }
 
 /// Clips a mixed sample.
-pub(super) fn limited(sum: i32) -> i16 {
+pub(super) fn clip(sum: i32) -> i16 {
     sum.clamp(i16::MIN.into(), i16::MAX.into()) as i16
 }
 
@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn loud_mixes_are_clipped() {
-        assert_eq!([40_000, -40_000, 7].map(limited), [i16::MAX, i16::MIN, 7]);
+        assert_eq!([40_000, -40_000, 7].map(clip), [i16::MAX, i16::MIN, 7]);
     }
 
     #[test]

@@ -1,12 +1,12 @@
 //! One leg's audio in a recording. Pure; positions are samples of the recording's clock.
 //!
-//! Packets wait in a queue until their place is final, and are then laid out unaltered by their
+//! Packets wait in a queue until their position is final, and are then laid out unaltered by their
 //! timestamps. Arrival times only anchor a stream at its start and after a jump. Clock drift is
 //! corrected without dropping anything: a track that falls behind gets silence in a pause, and one
 //! that runs ahead advances the recording's clock.
 
 use super::concealment::{FADE, HISTORY};
-use super::heard::Said;
+use super::packet_batch::PacketMeta;
 use super::packet_queue::{Gap, PacketQueue, Stamp};
 use super::timeline::Timeline;
 
@@ -14,16 +14,16 @@ use super::timeline::Timeline;
 const MAX_LATE: i64 = 8_400;
 /// A position is final after 1.3 s. Beyond [`MAX_LATE`], this covers an interpolated gap and
 /// uncorrected drift.
-pub(super) const HOLD: i64 = 10_400;
-/// Blocks that are queued at most: 20 s of 20 ms packets, which is more than a socket buffers.
+pub(super) const SETTLE_DELAY: i64 = 10_400;
+/// The queue's capacity in blocks: 20 s of 20 ms packets, which is more than a socket buffers.
 const CAPACITY: usize = 1_024;
 /// A timestamp that puts a packet this far (60 ms) after its arrival has jumped.
 const MAX_EARLY: i64 = 480;
 /// Longer gaps fade out and are not interpolated.
-const INTERPOLATED: i64 = 2 * FADE as i64;
+const MAX_INTERPOLATED: i64 = 2 * FADE as i64;
 /// Drift below 40 ms is left alone.
 const MAX_DRIFT: i64 = 320;
-/// Fewer measurements cannot tell drift from network delay.
+/// Fewer measurements cannot distinguish drift from network delay.
 const MIN_MEASUREMENTS: u32 = 3;
 
 #[derive(Debug)]
@@ -37,22 +37,22 @@ pub(super) struct Track {
     clock_lead: i64,
 }
 
-/// How far the layout has come.
+/// The progress of the layout.
 #[derive(Debug, Clone, Copy, Default)]
 struct Cursor {
     /// The last block, and where it ended.
     last: Option<(Stamp, i64)>,
-    /// Silence to insert in the next pause, and since when.
-    owed: Option<(i64, i64)>,
-    /// Whether the stream was anchored anew.
+    /// The silence to insert in the next pause, and the position since which it has been pending.
+    pending_silence: Option<(i64, i64)>,
+    /// Whether the stream was re-anchored.
     has_moved: bool,
 }
 
 /// How far arrivals were behind the layout since the last drift correction.
 #[derive(Debug, Clone, Copy)]
 struct Lag {
-    least: i64,
-    greatest: i64,
+    min: i64,
+    max: i64,
     measurements: u32,
 }
 
@@ -62,18 +62,18 @@ impl Track {
         Self { queue, audio, cursor: Cursor::default(), lag: None, clock_lead }
     }
 
-    /// Takes a packet that arrived `at` on the shard's clock.
-    pub(super) fn write(&mut self, said: &Said, payload: &[u8], at: i64) {
-        self.queue.push(said, payload, at);
+    /// Queues a packet that arrived `at` on the shard's clock.
+    pub(super) fn write(&mut self, meta: &PacketMeta, payload: &[u8], at: i64) {
+        self.queue.push(meta, payload, at);
     }
 
-    /// Where the first queued block belongs by its arrival.
+    /// The first queued block's position, judging by its arrival.
     pub(super) fn start(&self) -> Option<i64> {
         self.anchor(0)
     }
 
-    /// Whether there is no audio from a position on.
-    pub(super) fn is_over(&self, position: i64) -> bool {
+    /// Whether there is no audio from `position` onwards.
+    pub(super) fn is_empty_from(&self, position: i64) -> bool {
         self.queue.blocks().is_empty() && self.audio.end() <= position
     }
 
@@ -88,7 +88,7 @@ impl Track {
         self.audio.add_to(from, mix);
         self.cursor = cursor;
         self.audio.truncate(end);
-        self.audio.forget_before(settled);
+        self.audio.discard_before(settled);
     }
 
     /// Lays out everything that is queued, and returns where it ends.
@@ -99,16 +99,16 @@ impl Track {
 
     /// How far the track has run ahead of the recording's clock, if that needs correcting.
     pub(super) fn lead(&self) -> i64 {
-        let lead = self.measured_lag().map_or(0, |lag| -lag.greatest);
+        let lead = self.measured_lag().map_or(0, |lag| -lag.max);
         if lead > MAX_DRIFT { lead } else { 0 }
     }
 
     /// Corrects a lag, after the recording's clock was advanced by `step`.
     pub(super) fn correct_drift(&mut self, step: i64) {
         self.clock_lead += step;
-        let lag = self.measured_lag().map_or(0, |lag| lag.least + step);
-        let since = self.cursor.owed.map_or(self.audio.end(), |(_, since)| since);
-        self.cursor.owed = (lag > MAX_DRIFT).then_some((lag, since));
+        let lag = self.measured_lag().map_or(0, |lag| lag.min + step);
+        let since = self.cursor.pending_silence.map_or(self.audio.end(), |(_, since)| since);
+        self.cursor.pending_silence = (lag > MAX_DRIFT).then_some((lag, since));
         self.lag = None;
     }
 
@@ -130,8 +130,8 @@ impl Track {
             Gap::Pause(_) | Gap::Unknown => return,
         };
         let now = self.anchor(0).unwrap_or(position) - position;
-        let lag = self.lag.get_or_insert(Lag { least: now, greatest: now, measurements: 0 });
-        (lag.least, lag.greatest) = (lag.least.min(now), lag.greatest.max(now));
+        let lag = self.lag.get_or_insert(Lag { min: now, max: now, measurements: 0 });
+        (lag.min, lag.max) = (lag.min.min(now), lag.max.max(now));
         lag.measurements += 1;
     }
 
@@ -153,11 +153,11 @@ impl Track {
     fn lay_out(&mut self, until: i64) -> usize {
         for (index, block) in self.queue.blocks().iter().enumerate() {
             if let (Some((silence, since)), Some((_, end))) =
-                (self.cursor.owed, &mut self.cursor.last)
+                (self.cursor.pending_silence, &mut self.cursor.last)
                 && self.audio.is_pause(block, *end - since)
             {
                 *end += silence;
-                (self.cursor.owed, self.cursor.has_moved) = (None, true);
+                (self.cursor.pending_silence, self.cursor.has_moved) = (None, true);
             }
             let free = self.audio.end();
             let (gap, end) = match self.cursor.last {
@@ -182,7 +182,7 @@ impl Track {
             };
             if matches!(gap, Gap::Loss(_)) && end == free && end < until {
                 let mut concealment = self.audio.concealment();
-                if position - end <= INTERPOLATED {
+                if position - end <= MAX_INTERPOLATED {
                     let mut buffer = [0; HISTORY];
                     let future = self.queue.peek(index, &mut buffer);
                     concealment.interpolate(self.audio.pad(position), future);
@@ -198,7 +198,7 @@ impl Track {
             self.audio.extend(block.samples());
             self.cursor.last = Some((block.stamp, self.audio.end()));
             if is_anchored {
-                (self.cursor.owed, self.cursor.has_moved) = (None, true);
+                (self.cursor.pending_silence, self.cursor.has_moved) = (None, true);
             }
         }
         self.queue.blocks().len()

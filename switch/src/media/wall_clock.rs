@@ -1,12 +1,12 @@
-//! The system's wall clock, for what other machines and the kernel say in its terms.
+//! The system's wall clock, for RTCP and kernel timestamps.
 
 use std::time::{Duration, SystemTime};
 
-/// The time since Unix's epoch: for NTP time stamps in reports, and in place of the kernel's time
-/// stamp on a datagram. Nothing is due by it.
+/// The time since the Unix epoch. Used for NTP timestamps in reports and in place of a datagram's
+/// kernel timestamp, but never for scheduling.
 #[expect(
     clippy::disallowed_methods,
-    reason = "RTCP carries wall-clock time, and the Clock port is the platform's"
+    reason = "RTCP needs wall-clock time, and the switch has no Clock port"
 )]
 pub(super) fn since_epoch() -> Duration {
     SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default()

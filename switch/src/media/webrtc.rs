@@ -18,7 +18,7 @@ use crate::random;
 use crate::sdp::{LocalWebRtc, RemoteWebRtc, TELEPHONE_EVENT, WebRtcKeys};
 
 const MID: &str = "0";
-/// SSRCs that a browser may use in one dialog.
+/// The maximum number of SSRCs that a browser may use in one dialog.
 const MAX_SOURCES: usize = 8;
 
 /// The DTLS certificate of all legs.
@@ -33,7 +33,7 @@ impl Certificate {
         Some(Self { dtls: provider.dtls_provider.generate_certificate()?, provider })
     }
 
-    /// New credentials for one dialog.
+    /// Generates the credentials for one dialog.
     pub(crate) fn offer(&self, candidate: SocketAddr) -> LocalWebRtc {
         let keys = WebRtcKeys {
             ufrag: hex::encode(random::bytes::<6>()),
@@ -134,7 +134,7 @@ impl WebRtc {
         let Some(packet) = rtp::parse(datagram).filter(|_| self.rtc.is_connected()) else {
             return false;
         };
-        let Some(index) = self.index.of(packet.sequence) else { return false };
+        let Some(index) = self.index.assign(packet.sequence) else { return false };
         let now = Instant::now();
         if let Some(stream) = self.rtc.direct_api().stream_tx(&self.local.ssrc.into()) {
             let write = RtpWrite::new(
@@ -150,12 +150,12 @@ impl WebRtc {
         true
     }
 
-    /// Takes a datagram, and passes on the decrypted packet if it was authentic RTP.
+    /// Handles a datagram, and passes the decrypted packet to `on_packet` if it is authentic RTP.
     pub(super) fn receive(
         &mut self,
         socket: &UdpSocket,
         datagram: Datagram<'_>,
-        take: impl FnMut(&[u8]),
+        on_packet: impl FnMut(&[u8]),
     ) {
         let Ok(received) =
             Receive::new(Protocol::Udp, datagram.from, self.local.candidate, datagram.bytes)
@@ -179,7 +179,7 @@ impl WebRtc {
                 .expect_stream_rx(packet.ssrc.into(), None, MID.into(), None)
                 .suppress_nack(true);
         }
-        self.drive(input, socket, take);
+        self.drive(input, socket, on_packet);
     }
 
     /// Runs the ICE, DTLS and RTCP timers. Called once for each frame, also on hold.
@@ -189,7 +189,7 @@ impl WebRtc {
         }
     }
 
-    fn drive(&mut self, input: Input<'_>, socket: &UdpSocket, mut take: impl FnMut(&[u8])) {
+    fn drive(&mut self, input: Input<'_>, socket: &UdpSocket, mut on_packet: impl FnMut(&[u8])) {
         if let Err(error) = self.rtc.handle_input(input) {
             tracing::debug!(%error, "ignored invalid WebRTC input");
         }
@@ -199,7 +199,7 @@ impl WebRtc {
                 Ok(Output::Transmit(packet)) => {
                     let _best_effort = socket.send_to(&packet.contents, packet.destination);
                 }
-                Ok(Output::Event(Event::RtpPacket(packet))) => take(self.serialise(&packet)),
+                Ok(Output::Event(Event::RtpPacket(packet))) => on_packet(self.serialise(&packet)),
                 Ok(Output::Event(_)) => {}
                 Err(error) => {
                     // The leg stays up: the platform reconnects it or gets `MediaLost`.
@@ -238,10 +238,10 @@ struct PacketIndex {
 }
 
 impl PacketIndex {
-    /// Leaves room for reordering, and is far from the first rollover.
+    /// The first index. It allows for reordering, and is far from the first rollover.
     const FIRST: u64 = 1_000;
 
-    fn of(&mut self, sequence: u16) -> Option<u64> {
+    fn assign(&mut self, sequence: u16) -> Option<u64> {
         let (last, index) = *self.highest.get_or_insert((sequence, Self::FIRST));
         let behind = last.wrapping_sub(sequence);
         if u64::from(behind) < Self::FIRST {
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn an_index_is_never_used_twice() {
         let mut index = PacketIndex::default();
-        let found = [65_535, 1, 0, 0, 1, 65_000, 40_000].map(|sequence| index.of(sequence));
+        let found = [65_535, 1, 0, 0, 1, 65_000, 40_000].map(|sequence| index.assign(sequence));
         assert_eq!(found, [Some(1_000), Some(1_002), Some(1_001), None, None, None, Some(2_002)]);
     }
 }

@@ -17,16 +17,16 @@ use crate::sip::call::Status;
 use crate::sip::digest::Authorization;
 use crate::sip::stack::{FloodSource, Message, Target};
 
-const NONCE_LIFE: Duration = Duration::from_secs(300);
+const NONCE_LIFETIME: Duration = Duration::from_secs(300);
 /// How long an identical request counts as a retransmission.
-const RETRANSMISSION: Duration = Duration::from_secs(32);
-/// Used nonces that are kept for one phone. Older ones are stale.
+const RETRANSMISSION_WINDOW: Duration = Duration::from_secs(32);
+/// The maximum number of used nonces stored per phone. Older ones are stale.
 const MAX_NONCES: usize = 32;
-/// Wrong passwords that one address may send at once for one phone.
+/// The number of wrong passwords that one address may send in a burst for one phone.
 const FAILURE_BURST: u32 = 10;
-/// After the burst, it has one attempt in this interval.
+/// After the burst, the address gets one attempt per interval.
 const FAILURE_INTERVAL: Duration = Duration::from_secs(10);
-/// Throttled pairs of address and phone.
+/// The maximum number of throttled (address, phone) pairs.
 const MAX_THROTTLED: usize = 65_536;
 
 pub(crate) struct Authenticator {
@@ -37,7 +37,7 @@ pub(crate) struct Authenticator {
     /// The last nonce's stamp: microseconds since the start, made unique.
     stamp: u64,
     used: HashMap<PhoneId, BTreeMap<u64, LastUse>>,
-    /// When the failures of an address and phone are forgotten.
+    /// When the failures of each (address, phone) pair expire.
     failures: HashMap<u64, Instant>,
 }
 
@@ -60,7 +60,7 @@ impl Authenticator {
         }
     }
 
-    /// Returns the ID of the credential that the request proves.
+    /// Returns the ID of the credential that authenticates the request.
     ///
     /// Fails with 401, or with the same 403 for an unknown phone, a wrong password and throttling.
     pub(crate) fn check(
@@ -72,57 +72,59 @@ impl Authenticator {
         now: Instant,
     ) -> Result<String, Status> {
         let (phone, ip) = (&identity.phone, source.address.ip());
-        let mut answers = request.headers("Authorization").filter_map(Authorization::parse);
-        let Some(answer) =
-            answers.find(|answer| answer.is_for(&identity.realm, self.uses_sha256(source)))
+        let mut authorizations = request.headers("Authorization").filter_map(Authorization::parse);
+        let Some(authorization) = authorizations
+            .find(|authorization| authorization.is_for(&identity.realm, self.uses_sha256(source)))
         else {
             return Err(self.challenge(identity, source, false, now));
         };
-        let Some(stamp) = self.valid_stamp(answer.nonce(), phone, ip, now) else {
+        let Some(stamp) = self.valid_stamp(authorization.nonce(), phone, ip, now) else {
             return Err(self.challenge(identity, source, true, now));
         };
         let key = self.hasher.hash_one((phone, FloodSource::from(ip), source.is_websocket()));
-        let forgotten_at =
-            self.failures.get(&key).map_or(now, |at| now.max(*at)) + FAILURE_INTERVAL;
-        if forgotten_at > now + FAILURE_INTERVAL * FAILURE_BURST {
+        let expires_at = self.failures.get(&key).map_or(now, |at| now.max(*at)) + FAILURE_INTERVAL;
+        if expires_at > now + FAILURE_INTERVAL * FAILURE_BURST {
             return Err(Status::new(403));
         }
-        let proves = |password: &str| answer.proves(request.cseq_method().as_str(), password);
+        let proves =
+            |password: &str| authorization.verify(request.cseq_method().as_str(), password);
         if credentials.is_empty() {
-            // An unknown phone takes about as long as a known one.
+            // Makes an unknown phone take about as long as a known one.
             std::hint::black_box(proves(""));
         }
         let proven = credentials.iter().find(|credential| proves(&credential.password));
-        let Some(proven) = proven.filter(|_| identity.is_named(&answer.username)) else {
+        let Some(proven) = proven.filter(|_| identity.matches_username(&authorization.username))
+        else {
             if self.failures.len() < MAX_THROTTLED || self.failures.contains_key(&key) {
-                self.failures.insert(key, forgotten_at);
+                self.failures.insert(key, expires_at);
             }
             return Err(Status::new(403));
         };
-        let request_hash = self.hasher.hash_one((source.address, request.written(|_| None)));
+        let request_hash = self.hasher.hash_one((source.address, request.to_text(|_| None)));
         if self.is_replay(
             phone,
             stamp,
-            LastUse { count: answer.nonce_count, request_hash, at: now },
+            LastUse { count: authorization.nonce_count, request_hash, at: now },
         ) {
             return Err(self.challenge(identity, source, true, now));
         }
         Ok(proven.id.clone())
     }
 
-    /// Forgets expired nonces and failures.
+    /// Removes expired nonces and failures.
     pub(crate) fn sweep(&mut self, now: Instant) {
         self.failures.retain(|_, at| *at > now);
-        self.used.retain(|_, used| used.values().any(|last| now <= last.at + NONCE_LIFE * 2));
+        self.used.retain(|_, used| used.values().any(|last| now <= last.at + NONCE_LIFETIME * 2));
     }
 
-    /// Records the use of a nonce.
-    fn is_replay(&mut self, phone: &PhoneId, stamp: u64, this: LastUse) -> bool {
+    /// Records the use of a nonce and returns whether it is a replay.
+    fn is_replay(&mut self, phone: &PhoneId, stamp: u64, current: LastUse) -> bool {
         let used = self.used.entry(phone.clone()).or_default();
-        if let Some(last) = used.get(&stamp).filter(|last| this.count <= last.count) {
-            return this.request_hash != last.request_hash || this.at >= last.at + RETRANSMISSION;
+        if let Some(last) = used.get(&stamp).filter(|last| current.count <= last.count) {
+            return current.request_hash != last.request_hash
+                || current.at >= last.at + RETRANSMISSION_WINDOW;
         }
-        used.insert(stamp, this);
+        used.insert(stamp, current);
         used.len() > MAX_NONCES && used.pop_first().is_some_and(|(oldest, _)| oldest == stamp)
     }
 
@@ -144,7 +146,7 @@ impl Authenticator {
         let algorithm = if self.uses_sha256(source) { "SHA-256" } else { "MD5" };
         let (realm, stale) = (&identity.realm, if is_stale { ", stale=true" } else { "" });
         let scope = format!("realm=\"{realm}\", nonce=\"{nonce}\"");
-        Status::new(401).with(
+        Status::new(401).with_header(
             "WWW-Authenticate",
             format!("Digest {scope}, algorithm={algorithm}, qop=\"auth\"{stale}"),
         )
@@ -159,6 +161,6 @@ impl Authenticator {
     fn valid_stamp(&self, nonce: &str, phone: &PhoneId, ip: IpAddr, now: Instant) -> Option<u64> {
         let stamp = u64::from_str_radix(nonce.get(..16)?, 16).ok()?;
         verify_slices_are_equal(nonce.as_bytes(), self.nonce(stamp, phone, ip).as_bytes()).ok()?;
-        (now < self.started + Duration::from_micros(stamp) + NONCE_LIFE).then_some(stamp)
+        (now < self.started + Duration::from_micros(stamp) + NONCE_LIFETIME).then_some(stamp)
     }
 }

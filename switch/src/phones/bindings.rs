@@ -12,7 +12,8 @@ use crate::sip::stack::{Message, Target};
 
 const MIN_EXPIRES_S: u32 = 60;
 const MAX_EXPIRES_S: u32 = 3_600;
-/// SIP phones of one agent, and separately its pages. A further one replaces the oldest.
+/// The limit per agent, counted separately for SIP phones and browser pages. One more replaces the
+/// oldest.
 const MAX_CONTACTS: usize = 16;
 const MAX_URI_BYTES: usize = 512;
 
@@ -20,7 +21,7 @@ const MAX_URI_BYTES: usize = 512;
 #[derive(Debug, Clone)]
 pub(crate) struct Contact {
     pub uri: String,
-    /// Where requests go, whatever the URI says.
+    /// The destination of requests, regardless of the URI.
     pub flow: Target,
     pub page: Option<String>,
     pub user_agent: String,
@@ -28,7 +29,7 @@ pub(crate) struct Contact {
     /// Call-ID and CSeq of its last REGISTER.
     registration: (String, u32),
     expires_at: Instant,
-    /// When it first registered from this address.
+    /// When the contact first registered from this address.
     pub flow_since: Instant,
     reachability: Reachability,
 }
@@ -39,7 +40,8 @@ impl Contact {
     }
 }
 
-/// Oldest first. A refresh keeps a contact's place, so calls do not alternate between two phones.
+/// A phone's contacts, oldest first. A refresh preserves the order, so calls do not alternate
+/// between two phones.
 #[derive(Debug)]
 pub(crate) struct Bindings {
     contacts: Vec<Contact>,
@@ -68,9 +70,9 @@ impl Bindings {
             contact.registration.0 == request.call_id() && contact.registration.1 > request.cseq()
         };
         if self.contacts.iter().any(is_newer) {
-            return Err(Status::new(500).because("CSeq is out of order"));
+            return Err(Status::new(500).with_warning("CSeq is out of order"));
         }
-        for (uri, expires_s) in requested(request)? {
+        for (uri, expires_s) in requested_contacts(request)? {
             if expires_s == 0 {
                 self.contacts
                     .retain(|old| old.page.as_deref() != page || (uri != "*" && old.uri != uri));
@@ -97,7 +99,10 @@ impl Bindings {
         let listed =
             self.report(now).into_iter().rev().filter(|binding| binding.page.as_deref() == page);
         Ok(listed.fold(Status::new(200), |ok, binding| {
-            ok.with("Contact", format_args!("<{}>;expires={}", binding.contact, binding.expires_s))
+            ok.with_header(
+                "Contact",
+                format_args!("<{}>;expires={}", binding.contact, binding.expires_s),
+            )
         }))
     }
 
@@ -201,9 +206,9 @@ impl Bindings {
     }
 }
 
-/// The Contact URIs of a REGISTER, each with the seconds that it is granted.
-fn requested(request: &Message) -> Result<Vec<(&str, u32)>, Status> {
-    let invalid = |cause| Status::new(400).because(cause);
+/// Returns the Contact URIs of a REGISTER, each with its granted expiry in seconds.
+fn requested_contacts(request: &Message) -> Result<Vec<(&str, u32)>, Status> {
+    let invalid = |cause| Status::new(400).with_warning(cause);
     let entries: Vec<&str> = request.headers("Contact").flat_map(fields::list).collect();
     if entries.len() > MAX_CONTACTS {
         return Err(invalid("Contact has too many entries"));
@@ -224,7 +229,7 @@ fn requested(request: &Message) -> Result<Vec<(&str, u32)>, Status> {
             return Err(invalid("Contact must be a SIP URI of at most 512 bytes"));
         }
         if (1..MIN_EXPIRES_S).contains(&expires_s) {
-            return Err(Status::new(423).with("Min-Expires", MIN_EXPIRES_S));
+            return Err(Status::new(423).with_header("Min-Expires", MIN_EXPIRES_S));
         }
         contacts.push((uri, expires_s.min(MAX_EXPIRES_S)));
     }

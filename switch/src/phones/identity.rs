@@ -10,7 +10,8 @@ use crate::sip::fields::uri::{clean_host, user_of};
 pub(crate) struct Identity {
     pub phone: PhoneId,
     pub realm: String,
-    /// The account is the domain, so this could also be a caller's number at a carrier's host.
+    /// The account is in the domain part, so the URI could also be a caller's number at a carrier's
+    /// host.
     pub is_ambiguous: bool,
 }
 
@@ -30,8 +31,8 @@ impl Identity {
         })
     }
 
-    /// Whether a digest user name is this phone's.
-    pub(super) fn is_named(&self, username: &str) -> bool {
+    /// Whether a digest username belongs to this phone.
+    pub(super) fn matches_username(&self, username: &str) -> bool {
         let PhoneId { account, user } = &self.phone;
         username.split_once(['.', '@']).unwrap_or((username, account)) == (user, account)
     }

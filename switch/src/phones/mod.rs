@@ -24,9 +24,10 @@ use crate::sip::call::Status;
 use crate::sip::compose::Composer;
 use crate::sip::fields::options;
 use crate::sip::stack::{Message, Method, Stack, Target};
-use crate::supervision::Vitals;
+use crate::supervision::TaskSupervisor;
 
-/// A keep-alive's Call-ID is this, a random ID, and the phone: `keep-alive-<id>.<user>.<account>`.
+/// The prefix of a keep-alive's Call-ID, which is `keep-alive-<id>.<user>.<account>` with a random
+/// ID.
 pub(crate) const KEEP_ALIVE: &str = "keep-alive-";
 
 pub(crate) struct Registrar {
@@ -45,14 +46,14 @@ impl Registrar {
         sink: Arc<dyn EventSink>,
         sha256: bool,
         second: Duration,
-        vitals: &Vitals,
+        supervisor: &TaskSupervisor,
     ) -> Arc<Self> {
         let authenticator =
             Mutex::new(Authenticator::new(&random::bytes(), sha256, Instant::now()));
         let registrar =
             Arc::new(Self { stack, sink, second, authenticator, phones: Mutex::default() });
         let shared = Arc::clone(&registrar);
-        vitals.keep_up("expiry of phone registrations", move || {
+        supervisor.spawn("expiry of phone registrations", move || {
             let registrar = Arc::clone(&shared);
             async move {
                 while registrar.stack.while_open(tokio::time::sleep(second)).await.is_some() {
@@ -80,7 +81,7 @@ impl Registrar {
             Instant::now(),
         );
         match &checked {
-            Ok(_) if !source.is_websocket() => self.stack.vouch(source.address.ip()),
+            Ok(_) if !source.is_websocket() => self.stack.mark_known(source.address.ip()),
             Err(Status { code: 403, .. }) => {
                 tracing::debug!(phone = ?identity.phone, from = %source.address, "wrong password");
             }
@@ -102,10 +103,10 @@ impl Registrar {
         }
         let credential = self.authenticate(request, identity, source)?;
         if request.uri_of("To").and_then(Identity::parse).is_none_or(|to| to.phone != *phone) {
-            return Err(Status::new(403).because("To and From must name the same phone"));
+            return Err(Status::new(403).with_warning("To and From must name the same phone"));
         }
-        if let Some(unknown) = options::unknown(request.headers("Require"), &[]) {
-            return Err(Status::new(420).with("Unsupported", unknown));
+        if let Some(unknown) = options::unsupported(request.headers("Require"), &[]) {
+            return Err(Status::new(420).with_header("Unsupported", unknown));
         }
         let page = socket.as_ref().map(|socket| socket.page.as_str());
         let (mut phones, now) = (self.phones.lock(), Instant::now());
@@ -119,8 +120,9 @@ impl Registrar {
         let (mut phones, now) = (self.phones.lock(), Instant::now());
         let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
         for binding in stored.into_iter().rev().filter(|binding| binding.page.is_none()) {
-            // Also for TCP and TLS, because a whole office reconnects at once after a restart.
-            self.stack.vouch(binding.source.ip());
+            // Also for TCP and TLS phones, because a whole office reconnects at once after a
+            // restart.
+            self.stack.mark_known(binding.source.ip());
             if let Some(flow) =
                 self.stack.udp_target(binding.source).filter(|_| binding.transport == "udp")
             {
@@ -139,7 +141,7 @@ impl Registrar {
         }
     }
 
-    /// The newest reachable contact of a phone that passes the filter.
+    /// Returns the phone's newest reachable contact that passes the filter.
     pub(crate) fn find(
         &self,
         phone: &PhoneId,
@@ -148,16 +150,16 @@ impl Registrar {
         let phones = self.phones.lock();
         let mut contacts = phones.get(phone)?.contacts().iter();
         let is_usable =
-            |contact: &Contact| contact.is_reachable() && self.stack.is_linked(&contact.flow);
+            |contact: &Contact| contact.is_reachable() && self.stack.is_connected(&contact.flow);
         contacts.rfind(|contact| filter(contact) && is_usable(contact)).cloned()
     }
 
-    /// A phone's message came from this address.
+    /// Records that a message from the phone arrived from this address.
     pub(crate) fn on_message(&self, phone: &PhoneId, source: Target) {
         self.update(phone, source, |state| state.on_message(Instant::now()));
     }
 
-    /// Any response counts, whatever its status.
+    /// Records a keep-alive response. Any status counts.
     pub(crate) fn on_keep_alive_reply(&self, response: &Message, source: Target) {
         let mut parts = response.call_id().splitn(3, '.').skip(1);
         if let (Some(user), Some(account)) = (parts.next(), parts.next()) {
@@ -166,7 +168,7 @@ impl Registrar {
         }
     }
 
-    /// A call's request to this address, sent at `sent_at`, got no response.
+    /// Records that a call's request to this address, sent at `sent_at`, got no response.
     pub(crate) fn on_timeout(&self, phone: &PhoneId, flow: Target, sent_at: Instant) {
         self.update(phone, flow, |state| state.on_timeout(sent_at));
     }
@@ -180,7 +182,7 @@ impl Registrar {
     }
 
     fn prune(&self, phone: &PhoneId, bindings: &mut Bindings, now: Instant) {
-        if bindings.prune(|flow| self.stack.is_linked(flow), now) {
+        if bindings.prune(|flow| self.stack.is_connected(flow), now) {
             self.sink.bindings(phone, bindings.report(now));
         }
     }
@@ -202,7 +204,8 @@ impl Registrar {
         }
     }
 
-    /// An OPTIONS, because some NATs only keep a mapping for outgoing traffic such as its response.
+    /// Sends an OPTIONS, because some NATs refresh a mapping only on outgoing traffic, such as its
+    /// response.
     pub(crate) fn send_keep_alive(&self, phone: &PhoneId, contact: &Contact) {
         let (stack, flow) = (Arc::clone(&self.stack), contact.flow);
         let (local, id) = (stack.party_for(&flow), hex::encode(random::bytes::<8>()));
@@ -213,10 +216,10 @@ impl Registrar {
             .header("To", format_args!("<{}>", contact.uri))
             .header("Call-ID", format_args!("{KEEP_ALIVE}{id}.{}.{}", phone.user, phone.account))
             .header("CSeq", "1 OPTIONS")
-            .bare();
-        // The replies of a whole office must not be dropped as a flood.
-        stack.vouch(flow.address.ip());
-        // Few tasks for each contact: a write times out within seconds.
-        tokio::spawn(async move { stack.send_back(&request, flow).await });
+            .finish();
+        // The responses of a whole office must not be dropped as a flood.
+        stack.mark_known(flow.address.ip());
+        // Tasks cannot pile up for a contact, because a write times out within seconds.
+        tokio::spawn(async move { stack.send_existing(&request, flow).await });
     }
 }

@@ -4,9 +4,10 @@ use std::time::{Duration, Instant};
 
 /// Many NATs forget a UDP mapping after 30 s. STUN or an ALG can hide a NAT.
 const KEEP_ALIVE_S: u32 = 25;
-/// The wait for a reply from an address that is known to answer keep-alives.
+/// The response timeout for an address that is known to reply to keep-alives.
 const RETRY_S: u32 = 2;
-/// Such an address is unreachable after this many unanswered keep-alives in a row.
+/// An address that is known to reply becomes unreachable after this many consecutive unanswered
+/// keep-alives.
 const MAX_UNANSWERED: u8 = 4;
 const UNREACHABLE_KEEP_ALIVE_S: u32 = 10;
 
@@ -14,10 +15,10 @@ const UNREACHABLE_KEEP_ALIVE_S: u32 = 10;
 pub(super) struct Reachability {
     is_reachable: bool,
     /// Some phones ignore OPTIONS, so their silence alone proves nothing.
-    answers_keep_alives: bool,
+    replies_to_keep_alives: bool,
     unanswered: u8,
     sent_at: Option<Instant>,
-    heard_at: Instant,
+    last_message_at: Instant,
 }
 
 impl Reachability {
@@ -25,14 +26,15 @@ impl Reachability {
         Self { sent_at: Some(now), ..Self::restored(true, now) }
     }
 
-    /// A keep-alive is due at once, because the NAT mapping has aged during the restart.
+    /// Restores the state after a restart. A keep-alive is due at once, because the NAT mapping has
+    /// aged.
     pub(super) fn restored(is_reachable: bool, now: Instant) -> Self {
         Self {
             is_reachable,
-            answers_keep_alives: false,
+            replies_to_keep_alives: false,
             unanswered: 0,
             sent_at: None,
-            heard_at: now,
+            last_message_at: now,
         }
     }
 
@@ -41,22 +43,22 @@ impl Reachability {
     }
 
     pub(super) fn on_message(&mut self, now: Instant) {
-        (self.is_reachable, self.unanswered, self.heard_at) = (true, 0, now);
+        (self.is_reachable, self.unanswered, self.last_message_at) = (true, 0, now);
     }
 
     pub(super) fn on_keep_alive_reply(&mut self, now: Instant) {
-        self.answers_keep_alives = true;
+        self.replies_to_keep_alives = true;
         self.on_message(now);
     }
 
-    /// A call's request that was sent at `sent_at` got no response.
+    /// Records that a call's request, sent at `sent_at`, got no response.
     pub(super) fn on_timeout(&mut self, sent_at: Instant) {
-        self.is_reachable &= self.heard_at > sent_at;
+        self.is_reachable &= self.last_message_at > sent_at;
     }
 
     /// Runs the timer. Returns whether a keep-alive must be sent now.
     pub(super) fn on_time(&mut self, second: Duration, now: Instant) -> bool {
-        let is_overdue = self.answers_keep_alives && self.unanswered > 0;
+        let is_overdue = self.replies_to_keep_alives && self.unanswered > 0;
         let wait_s = match (self.is_reachable, is_overdue) {
             (false, _) => UNREACHABLE_KEEP_ALIVE_S,
             (true, true) => RETRY_S,
@@ -65,7 +67,8 @@ impl Reachability {
         if self.sent_at.is_some_and(|at| now < at + second * wait_s) {
             return false;
         }
-        // Attempts are counted, not seconds, so a stall of this process loses no phone.
+        // Counting attempts instead of seconds means that a stall of this process marks no phone
+        // unreachable.
         self.is_reachable &= !(is_overdue && self.unanswered >= MAX_UNANSWERED);
         (self.sent_at, self.unanswered) = (Some(now), self.unanswered.saturating_add(1));
         true
@@ -78,7 +81,8 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    /// The seconds of the keep-alives within two minutes, and those at which the state changed.
+    /// Simulates two minutes. Returns the seconds at which keep-alives were sent and at which
+    /// reachability changed.
     fn run(replies: impl Fn(u32) -> bool) -> (Vec<u32>, Vec<u32>) {
         let start = Instant::now();
         let (mut state, mut sent, mut changes) = (Reachability::registered(start), vec![], vec![]);
@@ -98,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unplugged_phone_is_found_and_comes_back() {
+    fn an_unplugged_phone_is_detected_and_recovers() {
         let (sent, changes) = run(|second| !(30..70).contains(&second));
         assert_eq!(sent, [25, 50, 52, 54, 56, 58, 68, 78, 103]);
         assert_eq!(changes, [58, 78]);

@@ -1,17 +1,17 @@
 //! Authentication in simulated time.
 
-#![expect(clippy::unwrap_used, reason = "tests may panic")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use yunling_switch_contract::{Credentials, PhoneCredential, Transport};
 
 use super::*;
-use crate::sip::digest::{Attempt, Challenge};
+use crate::sip::digest::{Challenge, DigestInput};
 
-/// Gets a challenge at `asked` and answers it `delay_s` later. Returns the status.
+/// Gets a challenge at `challenged_at` and responds `delay_s` later. Returns the status.
 fn attempt(
     authenticator: &mut Authenticator,
     (user, host, password): (&str, u8, &str),
-    asked: Instant,
+    challenged_at: Instant,
     delay_s: u64,
 ) -> u16 {
     let identity = Identity::parse(&format!("sip:{user}@Acme")).unwrap();
@@ -29,14 +29,14 @@ fn attempt(
         let secret = PhoneCredential { id: "desk".into(), password: "secret".into() };
         authenticator.check(&request, &identity, source, &[secret], now)
     };
-    let headers = check("", asked).unwrap_err().headers;
+    let headers = check("", challenged_at).unwrap_err().headers;
     let challenge = Challenge::strongest(headers.iter().map(|(_, value)| value.as_str())).unwrap();
     let credentials = Credentials { username: user.into(), password: password.into() };
-    let answer = challenge.answer(
+    let answer = challenge.authorization(
         &credentials,
-        Attempt { method: "REGISTER", uri: "sip:Acme", nonce_count: 1, cnonce: "c" },
+        DigestInput { method: "REGISTER", uri: "sip:Acme", nonce_count: 1, cnonce: "c" },
     );
-    check(&format!("Authorization: {answer}\r\n"), asked + Duration::from_secs(delay_s))
+    check(&format!("Authorization: {answer}\r\n"), challenged_at + Duration::from_secs(delay_s))
         .map_or_else(|status| status.code, |_| 200)
 }
 

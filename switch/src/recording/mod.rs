@@ -1,8 +1,8 @@
-//! Recordings: files that a thread of their own writes, and what a crash left of them.
+//! Recording files: the writer thread, and repair after a crash.
 
 mod repair;
 mod wav_file;
 mod writer;
 
 pub use repair::{Repaired, repair};
-pub(crate) use writer::{Order, Recorder, RecorderLink, RecordingOwner};
+pub(crate) use writer::{Recorder, RecorderCommand, RecorderLink, RecordingOwner};

@@ -1,27 +1,27 @@
-//! What a crash left of recordings is made whole: every sample that reached the disk is kept.
+//! Repairs recordings that a crash left unfinished, preserving every sample that reached the disk.
 
 use std::fs::{self, OpenOptions};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::wav_file::{UNFINISHED, complete, duration_ms};
+use super::wav_file::{UNFINISHED_EXTENSION, duration_ms, finalize_header};
 
-/// A recording that was made whole.
+/// A repaired recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Repaired {
-    /// The file.
+    /// The path of the finished file.
     pub path: PathBuf,
-    /// What it holds.
+    /// The duration of the audio.
     pub duration_ms: u64,
-    /// Its length in octets.
-    pub octets: u64,
+    /// The file size.
+    pub bytes: u64,
 }
 
-/// Completes every unfinished recording in a folder and those inside it. To be called before the
-/// engine starts, as nothing else tells a live recording from a dead one.
+/// Finishes every unfinished recording in a folder and its subfolders. Call this before the engine
+/// starts, because a live recording looks the same as an abandoned one.
 ///
 /// # Errors
-/// A folder that cannot be read. A single file that cannot be mended is left as it is, and logged.
+/// Fails if a folder cannot be read. A file that cannot be repaired is logged and left as it is.
 pub fn repair(folder: &Path) -> io::Result<Vec<Repaired>> {
     let mut repaired = Vec::new();
     let mut folders = vec![folder.to_owned()];
@@ -36,9 +36,9 @@ pub fn repair(folder: &Path) -> io::Result<Vec<Repaired>> {
             let path = entry.path();
             if entry.file_type()?.is_dir() {
                 folders.push(path);
-            } else if path.extension().is_some_and(|extension| extension == UNFINISHED) {
-                match mend(&path) {
-                    Ok(one) => repaired.push(one),
+            } else if path.extension().is_some_and(|extension| extension == UNFINISHED_EXTENSION) {
+                match repair_file(&path) {
+                    Ok(recording) => repaired.push(recording),
                     Err(error) => {
                         tracing::error!(path = %path.display(), %error, "failed to repair an unfinished recording");
                     }
@@ -49,10 +49,10 @@ pub fn repair(folder: &Path) -> io::Result<Vec<Repaired>> {
     Ok(repaired)
 }
 
-fn mend(unfinished: &Path) -> io::Result<Repaired> {
+fn repair_file(unfinished: &Path) -> io::Result<Repaired> {
     let mut file = OpenOptions::new().read(true).write(true).open(unfinished)?;
-    let octets = complete(&mut file)?;
+    let bytes = finalize_header(&mut file)?;
     let path = unfinished.with_extension("");
     fs::rename(unfinished, &path)?;
-    Ok(Repaired { path, duration_ms: duration_ms(octets), octets })
+    Ok(Repaired { path, duration_ms: duration_ms(bytes), bytes })
 }

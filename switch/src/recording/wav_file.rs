@@ -1,6 +1,6 @@
-//! A recording's file: WAV, 16 bits, 8 kHz, one channel a side. It grows under another name with a
-//! header that admits to no length, and gets both when it is complete; what a crash leaves is made
-//! whole by [`super::repair`].
+//! A recording's file: 16-bit, 8 kHz WAV with one channel per side. It is written under a temporary
+//! name with a placeholder length in its header, and gets its real name and length when finished.
+//! [`super::repair`] finishes files left by a crash.
 
 use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, Seek as _, SeekFrom, Write as _};
@@ -9,32 +9,31 @@ use std::path::{Path, PathBuf};
 
 use yunling_switch_contract::SAMPLE_RATE_HZ;
 
-/// What an unfinished file's name ends with.
-pub(super) const UNFINISHED: &str = "part";
+pub(super) const UNFINISHED_EXTENSION: &str = "part";
 
-/// Octets before the samples.
+/// The number of bytes before the samples.
 const HEADER_LEN: u64 = 44;
 
 const CHANNELS: u16 = 2;
-const SAMPLE_OCTETS: u16 = 2;
+const SAMPLE_BYTES: u16 = 2;
 
-/// Octets of one sample of both sides.
-const BLOCK_OCTETS: u16 = CHANNELS * SAMPLE_OCTETS;
+/// The size of one stereo sample pair.
+const BLOCK_BYTES: u16 = CHANNELS * SAMPLE_BYTES;
 
-/// A file that grows. Each addition goes to the system at once, so that a killed process loses
-/// nothing that was handed over; a machine that loses its power may lose what the system had not
-/// written yet. What [`WavFile::finish`] told of is on the disk.
+/// A WAV file being written. Appends are unbuffered, so a killed process loses none of them; a
+/// power failure may lose data that the OS has not flushed. The file is durable once
+/// [`WavFile::finish`] returns.
 #[derive(Debug)]
 pub(super) struct WavFile {
     file: File,
-    /// As it will be called.
+    /// The final path.
     path: PathBuf,
     unfinished: PathBuf,
 }
 
 impl WavFile {
-    /// Begins a file, and makes its folder. One that is there already is not touched. Nobody but our
-    /// user may read either: they hold what people said.
+    /// Creates the file and its folder, and fails if the file exists. Both are readable only by our
+    /// user, because they hold call audio.
     pub(super) fn create(path: &Path) -> io::Result<Self> {
         if let Some(folder) = path.parent() {
             DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
@@ -45,48 +44,47 @@ impl WavFile {
                 "a recording with this name already exists",
             ));
         }
-        let unfinished = unfinished_name(path);
+        let unfinished = unfinished_path(path);
         let mut file =
             OpenOptions::new().write(true).create_new(true).mode(0o600).open(&unfinished)?;
         if let Err(error) = file.write_all(&header(u32::MAX - 36)) {
-            // It holds nothing, and would be in the way of another one of this name.
+            // The file holds no audio, and would block another recording with this name.
             let _ = fs::remove_file(&unfinished);
             return Err(error);
         }
         Ok(Self { file, path: path.to_owned(), unfinished })
     }
 
-    /// One that grows somewhere else.
+    /// Writes to the existing file `at` instead of the temporary path.
     #[cfg(test)]
     pub(super) fn for_test(at: &Path, path: &Path) -> Self {
         let file = OpenOptions::new().write(true).open(at).expect("it is there");
-        Self { file, path: path.to_owned(), unfinished: unfinished_name(path) }
+        Self { file, path: path.to_owned(), unfinished: unfinished_path(path) }
     }
 
-    /// Adds samples of both sides, left before right. Those after the first `settled` are a draft:
-    /// they survive a crash, and the next addition overwrites them.
-    pub(super) fn append(&mut self, samples: &[i16], settled: usize) -> io::Result<()> {
-        let octets: Vec<_> = samples.iter().map(|sample| sample.to_le_bytes()).collect();
-        self.file.write_all(octets.as_flattened())?;
-        self.file.seek_relative(-(size_of_val(&samples[settled..]) as i64))
+    /// Appends interleaved stereo samples, left first. Samples after the first `final_len` are a
+    /// draft: they survive a crash, and the next append overwrites them.
+    pub(super) fn append(&mut self, samples: &[i16], final_len: usize) -> io::Result<()> {
+        let bytes: Vec<_> = samples.iter().map(|sample| sample.to_le_bytes()).collect();
+        self.file.write_all(bytes.as_flattened())?;
+        self.file.seek_relative(-(size_of_val(&samples[final_len..]) as i64))
     }
 
-    /// Adds blocks of silence.
+    /// Appends blocks of silence.
     pub(super) fn append_silence(&mut self, blocks: u64) -> io::Result<()> {
-        static STRETCH: [u8; 32_000] = [0; 32_000];
-        let mut left = blocks * u64::from(BLOCK_OCTETS);
-        while left > 0 {
-            let octets = usize::try_from(left).unwrap_or(usize::MAX).min(STRETCH.len());
-            self.file.write_all(&STRETCH[..octets])?;
-            left -= octets as u64;
+        static ZEROS: [u8; 32_000] = [0; 32_000];
+        let mut remaining = blocks * u64::from(BLOCK_BYTES);
+        while remaining > 0 {
+            let bytes = usize::try_from(remaining).unwrap_or(usize::MAX).min(ZEROS.len());
+            self.file.write_all(&ZEROS[..bytes])?;
+            remaining -= bytes as u64;
         }
         Ok(())
     }
 
-    /// Completes the file, and waits until it is on the disk under its name; gives its length in
-    /// octets.
+    /// Finishes the file, renames it and syncs it to disk. Returns its size in bytes.
     pub(super) fn finish(mut self) -> io::Result<u64> {
-        let length = complete(&mut self.file)?;
+        let length = finalize_header(&mut self.file)?;
         fs::rename(&self.unfinished, &self.path)?;
         if let Some(folder) = self.path.parent() {
             File::open(folder)?.sync_all()?;
@@ -95,38 +93,38 @@ impl WavFile {
     }
 }
 
-/// What a file of so many octets holds.
-pub(super) fn duration_ms(octets: u64) -> u64 {
-    let blocks = octets.saturating_sub(HEADER_LEN) / u64::from(BLOCK_OCTETS);
+/// Returns the duration of a file of this size.
+pub(super) fn duration_ms(bytes: u64) -> u64 {
+    let blocks = bytes.saturating_sub(HEADER_LEN) / u64::from(BLOCK_BYTES);
     blocks * 1_000 / u64::from(SAMPLE_RATE_HZ)
 }
 
-/// The name under which a file grows.
-fn unfinished_name(path: &Path) -> PathBuf {
+/// Returns the temporary path used while the file is written.
+fn unfinished_path(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".");
-    name.push(UNFINISHED);
+    name.push(UNFINISHED_EXTENSION);
     name.into()
 }
 
-/// Writes the header that fits a file's length, and cuts a block that is not whole; gives the
-/// length in octets.
-pub(super) fn complete(file: &mut File) -> io::Result<u64> {
+/// Truncates a partial last block and writes the length to the header. Returns the file size in
+/// bytes.
+pub(super) fn finalize_header(file: &mut File) -> io::Result<u64> {
     let length = file.metadata()?.len().max(HEADER_LEN);
     let data = length - HEADER_LEN;
-    let data = data - data % u64::from(BLOCK_OCTETS);
+    let data = data - data % u64::from(BLOCK_BYTES);
     file.set_len(HEADER_LEN + data)?;
     file.seek(SeekFrom::Start(0))?;
-    // Longer than a WAV file can say: readers go by the file's length then.
+    // If the length does not fit in a WAV header, readers fall back to the file size.
     file.write_all(&header(u32::try_from(data).unwrap_or(u32::MAX - 36)))?;
     file.sync_all()?;
     Ok(HEADER_LEN + data)
 }
 
-/// RIFF, `fmt ` of PCM, `data`.
+/// Builds the RIFF header with a PCM `fmt ` chunk and the start of the `data` chunk.
 fn header(data: u32) -> [u8; HEADER_LEN as usize] {
     let mut header = [0; HEADER_LEN as usize];
-    let octets_per_s = SAMPLE_RATE_HZ * u32::from(BLOCK_OCTETS);
+    let bytes_per_s = SAMPLE_RATE_HZ * u32::from(BLOCK_BYTES);
     let parts: [&[u8]; 13] = [
         b"RIFF",
         &(data.saturating_add(36)).to_le_bytes(),
@@ -136,9 +134,9 @@ fn header(data: u32) -> [u8; HEADER_LEN as usize] {
         &1_u16.to_le_bytes(),
         &CHANNELS.to_le_bytes(),
         &SAMPLE_RATE_HZ.to_le_bytes(),
-        &octets_per_s.to_le_bytes(),
-        &BLOCK_OCTETS.to_le_bytes(),
-        &(SAMPLE_OCTETS * 8).to_le_bytes(),
+        &bytes_per_s.to_le_bytes(),
+        &BLOCK_BYTES.to_le_bytes(),
+        &(SAMPLE_BYTES * 8).to_le_bytes(),
         b"data",
         &data.to_le_bytes(),
     ];

@@ -6,12 +6,12 @@ mod sdes;
 mod session;
 mod webrtc;
 
-pub(crate) use negotiate::{Agreement, Unusable, take_answer, take_offer};
+pub(crate) use negotiate::{NegotiatedMedia, SdpError, accept_answer, answer_offer};
 pub(crate) use sdes::{MasterKey, SrtpKeys, Suite};
 pub(crate) use session::{Session, TELEPHONE_EVENT};
 pub(crate) use webrtc::{LocalWebRtc, RemoteWebRtc, WebRtcKeys};
 
-/// Which way audio flows, as the side that wrote the attribute sees it (RFC 8866 §6.7).
+/// The direction of audio, from the viewpoint of the side that wrote the attribute (RFC 8866 §6.7).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Direction {
     SendReceive,
@@ -32,7 +32,7 @@ impl Direction {
         }
     }
 
-    const fn of(send: bool, receive: bool) -> Self {
+    const fn new(send: bool, receive: bool) -> Self {
         match (send, receive) {
             (true, true) => Self::SendReceive,
             (true, false) => Self::SendOnly,

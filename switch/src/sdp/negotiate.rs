@@ -1,4 +1,4 @@
-//! Offer and answer (RFC 3264): what both sides end up sending.
+//! Offer/answer negotiation (RFC 3264).
 
 use std::net::SocketAddr;
 
@@ -10,26 +10,26 @@ use super::sdes::SrtpKeys;
 use super::session::{AnswerLine, Session};
 use super::webrtc::{self, RemoteWebRtc};
 
-/// What both sides agreed on, as we see it.
+/// The result of an offer/answer exchange, from our side.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Agreement {
-    /// Where our RTP goes.
+pub(crate) struct NegotiatedMedia {
+    /// The destination of our RTP.
     pub remote: SocketAddr,
-    /// Where our RTCP goes.
+    /// The destination of our RTCP.
     pub remote_rtcp: SocketAddr,
-    /// What we send and take.
+    /// The codec of both directions.
     pub codec: Codec,
-    /// The codec's payload type, if the peer maps it to another than the static one.
+    /// The codec's payload type, if the peer maps it to a dynamic one.
     pub dynamic_type: Option<u8>,
     /// The payload type of telephone-event, as the peer numbers it.
     pub telephone_event: Option<u8>,
-    /// Ours, where the peer answered with another: RFC 3264 §5.1 has it send with our number, and
-    /// the gateways that insist on one of their own also send with that. Also ours where the peer
-    /// lists none, because some send events all the same.
-    pub telephone_event_too: Option<u8>,
-    /// Audio in each packet that we send, milliseconds: 10 to 60, in tens.
+    /// Our own telephone-event payload type, also accepted if the peer answered with another. RFC
+    /// 3264 §5.1 has the peer send with our number, but gateways that insist on their own number
+    /// also send with it. Also set if the peer lists none, because some send events anyway.
+    pub alt_telephone_event: Option<u8>,
+    /// The duration of each packet that we send: 10 to 60 ms, in steps of 10.
     pub ptime_ms: u8,
-    /// We may send: not on hold.
+    /// We may send, because the call is not on hold.
     pub send: bool,
     /// The peer may send.
     pub receive: bool,
@@ -37,9 +37,9 @@ pub(crate) struct Agreement {
     pub srtp: Option<SrtpKeys>,
 }
 
-/// Why a description of the peer's is of no use.
+/// The reason why the peer's session description is unusable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Unusable {
+pub(crate) enum SdpError {
     #[error("the peer sent no session description")]
     Missing,
     #[error("the peer's session description cannot be read")]
@@ -50,36 +50,36 @@ pub(crate) enum Unusable {
     NoCommonCodec,
     #[error("the peer's session description has no media address")]
     NoAddress,
-    /// A browser's description lacks what WebRTC needs.
+    /// A browser's description lacks ICE credentials or a fingerprint.
     #[error("the peer's session description has no ICE credentials or SHA-256 fingerprint")]
-    NoKeys,
+    NoWebRtcKeys,
     #[error("the peer's session description has no supported SRTP key")]
     NoSrtpKey,
 }
 
-/// Takes the peer's answer to our offer.
-pub(crate) fn take_answer(answer: &str, session: &Session) -> Result<Agreement, Unusable> {
-    let description = read(answer, session)?;
-    let media = usable_audio(&description, session).next().ok_or(Unusable::NoAudio)?;
-    let format = common_codec(media, session.codecs()).ok_or(Unusable::NoCommonCodec)?;
-    let agreement = agree(media, format, session)?;
-    let too = free_event_type(media, session);
-    Ok(Agreement { telephone_event_too: too, ..agreement })
+/// Processes the peer's answer to our offer.
+pub(crate) fn accept_answer(answer: &str, session: &Session) -> Result<NegotiatedMedia, SdpError> {
+    let description = parse_remote(answer, session)?;
+    let media = usable_audio(&description, session).next().ok_or(SdpError::NoAudio)?;
+    let format = common_codec(media, session.codecs()).ok_or(SdpError::NoCommonCodec)?;
+    let negotiated = negotiate_media(media, format, session)?;
+    let alt_event = unmapped_event_type(media, session);
+    Ok(NegotiatedMedia { alt_telephone_event: alt_event, ..negotiated })
 }
 
 /// The payload type of telephone-event in our offers, unless the peer maps it itself.
-fn free_event_type(media: &Media<'_>, session: &Session) -> Option<u8> {
+fn unmapped_event_type(media: &Media<'_>, session: &Session) -> Option<u8> {
     Some(session.telephone_event).filter(|ours| media.mapping(&ours.to_string()).is_none())
 }
 
-/// Takes an offer of the peer's: what is agreed on, and our answer.
-pub(crate) fn take_offer(
+/// Processes the peer's offer. Returns the negotiated media and our answer.
+pub(crate) fn answer_offer(
     offer: &str,
     session: &mut Session,
-) -> Result<(Agreement, String), Unusable> {
-    let description = read(offer, session)?;
+) -> Result<(NegotiatedMedia, String), SdpError> {
+    let description = parse_remote(offer, session)?;
     if usable_audio(&description, session).next().is_none() {
-        return Err(Unusable::NoAudio);
+        return Err(SdpError::NoAudio);
     }
     // Some gateways offer the audio twice, with and without SRTP.
     let (chosen, format @ (codec, payload_type)) = description
@@ -89,10 +89,10 @@ pub(crate) fn take_offer(
         .filter(|(_, media)| is_usable_audio(media, session))
         .filter_map(|(index, media)| Some((index, common_codec(media, session.codecs())?)))
         .min_by_key(|(index, _)| session.crypto.and(description.media[*index].crypto).is_none())
-        .ok_or(Unusable::NoCommonCodec)?;
-    let mut agreement = agree(&description.media[chosen], format, session)?;
-    if agreement.telephone_event.is_none() && session.has_offered {
-        agreement.telephone_event_too = free_event_type(&description.media[chosen], session);
+        .ok_or(SdpError::NoCommonCodec)?;
+    let mut negotiated = negotiate_media(&description.media[chosen], format, session)?;
+    if negotiated.telephone_event.is_none() && session.has_offered {
+        negotiated.alt_telephone_event = unmapped_event_type(&description.media[chosen], session);
     }
     let lines: Vec<AnswerLine<'_>> = description
         .media
@@ -104,18 +104,18 @@ pub(crate) fn take_offer(
                     protocol: media.protocol,
                     codec,
                     payload_type,
-                    telephone_event: agreement.telephone_event,
-                    direction: Direction::of(agreement.send, agreement.receive),
+                    telephone_event: negotiated.telephone_event,
+                    direction: Direction::new(negotiated.send, negotiated.receive),
                     crypto: media.crypto,
                 }
             } else {
                 let (kind, protocol) = (media.kind, media.protocol);
-                AnswerLine::Refused { kind, protocol, formats: &media.formats }
+                AnswerLine::Rejected { kind, protocol, formats: &media.formats }
             }
         })
         .collect();
     let answer = session.answer(&lines);
-    Ok((agreement, answer))
+    Ok((negotiated, answer))
 }
 
 fn usable_audio<'a, 'b>(
@@ -134,18 +134,18 @@ fn is_usable_audio(media: &Media<'_>, session: &Session) -> bool {
     media.kind == "audio" && media.port != 0 && protocols.contains(&media.protocol)
 }
 
-/// The first of the peer's formats that we speak, and the payload type it has there.
+/// Returns the first of the peer's formats that we support, with the peer's payload type for it.
 fn common_codec<'a>(media: &Media<'a>, ours: &[Codec]) -> Option<(Codec, &'a str)> {
     media.formats.iter().find_map(|format| {
         ours.iter()
             .copied()
-            .find(|codec| speaks(media, format, *codec))
+            .find(|codec| is_codec(media, format, *codec))
             .map(|codec| (codec, *format))
     })
 }
 
-/// Whether a format is the codec: by its mapping, else by its static payload type.
-fn speaks(media: &Media<'_>, format: &str, codec: Codec) -> bool {
+/// Whether a format denotes the codec, by its `rtpmap` or else by its static payload type.
+fn is_codec(media: &Media<'_>, format: &str, codec: Codec) -> bool {
     match media.mapping(format) {
         Some(encoding) => {
             let mut parts = encoding.split('/');
@@ -156,20 +156,20 @@ fn speaks(media: &Media<'_>, format: &str, codec: Codec) -> bool {
     }
 }
 
-fn agree(
+fn negotiate_media(
     media: &Media<'_>,
     (codec, format): (Codec, &str),
     session: &Session,
-) -> Result<Agreement, Unusable> {
+) -> Result<NegotiatedMedia, SdpError> {
     let srtp = session.crypto.zip(media.crypto).map(|(ours, theirs)| SrtpKeys {
         suite: theirs.suite,
         local: ours.key,
         remote: theirs.key,
     });
     if srtp.is_none() && (session.requires_srtp || media.protocol.starts_with("RTP/SAVP")) {
-        return Err(Unusable::NoSrtpKey);
+        return Err(SdpError::NoSrtpKey);
     }
-    let address = media.address.ok_or(Unusable::NoAddress)?;
+    let address = media.address.ok_or(SdpError::NoAddress)?;
     let (rtcp_port, rtcp_address) =
         media.rtcp.unwrap_or((media.port.checked_add(1).unwrap_or(media.port), None));
     let telephone_event = media.formats.iter().find_map(|format| {
@@ -178,15 +178,15 @@ fn agree(
             .then(|| format.parse().ok())?
             .filter(|payload_type: &u8| *payload_type < 128)
     });
-    // 0.0.0.0 is the old way to put somebody on hold (RFC 3264 §8.4).
+    // 0.0.0.0 is the legacy way to signal hold (RFC 3264 §8.4).
     let held = address.is_unspecified();
-    Ok(Agreement {
+    Ok(NegotiatedMedia {
         remote: SocketAddr::new(address, media.port),
         remote_rtcp: SocketAddr::new(rtcp_address.unwrap_or(address), rtcp_port),
         codec,
         dynamic_type: format.parse().ok().filter(|payload_type| (96..128).contains(payload_type)),
         telephone_event,
-        telephone_event_too: None,
+        alt_telephone_event: None,
         ptime_ms: ptime(media),
         send: media.direction.receives() && !held,
         receive: media.direction.sends(),
@@ -194,18 +194,19 @@ fn agree(
     })
 }
 
-/// What the peer asks for, at most its maximum, in whole tens from 10 to 60; else 20.
+/// Returns the peer's ptime (default 20 ms), capped by its maxptime, clamped to 10–60 ms and
+/// rounded down to a multiple of 10.
 fn ptime(media: &Media<'_>) -> u8 {
     let wanted = media.ptime_ms.unwrap_or(20);
     let limit = media.maxptime_ms.unwrap_or(u16::MAX);
-    let tens = wanted.min(limit).clamp(10, 60) / 10 * 10;
-    u8::try_from(tens).unwrap_or(20)
+    let rounded = wanted.min(limit).clamp(10, 60) / 10 * 10;
+    u8::try_from(rounded).unwrap_or(20)
 }
 
-fn read<'a>(text: &'a str, session: &Session) -> Result<Description<'a>, Unusable> {
-    let mut description = parse::parse(text).ok_or(Unusable::Malformed)?;
+fn parse_remote<'a>(text: &'a str, session: &Session) -> Result<Description<'a>, SdpError> {
+    let mut description = parse::parse(text).ok_or(SdpError::Malformed)?;
     if let Some(local) = &session.webrtc {
-        let remote = RemoteWebRtc::parse(text).ok_or(Unusable::NoKeys)?;
+        let remote = RemoteWebRtc::parse(text).ok_or(SdpError::NoWebRtcKeys)?;
         session.dtls_role.get_or_init(|| if remote.is_passive { "active" } else { "passive" });
         // ICE finds the address. A browser's 0.0.0.0 is a placeholder and does not mean hold.
         for media in &mut description.media {
@@ -217,7 +218,7 @@ fn read<'a>(text: &'a str, session: &Session) -> Result<Description<'a>, Unusabl
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
@@ -239,84 +240,95 @@ mod tests {
         let offer = session.offer();
         assert!(offer.contains("o=- 7 1 IN"), "nothing has changed");
         let held = format!("{HEAD}m=audio 4000 RTP/AVP 8\r\na=sendonly\r\n");
-        let (_, answer) = take_offer(&held, &mut session).unwrap();
+        let (_, answer) = answer_offer(&held, &mut session).unwrap();
         assert!(answer.contains("o=- 7 2 IN"), "{answer}");
         assert_eq!(session.current(), answer);
         assert_eq!(session.offer(), offer.replace("o=- 7 1 IN", "o=- 7 3 IN"));
     }
 
-    /// One media section after another; what an answer with it leads to.
+    /// Each row is an answer's media section and the expected result.
     #[test]
-    fn answers_are_taken_as_they_come() {
-        let plain = Agreement {
+    fn negotiates_each_form_of_answer() {
+        let plain = NegotiatedMedia {
             remote: "10.0.0.1:4000".parse().unwrap(),
             remote_rtcp: "10.0.0.1:4001".parse().unwrap(),
             codec: Codec::Pcma,
             dynamic_type: None,
             srtp: None,
             telephone_event: None,
-            telephone_event_too: Some(101),
+            alt_telephone_event: Some(101),
             ptime_ms: 20,
             send: true,
             receive: true,
         };
-        let rows: Vec<(&str, Result<Agreement, Unusable>)> = vec![
+        let rows: Vec<(&str, Result<NegotiatedMedia, SdpError>)> = vec![
             ("m=audio 4000 RTP/AVP 8", Ok(plain)),
             (
                 "m=audio 4000 RTP/AVP 0 8 96\r\na=rtpmap:96 telephone-event/8000",
-                Ok(Agreement {
+                Ok(NegotiatedMedia {
                     codec: Codec::Pcmu,
                     telephone_event: Some(96),
-                    telephone_event_too: Some(101),
+                    alt_telephone_event: Some(101),
                     ..plain
                 }),
             ),
             (
                 "m=audio 4000/1 RTP/AVP 8 100\r\na=rtpmap:100 Telephone-Event/8000/1",
-                Ok(Agreement {
+                Ok(NegotiatedMedia {
                     telephone_event: Some(100),
-                    telephone_event_too: Some(101),
+                    alt_telephone_event: Some(101),
                     ..plain
                 }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8 97 101\r\na=rtpmap:97 telephone-event/8000\r\n\
                  a=rtpmap:101 telephone-event/16000",
-                Ok(Agreement { telephone_event: Some(97), telephone_event_too: None, ..plain }),
+                Ok(NegotiatedMedia {
+                    telephone_event: Some(97),
+                    alt_telephone_event: None,
+                    ..plain
+                }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000",
-                Ok(Agreement { telephone_event: Some(101), telephone_event_too: None, ..plain }),
+                Ok(NegotiatedMedia {
+                    telephone_event: Some(101),
+                    alt_telephone_event: None,
+                    ..plain
+                }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/16000",
-                Ok(Agreement { telephone_event_too: None, ..plain }),
+                Ok(NegotiatedMedia { alt_telephone_event: None, ..plain }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=ptime:40", Ok(Agreement { ptime_ms: 40, ..plain })),
+            ("m=audio 4000 RTP/AVP 8\r\na=ptime:40", Ok(NegotiatedMedia { ptime_ms: 40, ..plain })),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=ptime:40\r\na=maxptime:30",
-                Ok(Agreement { ptime_ms: 30, ..plain }),
+                Ok(NegotiatedMedia { ptime_ms: 30, ..plain }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=ptime:5", Ok(Agreement { ptime_ms: 10, ..plain })),
+            ("m=audio 4000 RTP/AVP 8\r\na=ptime:5", Ok(NegotiatedMedia { ptime_ms: 10, ..plain })),
             ("m=audio 4000 RTP/AVP 8\r\na=ptime:0", Ok(plain)),
             ("m=audio 4000 RTP/AVP 8\r\na=maxptime:200", Ok(plain)),
             (
                 "m=audio 4000 RTP/AVP 8\r\nc=IN IP4 10.0.0.2\r\na=rtcp:53020 IN IP4 10.0.0.3",
-                Ok(Agreement {
+                Ok(NegotiatedMedia {
                     remote: "10.0.0.2:4000".parse().unwrap(),
                     remote_rtcp: "10.0.0.3:53020".parse().unwrap(),
                     ..plain
                 }),
             ),
-            ("m=audio 4000 RTP/AVP 8\r\na=recvonly", Ok(Agreement { receive: false, ..plain })),
-            ("m=audio 4000 RTP/AVP 8\r\na=sendonly", Ok(Agreement { send: false, ..plain })),
+            (
+                "m=audio 4000 RTP/AVP 8\r\na=recvonly",
+                Ok(NegotiatedMedia { receive: false, ..plain }),
+            ),
+            ("m=audio 4000 RTP/AVP 8\r\na=sendonly", Ok(NegotiatedMedia { send: false, ..plain })),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=inactive",
-                Ok(Agreement { send: false, receive: false, ..plain }),
+                Ok(NegotiatedMedia { send: false, receive: false, ..plain }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8\r\nc=IN IP4 0.0.0.0",
-                Ok(Agreement {
+                Ok(NegotiatedMedia {
                     remote: "0.0.0.0:4000".parse().unwrap(),
                     remote_rtcp: "0.0.0.0:4001".parse().unwrap(),
                     send: false,
@@ -326,52 +338,52 @@ mod tests {
             ("m=video 6000 RTP/AVP 31\r\nm=audio 4000 RTP/AVP 8", Ok(plain)),
             (
                 "m=audio 4000 RTP/AVP 97\r\na=rtpmap:97 PCMA/8000",
-                Ok(Agreement { dynamic_type: Some(97), ..plain }),
+                Ok(NegotiatedMedia { dynamic_type: Some(97), ..plain }),
             ),
             ("m=audio 4000 RTP/AVP 97 8\r\na=rtpmap:97 PCMA/16000", Ok(plain)),
-            ("m=audio 0 RTP/AVP 8", Err(Unusable::NoAudio)),
-            ("m=audio 4000 RTP/SAVP 8", Err(Unusable::NoAudio)),
-            ("m=video 6000 RTP/AVP 31", Err(Unusable::NoAudio)),
-            ("", Err(Unusable::NoAudio)),
-            ("m=audio 4000 RTP/AVP 18", Err(Unusable::NoCommonCodec)),
-            ("m=audio 4000 RTP/AVP 8\r\nc=IN IP4 host.example", Err(Unusable::NoAddress)),
-            ("m=audio x RTP/AVP 8", Err(Unusable::Malformed)),
+            ("m=audio 0 RTP/AVP 8", Err(SdpError::NoAudio)),
+            ("m=audio 4000 RTP/SAVP 8", Err(SdpError::NoAudio)),
+            ("m=video 6000 RTP/AVP 31", Err(SdpError::NoAudio)),
+            ("", Err(SdpError::NoAudio)),
+            ("m=audio 4000 RTP/AVP 18", Err(SdpError::NoCommonCodec)),
+            ("m=audio 4000 RTP/AVP 8\r\nc=IN IP4 host.example", Err(SdpError::NoAddress)),
+            ("m=audio x RTP/AVP 8", Err(SdpError::Malformed)),
         ];
         for (section, expected) in rows {
             let answer = format!("{HEAD}{section}\r\n");
-            assert_eq!(take_answer(&answer, &session()), expected, "{section}");
+            assert_eq!(accept_answer(&answer, &session()), expected, "{section}");
         }
-        assert_eq!(take_answer("nonsense", &session()), Err(Unusable::Malformed));
-        assert_eq!(take_answer("", &session()), Err(Unusable::Malformed));
+        assert_eq!(accept_answer("nonsense", &session()), Err(SdpError::Malformed));
+        assert_eq!(accept_answer("", &session()), Err(SdpError::Malformed));
     }
 
     #[test]
-    fn a_session_wide_direction_holds_until_a_section_says_otherwise() {
+    fn a_section_overrides_the_session_wide_direction() {
         let held = format!("{HEAD}a=sendonly\r\nm=audio 4000 RTP/AVP 8\r\n");
-        assert!(!take_answer(&held, &session()).unwrap().send);
+        assert!(!accept_answer(&held, &session()).unwrap().send);
         let resumed = format!("{held}a=sendrecv\r\n");
-        assert!(take_answer(&resumed, &session()).unwrap().send);
+        assert!(accept_answer(&resumed, &session()).unwrap().send);
     }
 
     #[test]
-    fn a_session_wide_packet_time_holds_until_a_section_says_otherwise() {
+    fn a_section_overrides_the_session_wide_ptime() {
         for (session_wide, section, expected) in [
             ("a=ptime:40", "", 40),
             ("a=ptime:40", "a=ptime:30", 30),
             ("a=maxptime:20", "a=ptime:40", 20),
         ] {
             let answer = format!("{HEAD}{session_wide}\r\nm=audio 4000 RTP/AVP 8\r\n{section}\r\n");
-            assert_eq!(take_answer(&answer, &session()).unwrap().ptime_ms, expected, "{answer}");
+            assert_eq!(accept_answer(&answer, &session()).unwrap().ptime_ms, expected, "{answer}");
         }
     }
 
     #[test]
     fn our_offered_event_type_survives_a_reinvite_without_it() {
         let (mut session, offer) = (session(), format!("{HEAD}m=audio 4000 RTP/AVP 8\r\n"));
-        assert_eq!(take_offer(&offer, &mut session).unwrap().0.telephone_event_too, None);
+        assert_eq!(answer_offer(&offer, &mut session).unwrap().0.alt_telephone_event, None);
         session.offer();
-        let (agreement, answer) = take_offer(&offer, &mut session).unwrap();
-        assert_eq!((agreement.telephone_event, agreement.telephone_event_too), (None, Some(101)));
+        let (negotiated, answer) = answer_offer(&offer, &mut session).unwrap();
+        assert_eq!((negotiated.telephone_event, negotiated.alt_telephone_event), (None, Some(101)));
         assert!(!answer.contains("telephone-event"), "{answer}");
     }
 
@@ -382,9 +394,9 @@ mod tests {
             "{HEAD}m=video 6000 RTP/AVP 31 32\r\nm=audio 4000 RTP/AVP 18 0 100\r\n\
              a=rtpmap:100 telephone-event/8000\r\na=sendonly\r\nm=audio 4002 RTP/AVP 8\r\n"
         );
-        let (agreement, answer) = take_offer(&offer, &mut session).unwrap();
-        assert_eq!((agreement.codec, agreement.telephone_event), (Codec::Pcmu, Some(100)));
-        assert_eq!((agreement.send, agreement.receive), (false, true));
+        let (negotiated, answer) = answer_offer(&offer, &mut session).unwrap();
+        assert_eq!((negotiated.codec, negotiated.telephone_event), (Codec::Pcmu, Some(100)));
+        assert_eq!((negotiated.send, negotiated.receive), (false, true));
         assert!(
             answer.ends_with(
                 "m=video 0 RTP/AVP 31 32\r\nm=audio 20000 RTP/AVP 0 100\r\na=rtpmap:0 PCMU/8000\r\n\
@@ -393,7 +405,7 @@ mod tests {
             ),
             "{answer}"
         );
-        let foreign = format!("{HEAD}m=audio 4000 RTP/AVP 18\r\n");
-        assert_eq!(take_offer(&foreign, &mut session), Err(Unusable::NoCommonCodec));
+        let unsupported = format!("{HEAD}m=audio 4000 RTP/AVP 18\r\n");
+        assert_eq!(answer_offer(&unsupported, &mut session), Err(SdpError::NoCommonCodec));
     }
 }

@@ -48,17 +48,17 @@ pub(super) struct Crypto {
 }
 
 impl Crypto {
-    /// Reads the attribute's value. Other suites, key identifiers (MKI) and session parameters that
-    /// change the encryption are not supported.
+    /// Parses the attribute's value. Other suites, key identifiers (MKI) and session parameters
+    /// that change the encryption are not supported.
     pub(super) fn parse(value: &str) -> Option<Self> {
-        let mut words = value.split_whitespace();
-        let (tag, suite) = (words.next()?.parse().ok()?, words.next()?);
+        let mut tokens = value.split_whitespace();
+        let (tag, suite) = (tokens.next()?.parse().ok()?, tokens.next()?);
         let suite = [Suite::Sha1_80, Suite::Sha1_32]
             .into_iter()
             .find(|known| known.name().eq_ignore_ascii_case(suite))?;
-        let parameters = words.next()?.strip_prefix("inline:")?;
+        let parameters = tokens.next()?.strip_prefix("inline:")?;
         if parameters.contains([':', ';'])
-            || words.any(|word| !word.starts_with("WSH=") && word != "KDR=0")
+            || tokens.any(|token| !token.starts_with("WSH=") && token != "KDR=0")
         {
             return None;
         }
@@ -78,7 +78,7 @@ mod tests {
 
     use yunling_switch_contract::{Codec, SrtpMode};
 
-    use crate::sdp::{Session, Unusable, take_answer, take_offer};
+    use crate::sdp::{SdpError, Session, accept_answer, answer_offer};
 
     fn session(mode: SrtpMode) -> Session {
         Session::new(1, "10.0.0.1:4000".parse().unwrap(), vec![Codec::Pcma]).with_srtp(mode)
@@ -98,9 +98,9 @@ mod tests {
             (Off, Required, None),
         ] {
             let mut offerer = session(caller);
-            let answered = take_offer(&offerer.offer(), &mut session(callee)).ok();
+            let answered = answer_offer(&offerer.offer(), &mut session(callee)).ok();
             let keys = answered.map(|(theirs, answer)| {
-                let ours = take_answer(&answer, &offerer).unwrap().srtp;
+                let ours = accept_answer(&answer, &offerer).unwrap().srtp;
                 let swapped = theirs.srtp.map(|keys| (keys.remote, keys.local));
                 assert_eq!(ours.map(|keys| (keys.local, keys.remote)), swapped);
                 ours.is_some_and(|keys| keys.local != keys.remote)
@@ -120,13 +120,13 @@ mod tests {
              a=crypto:4 AES_CM_128_HMAC_SHA1_32 inline:{key}|2^31 WSH=64\r\n"
         );
         let mut ours = session(SrtpMode::Optional);
-        let (_, answer) = take_offer(&offer, &mut ours).unwrap();
+        let (_, answer) = answer_offer(&offer, &mut ours).unwrap();
         for sdp in [answer, ours.offer()] {
             assert!(
                 sdp.contains("RTP/SAVP") && sdp.contains(":4 AES_CM_128_HMAC_SHA1_32"),
                 "{sdp}"
             );
         }
-        assert_eq!(take_answer(head, &session(SrtpMode::Required)), Err(Unusable::NoSrtpKey));
+        assert_eq!(accept_answer(head, &session(SrtpMode::Required)), Err(SdpError::NoSrtpKey));
     }
 }

@@ -1,4 +1,4 @@
-//! Our own side of a session: the descriptions that we write.
+//! Our side of an SDP session: writes our offers and answers.
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
@@ -11,10 +11,10 @@ use super::sdes::{Crypto, MasterKey, Suite};
 use super::webrtc::{self, LocalWebRtc};
 use crate::random;
 
-/// The payload type that we give telephone-event in our own offers.
+/// The telephone-event payload type in our offers.
 pub(crate) const TELEPHONE_EVENT: u8 = 101;
 
-/// What stays the same over all descriptions of one leg.
+/// The state shared by all of our descriptions for one leg.
 #[derive(Debug, Clone)]
 pub(crate) struct Session {
     id: u32,
@@ -32,14 +32,14 @@ pub(crate) struct Session {
     /// The payload type of telephone-event in our offers.
     pub(super) telephone_event: u8,
     pub(super) has_offered: bool,
-    /// The streams that we refused, before and after the audio. A later offer must repeat them
+    /// The streams that we rejected, before and after the audio. A later offer must repeat them
     /// (RFC 3264 §8).
-    refused: [String; 2],
+    rejected: [String; 2],
 }
 
 /// An `m=` line of an answer.
 pub(super) enum AnswerLine<'a> {
-    /// Taken, with this codec and telephone-event.
+    /// The accepted audio stream.
     Audio {
         protocol: &'a str,
         codec: Codec,
@@ -50,12 +50,15 @@ pub(super) enum AnswerLine<'a> {
         /// The attribute of the offer that we chose.
         crypto: Option<Crypto>,
     },
-    /// Refused.
-    Refused { kind: &'a str, protocol: &'a str, formats: &'a [&'a str] },
+    Rejected {
+        kind: &'a str,
+        protocol: &'a str,
+        formats: &'a [&'a str],
+    },
 }
 
 impl Session {
-    /// Begins a session. `id` tells it from others of this host (RFC 8866 §5.2).
+    /// Creates a session. `id` distinguishes it from this host's other sessions (RFC 8866 §5.2).
     pub(crate) fn new(id: u32, local: SocketAddr, codecs: Vec<Codec>) -> Self {
         Self {
             id,
@@ -69,11 +72,11 @@ impl Session {
             requires_srtp: false,
             telephone_event: TELEPHONE_EVENT,
             has_offered: false,
-            refused: Default::default(),
+            rejected: Default::default(),
         }
     }
 
-    /// The same session with a new SRTP key, unless `mode` is off.
+    /// Adds a new SRTP key, unless `mode` is off.
     pub(crate) fn with_srtp(self, mode: SrtpMode) -> Self {
         let crypto = (mode != SrtpMode::Off).then(|| Crypto {
             tag: 1,
@@ -83,7 +86,7 @@ impl Session {
         Self { crypto, requires_srtp: mode == SrtpMode::Required, ..self }
     }
 
-    /// A session with a browser.
+    /// Creates a session with a browser.
     pub(crate) fn webrtc(id: u32, local: LocalWebRtc, codecs: Vec<Codec>) -> Self {
         let plain = Self::new(id, local.candidate, codecs);
         Self { webrtc: Some(Box::new(local)), ..plain }
@@ -97,12 +100,12 @@ impl Session {
         }
     }
 
-    /// The codecs that we speak on this leg, in order of preference.
+    /// The codecs that we support on this leg, in order of preference.
     pub(super) fn codecs(&self) -> &[Codec] {
         &self.codecs
     }
 
-    /// An offer of all that we speak.
+    /// Writes an offer of all our codecs.
     pub(crate) fn offer(&mut self) -> String {
         self.has_offered = true;
         let mut text = String::with_capacity(512);
@@ -111,7 +114,7 @@ impl Session {
             None if self.requires_srtp => "RTP/SAVP",
             None => "RTP/AVP",
         };
-        text.push_str(&self.refused[0]);
+        text.push_str(&self.rejected[0]);
         let _infallible = write!(text, "m=audio {} {protocol}", self.local.port());
         for codec in &self.codecs {
             let _infallible = write!(text, " {}", codec.payload_type());
@@ -125,15 +128,15 @@ impl Session {
         text.push_str("a=ptime:20\r\na=sendrecv\r\n");
         text.extend(self.webrtc.as_ref().map(|local| local.attributes("actpass")));
         text.extend(self.crypto.as_ref().map(Crypto::line));
-        text.push_str(&self.refused[1]);
-        self.describe(text)
+        text.push_str(&self.rejected[1]);
+        self.update_description(text)
     }
 
-    /// An answer of these lines.
+    /// Writes an answer with these lines.
     pub(super) fn answer(&mut self, lines: &[AnswerLine<'_>]) -> String {
         let mut text = String::with_capacity(512);
         let mut side = 0;
-        self.refused = Default::default();
+        self.rejected = Default::default();
         for line in lines {
             match line {
                 AnswerLine::Audio {
@@ -167,18 +170,17 @@ impl Session {
                         text.push_str(&ours.line());
                     }
                 }
-                AnswerLine::Refused { kind, protocol, formats } => {
+                AnswerLine::Rejected { kind, protocol, formats } => {
                     let line = format!("m={kind} 0 {protocol} {}\r\n", formats.join(" "));
                     text.push_str(&line);
-                    self.refused[side].push_str(&line);
+                    self.rejected[side].push_str(&line);
                 }
             }
         }
-        self.describe(text)
+        self.update_description(text)
     }
 
-    /// The description that we sent last, as it was: what a re-INVITE offers that is only to refresh
-    /// the session.
+    /// Returns our last description unchanged, for a re-INVITE that only refreshes the session.
     pub(crate) fn current(&self) -> String {
         let ip = self.local.ip();
         let family = if ip.is_ipv4() { "IP4" } else { "IP6" };
@@ -189,9 +191,9 @@ impl Session {
         )
     }
 
-    /// A description of these media, its version counted up if they are others than before
-    /// (RFC 3264 §8).
-    fn describe(&mut self, media: String) -> String {
+    /// Sets the media lines and returns the description. The version increases if they changed (RFC
+    /// 3264 §8).
+    fn update_description(&mut self, media: String) -> String {
         if self.media != media {
             self.version += 1;
             self.media = media;

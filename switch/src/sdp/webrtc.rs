@@ -27,12 +27,12 @@ pub(crate) struct LocalWebRtc {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RemoteWebRtc {
     pub keys: WebRtcKeys,
-    /// It waits for us to start the DTLS handshake.
+    /// The browser waits for us to start the DTLS handshake.
     pub is_passive: bool,
 }
 
 impl RemoteWebRtc {
-    /// Reads a description that has one transport.
+    /// Parses a description that has one transport.
     pub(crate) fn parse(sdp: &str) -> Option<Self> {
         let values = |name: &'static str| {
             sdp.lines().rev().filter_map(move |line| Some(line.strip_prefix(name)?.trim()))
@@ -53,7 +53,7 @@ impl RemoteWebRtc {
 }
 
 impl LocalWebRtc {
-    /// The attributes of the audio section.
+    /// Returns the attributes of the audio section.
     pub(super) fn attributes(&self, setup: &str) -> String {
         let Self { keys: WebRtcKeys { ufrag, password, fingerprint }, candidate, ssrc } = self;
         let fingerprint = fingerprint.map(|byte| format!("{byte:02X}")).join(":");

@@ -1,165 +1,170 @@
-//! Answers the challenges of one call: which to answer, with what, and how often.
+//! Client-side digest authentication for one call: which challenges to answer, and how often.
 
 use std::net::IpAddr;
 use std::sync::Arc;
 
 use yunling_switch_contract::Credentials;
 
-use super::digest::{Attempt, Challenge, Unspoken};
+use super::digest::{Challenge, ChallengeError, DigestInput};
 use super::stack::{Message, Target};
 
-/// How often a request may be sent in all: once as it is, and for each of 401 and 407 once with the
-/// password and once more with a fresh nonce ([`Authorizer::take`]).
-pub(crate) const MOST_SENDINGS: u32 = 5;
+/// The maximum number of attempts for one request: one without credentials, then for each of 401
+/// and 407 one with the password and one with a fresh nonce ([`Authorizer::on_challenge`]).
+pub(crate) const MAX_AUTH_ATTEMPTS: u32 = 5;
 
-/// The header that an answer goes into.
+/// The sender of a challenge, which determines the header names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum Challenger {
     /// 401: `WWW-Authenticate`, `Authorization`.
     Server,
     /// 407: `Proxy-Authenticate`, `Proxy-Authorization`.
     Proxy,
 }
 
-/// Why a request is not sent again with an answer. Told as what the trunk does: the fault is the
-/// trunk's, or that of its settings here.
+/// The reason why a challenged request is not retried. The messages have the trunk as their
+/// subject, because the fault lies with the trunk or its settings.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Refusal {
+pub(crate) enum AuthError {
     /// The response is no 401 or 407.
     #[error("did not send a challenge")]
     NoChallenge,
     #[error("requires a password, but none is configured")]
     NoPassword,
     #[error("rejected the configured username or password")]
-    Refused,
+    Rejected,
     #[error("rejects its own nonces as stale")]
-    Loop,
+    StaleNonceLoop,
     #[error(transparent)]
-    Unspoken(#[from] Unspoken),
+    Unsupported(#[from] ChallengeError),
 }
 
-/// What was tried for one request: a password once, and once more if only the nonce was stale.
+/// The authentication attempts of one request. The password is tried once, and once more if only
+/// the nonce was stale.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Tries {
-    server: Tried,
-    proxy: Tried,
+pub(crate) struct AuthTries {
+    server: TryState,
+    proxy: TryState,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-enum Tried {
+enum TryState {
     #[default]
-    Nothing,
+    Untried,
     Once,
     WithFreshNonce,
 }
 
 #[derive(Debug)]
-struct Known {
-    place: Place,
+struct CachedChallenge {
+    challenger: Challenger,
     challenge: Challenge,
-    /// Requests that this nonce was used in.
-    uses: u32,
+    /// The number of requests that have used this nonce.
+    nonce_count: u32,
 }
 
-/// The challenges of one call, so that later requests carry an answer unasked (RFC 3261 §22.3).
+/// Caches the challenges of one call, so that later requests carry credentials pre-emptively (RFC
+/// 3261 §22.3).
 ///
-/// A password's digest must not get to a stranger who chose the nonce: ask [`Authorizer::is_foreign`]
-/// before a challenge is given to [`Authorizer::take`].
+/// A password digest must not reach an unknown peer that chose the nonce: check
+/// [`Authorizer::is_foreign_challenge`] before calling [`Authorizer::on_challenge`].
 #[derive(Debug)]
 pub(crate) struct Authorizer {
     credentials: Option<Credentials>,
     /// The trunk's own addresses.
     servers: Arc<[IpAddr]>,
     cnonce: String,
-    known: Vec<Known>,
+    challenges: Vec<CachedChallenge>,
 }
 
 impl Authorizer {
-    /// `servers`: the addresses of the trunk that the credentials are for.
+    /// `servers` are the addresses of the trunk that the credentials belong to.
     pub(crate) fn new(
         credentials: Option<Credentials>,
         servers: Arc<[IpAddr]>,
         cnonce: String,
     ) -> Self {
-        Self { credentials, servers, cnonce, known: Vec::new() }
+        Self { credentials, servers, cnonce, challenges: Vec::new() }
     }
 
-    /// The trunk's name has led to these addresses now.
+    /// Replaces the trunk's addresses after its name was resolved.
     pub(crate) fn set_servers(&mut self, servers: Arc<[IpAddr]>) {
         self.servers = servers;
     }
 
-    /// Whether a response asks for the password and does not come from the trunk: somebody who chose
-    /// the nonce wants to find the password out. Any server of the trunk may ask, for within a dialog
-    /// another one may have taken over. Ports are not compared: carriers answer from others than they
-    /// are called at.
-    pub(crate) fn is_foreign(&self, status: u16, source: Target) -> bool {
+    /// Whether a response is a challenge from outside the trunk, whose sender could choose a nonce
+    /// to crack the password. Any of the trunk's servers may challenge, because another one may
+    /// take over within a dialog. Ports are not compared, because carriers respond from other ports
+    /// than they listen on.
+    pub(crate) fn is_foreign_challenge(&self, status: u16, source: Target) -> bool {
         matches!(status, 401 | 407) && self.has_password() && !self.is_server(source.address.ip())
     }
 
-    /// Whether an address is one of the trunk's.
+    /// Whether an address belongs to the trunk.
     pub(crate) fn is_server(&self, ip: IpAddr) -> bool {
         self.servers.contains(&ip.to_canonical())
     }
 
-    /// Whether there is a password that a challenge could be answered with.
     pub(crate) fn has_password(&self) -> bool {
         self.credentials.is_some()
     }
 
-    /// Takes the final response to a request; `tries` are that request's. Ok: send it again with
-    /// [`Authorizer::headers`].
+    /// Processes a request's final response. `tries` belongs to that request. On `Ok`, resend the
+    /// request with [`Authorizer::headers`].
     ///
     /// # Errors
-    /// [`Refusal`] says why that would be of no use.
-    pub(crate) fn take(
+    /// Returns [`AuthError`] if a retry would be useless.
+    pub(crate) fn on_challenge(
         &mut self,
-        tries: &mut Tries,
+        tries: &mut AuthTries,
         response: &Message,
         status: u16,
-    ) -> Result<(), Refusal> {
-        let (place, header, tried) = match status {
-            401 => (Place::Server, "WWW-Authenticate", &mut tries.server),
-            407 => (Place::Proxy, "Proxy-Authenticate", &mut tries.proxy),
-            _ => return Err(Refusal::NoChallenge),
+    ) -> Result<(), AuthError> {
+        let (challenger, header, tried) = match status {
+            401 => (Challenger::Server, "WWW-Authenticate", &mut tries.server),
+            407 => (Challenger::Proxy, "Proxy-Authenticate", &mut tries.proxy),
+            _ => return Err(AuthError::NoChallenge),
         };
         if self.credentials.is_none() {
-            return Err(Refusal::NoPassword);
+            return Err(AuthError::NoPassword);
         }
         let challenge = Challenge::strongest(response.headers(header))?;
-        let before = self.known.iter().position(|known| known.place == place);
-        // A nonce that is answered with the wrong digest is not stale, whatever is said of it.
-        let same = before.is_some_and(|at| self.known[at].challenge.nonce() == challenge.nonce());
+        let previous = self.challenges.iter().position(|cached| cached.challenger == challenger);
+        // A repeated nonce means that the digest was wrong, even if the challenge claims `stale`.
+        let is_same_nonce =
+            previous.is_some_and(|at| self.challenges[at].challenge.nonce() == challenge.nonce());
         *tried = match *tried {
-            Tried::Nothing => Tried::Once,
-            Tried::Once if challenge.stale && !same => Tried::WithFreshNonce,
-            Tried::Once => return Err(Refusal::Refused),
-            Tried::WithFreshNonce if challenge.stale => return Err(Refusal::Loop),
-            Tried::WithFreshNonce => return Err(Refusal::Refused),
+            TryState::Untried => TryState::Once,
+            TryState::Once if challenge.stale && !is_same_nonce => TryState::WithFreshNonce,
+            TryState::Once => return Err(AuthError::Rejected),
+            TryState::WithFreshNonce if challenge.stale => return Err(AuthError::StaleNonceLoop),
+            TryState::WithFreshNonce => return Err(AuthError::Rejected),
         };
-        match before {
-            // Counted on: the same nonce with the same count looks like a replay (RFC 7616 §3.4).
-            Some(at) if same => self.known[at].challenge = challenge,
-            Some(at) => self.known[at] = Known { place, challenge, uses: 0 },
-            None => self.known.push(Known { place, challenge, uses: 0 }),
+        match previous {
+            // Continue the count: the same nonce with the same count looks like a replay (RFC 7616
+            // §3.4).
+            Some(at) if is_same_nonce => self.challenges[at].challenge = challenge,
+            Some(at) => {
+                self.challenges[at] = CachedChallenge { challenger, challenge, nonce_count: 0 }
+            }
+            None => self.challenges.push(CachedChallenge { challenger, challenge, nonce_count: 0 }),
         }
         Ok(())
     }
 
-    /// The headers for a request; each call counts as a use of the nonces.
+    /// Returns the authorization headers for a request, and increments the nonce counts.
     pub(crate) fn headers(&mut self, method: &str, uri: &str) -> Vec<(&'static str, String)> {
         let Some(credentials) = &self.credentials else { return Vec::new() };
         let cnonce = &self.cnonce;
-        self.known
+        self.challenges
             .iter_mut()
-            .map(|known| {
-                known.uses += 1;
-                let attempt = Attempt { method, uri, nonce_count: known.uses, cnonce };
-                let name = match known.place {
-                    Place::Server => "Authorization",
-                    Place::Proxy => "Proxy-Authorization",
+            .map(|cached| {
+                cached.nonce_count += 1;
+                let attempt = DigestInput { method, uri, nonce_count: cached.nonce_count, cnonce };
+                let name = match cached.challenger {
+                    Challenger::Server => "Authorization",
+                    Challenger::Proxy => "Proxy-Authorization",
                 };
-                (name, known.challenge.answer(credentials, attempt))
+                (name, cached.challenge.authorization(credentials, attempt))
             })
             .collect()
     }
@@ -169,7 +174,7 @@ impl Authorizer {
 mod tests {
     use super::*;
 
-    fn challenged(status: u16, challenge: &str) -> Message {
+    fn challenge_response(status: u16, challenge: &str) -> Message {
         let header = if status == 401 { "WWW-Authenticate" } else { "Proxy-Authenticate" };
         Message::parse(&format!(
             "SIP/2.0 {status} x\r\nVia: SIP/2.0/UDP h;branch=z\r\nFrom: <sip:a>;tag=1\r\n\
@@ -182,39 +187,40 @@ mod tests {
         Authorizer::new(Some(credentials), Arc::default(), "c".into())
     }
 
-    /// One request after another, each with what it is challenged with, and what comes of it.
+    /// Each row lists one request's challenges and the expected results.
     #[test]
     fn a_password_is_tried_once_and_a_stale_nonce_once_more() {
         let first = "Digest realm=\"r\", nonce=\"1\", qop=\"auth\"";
         let other = "Digest realm=\"r\", nonce=\"2\", qop=\"auth\"";
         let stale = "Digest realm=\"r\", nonce=\"3\", qop=\"auth\", stale=true";
         let stale_again = "Digest realm=\"r\", nonce=\"4\", qop=\"auth\", stale=true";
-        let feigned = "Digest realm=\"r\", nonce=\"1\", qop=\"auth\", stale=true";
-        let rows: [&[(&str, Result<(), Refusal>)]; 5] = [
-            &[(first, Ok(())), (first, Err(Refusal::Refused))],
-            &[(first, Ok(())), (other, Err(Refusal::Refused))],
-            &[(first, Ok(())), (feigned, Err(Refusal::Refused))],
-            &[(first, Ok(())), (stale, Ok(())), (stale_again, Err(Refusal::Loop))],
-            &[(first, Ok(())), (stale, Ok(())), (other, Err(Refusal::Refused))],
+        let falsely_stale = "Digest realm=\"r\", nonce=\"1\", qop=\"auth\", stale=true";
+        let rows: [&[(&str, Result<(), AuthError>)]; 5] = [
+            &[(first, Ok(())), (first, Err(AuthError::Rejected))],
+            &[(first, Ok(())), (other, Err(AuthError::Rejected))],
+            &[(first, Ok(())), (falsely_stale, Err(AuthError::Rejected))],
+            &[(first, Ok(())), (stale, Ok(())), (stale_again, Err(AuthError::StaleNonceLoop))],
+            &[(first, Ok(())), (stale, Ok(())), (other, Err(AuthError::Rejected))],
         ];
         let mut auth = authorizer();
         for row in rows {
-            // Another request is another matter, even in the same call.
-            let mut tries = Tries::default();
+            // Each request has its own attempts, even within one call.
+            let mut tries = AuthTries::default();
             for (challenge, expected) in row {
-                let taken = auth.take(&mut tries, &challenged(401, challenge), 401);
-                assert_eq!(taken, *expected, "{challenge}");
+                let result =
+                    auth.on_challenge(&mut tries, &challenge_response(401, challenge), 401);
+                assert_eq!(result, *expected, "{challenge}");
             }
         }
     }
 
     #[test]
-    fn a_proxy_and_a_server_may_both_ask() {
-        let (mut auth, mut tries) = (authorizer(), Tries::default());
-        let proxy = challenged(407, "Digest realm=\"p\", nonce=\"1\", qop=auth");
-        assert!(auth.take(&mut tries, &proxy, 407).is_ok());
-        let server = challenged(401, "Digest realm=\"s\", nonce=\"2\", qop=auth");
-        assert!(auth.take(&mut tries, &server, 401).is_ok());
+    fn a_proxy_and_a_server_may_both_challenge() {
+        let (mut auth, mut tries) = (authorizer(), AuthTries::default());
+        let proxy = challenge_response(407, "Digest realm=\"p\", nonce=\"1\", qop=auth");
+        assert!(auth.on_challenge(&mut tries, &proxy, 407).is_ok());
+        let server = challenge_response(401, "Digest realm=\"s\", nonce=\"2\", qop=auth");
+        assert!(auth.on_challenge(&mut tries, &server, 401).is_ok());
         let headers = auth.headers("INVITE", "sip:x");
         assert_eq!(
             headers.iter().map(|(name, _)| *name).collect::<Vec<_>>(),
@@ -222,28 +228,29 @@ mod tests {
         );
         assert!(headers[0].1.contains("nc=00000001"));
         assert!(auth.headers("BYE", "sip:x")[0].1.contains("nc=00000002"));
-        // Challenged anew with the nonce that it has had: the count goes on.
-        assert!(auth.take(&mut Tries::default(), &server, 401).is_ok());
+        // A new challenge with the same nonce continues the count.
+        assert!(auth.on_challenge(&mut AuthTries::default(), &server, 401).is_ok());
         assert!(auth.headers("BYE", "sip:x")[1].1.contains("nc=00000003"));
     }
 
-    /// A proxy and a server that ask for as much as they can.
+    /// A proxy and a server each challenge as often as they can.
     #[test]
-    fn no_request_is_sent_more_often_than_is_said() {
-        let (mut auth, mut tries) = (authorizer(), Tries::default());
-        let mut sendings = 1;
+    fn a_request_is_sent_at_most_max_auth_attempts_times() {
+        let (mut auth, mut tries) = (authorizer(), AuthTries::default());
+        let mut attempts = 1;
         for (status, realm) in [(407, "p"), (401, "s")] {
             for nonce in 0..9 {
                 let challenge = format!("Digest realm=\"{realm}\", nonce=\"{nonce}\", stale=true");
-                let taken = auth.take(&mut tries, &challenged(status, &challenge), status);
-                sendings += u32::from(taken.is_ok());
+                let result =
+                    auth.on_challenge(&mut tries, &challenge_response(status, &challenge), status);
+                attempts += u32::from(result.is_ok());
             }
         }
-        assert_eq!(sendings, MOST_SENDINGS);
+        assert_eq!(attempts, MAX_AUTH_ATTEMPTS);
     }
 
     #[test]
-    fn what_stands_in_the_way_is_told() {
+    fn errors_describe_the_problem() {
         let fresh = "Digest realm=\"r\", nonce=\"1\"";
         let rows = [
             (None, 401, fresh, "requires a password, but none is configured"),
@@ -267,9 +274,9 @@ mod tests {
                 Some(()) => authorizer(),
                 None => Authorizer::new(None, Arc::default(), String::new()),
             };
-            let response = challenged(status, challenge);
-            let refusal = auth.take(&mut Tries::default(), &response, status).err();
-            assert_eq!(refusal.map(|r| r.to_string()).as_deref(), Some(expected), "{challenge}");
+            let response = challenge_response(status, challenge);
+            let error = auth.on_challenge(&mut AuthTries::default(), &response, status).err();
+            assert_eq!(error.map(|r| r.to_string()).as_deref(), Some(expected), "{challenge}");
         }
     }
 }

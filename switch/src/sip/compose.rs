@@ -1,8 +1,8 @@
-//! Writes messages as text. What goes out is composed once and kept as bytes, so that sending it
-//! again costs nothing.
+//! Serialises SIP messages. An outgoing message is composed once and stored as bytes, so
+//! retransmission is cheap.
 //!
-//! Nothing that the platform or a peer gives us can add a header, a line or a second message: every
-//! value goes through [`Line`], whatever it is and wherever it came from.
+//! Every value passes through [`LineWriter`], so no input from the platform or a peer can inject a
+//! header, a line or a second message.
 
 use std::fmt::{self, Display, Write};
 
@@ -11,10 +11,10 @@ use bytes::Bytes;
 use super::fields::NameAddr;
 use super::stack::{Message, Method, reason_phrase};
 
-/// The methods that we take, for Allow (RFC 3261 §20.5).
+/// The methods that we accept, for Allow (RFC 3261 §20.5).
 pub(crate) const ALLOW: &str = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK";
 
-/// The same for phones, which may transfer calls.
+/// The Allow value for phones, which may also transfer calls.
 pub(crate) const ALLOW_PHONES: &str =
     "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK, REFER";
 
@@ -25,27 +25,27 @@ pub(crate) struct Composer {
 }
 
 impl Composer {
-    /// Begins a request.
+    /// Starts a request.
     pub(crate) fn request(method: Method, uri: &str) -> Self {
         let mut composer = Self { text: String::with_capacity(1024) };
         let _infallible = write!(composer.text, "{} ", method.as_str());
-        let _infallible = Token(&mut composer.text).write_str(uri);
+        let _infallible = TokenWriter(&mut composer.text).write_str(uri);
         composer.text.push_str(" SIP/2.0\r\n");
         composer
     }
 
-    /// Begins the response to a request: its Via, From, To, Call-ID and CSeq are repeated, and To
-    /// gets `to_tag` if it has none (RFC 3261 §8.2.6.2).
-    pub(crate) fn response(to: &Message, status: u16, phrase: &str, to_tag: &str) -> Self {
+    /// Starts the response to a request. Copies its Via, From, To, Call-ID and CSeq, and adds
+    /// `to_tag` to a To without a tag (RFC 3261 §8.2.6.2).
+    pub(crate) fn response(request: &Message, status: u16, phrase: &str, to_tag: &str) -> Self {
         let mut composer = Self::status_line(status, phrase);
-        for via in to.headers("Via") {
+        for via in request.headers("Via") {
             composer.push("Via", via);
         }
         for name in ["From", "Call-ID", "CSeq"] {
-            composer.push(name, to.header(name).unwrap_or_default());
+            composer.push(name, request.header(name).unwrap_or_default());
         }
-        let party = to.header("To").unwrap_or_default();
-        if status == 100 || NameAddr::parse(party).is_some_and(|to| to.tag().is_some()) {
+        let party = request.header("To").unwrap_or_default();
+        if status == 100 || NameAddr::parse(party).is_some_and(|request| request.tag().is_some()) {
             composer.push("To", party);
         } else {
             composer.push("To", format_args!("{party};tag={to_tag}"));
@@ -53,17 +53,17 @@ impl Composer {
         composer
     }
 
-    /// Begins a response that has no headers yet.
+    /// Starts a response without headers.
     pub(crate) fn status_line(status: u16, phrase: &str) -> Self {
         let mut composer = Self { text: String::with_capacity(512) };
-        let _infallible = write!(Line(&mut composer.text), "SIP/2.0 {status} {phrase}");
+        let _infallible = write!(LineWriter(&mut composer.text), "SIP/2.0 {status} {phrase}");
         composer.text.push_str("\r\n");
         composer
     }
 
-    /// Begins a response with the standard reason phrase.
-    pub(crate) fn reply(to: &Message, status: u16, to_tag: &str) -> Self {
-        Self::response(to, status, &reason_phrase(status), to_tag)
+    /// Starts a response with the standard reason phrase.
+    pub(crate) fn standard_response(request: &Message, status: u16, to_tag: &str) -> Self {
+        Self::response(request, status, &reason_phrase(status), to_tag)
     }
 
     /// Adds several headers.
@@ -73,7 +73,7 @@ impl Composer {
     }
 
     fn push(&mut self, name: &str, value: impl Display) {
-        let _infallible = write!(Line(&mut self.text), "{name}: {value}");
+        let _infallible = write!(LineWriter(&mut self.text), "{name}: {value}");
         self.text.push_str("\r\n");
     }
 
@@ -86,7 +86,7 @@ impl Composer {
 
     /// Adds a header if there is a value.
     #[must_use]
-    pub(crate) fn maybe(self, name: &str, value: Option<impl Display>) -> Self {
+    pub(crate) fn optional_header(self, name: &str, value: Option<impl Display>) -> Self {
         match value {
             Some(value) => self.header(name, value),
             None => self,
@@ -103,40 +103,40 @@ impl Composer {
     }
 
     /// Ends the message without a body.
-    pub(crate) fn bare(mut self) -> Bytes {
+    pub(crate) fn finish(mut self) -> Bytes {
         self.text.push_str("Content-Length: 0\r\n\r\n");
         self.text.into()
     }
 
     /// Ends the message with a session description, if there is one.
-    pub(crate) fn sdp(self, sdp: Option<&str>) -> Bytes {
-        let Some(sdp) = sdp else { return self.bare() };
-        self.body("application/sdp", sdp)
+    pub(crate) fn finish_with_sdp(self, sdp: Option<&str>) -> Bytes {
+        let Some(sdp) = sdp else { return self.finish() };
+        self.finish_with_body("application/sdp", sdp)
     }
 
     /// Ends the message with a body.
-    pub(crate) fn body(self, content_type: &str, body: &str) -> Bytes {
+    pub(crate) fn finish_with_body(self, content_type: &str, body: &str) -> Bytes {
         let mut composer = self.header("Content-Type", content_type);
         let _infallible = write!(composer.text, "Content-Length: {}\r\n\r\n{body}", body.len());
         composer.text.into()
     }
 }
 
-/// The rest of a line: a control character in it, those that end lines first of all, becomes a
-/// space (RFC 3261 §25.1 has none of them in any header).
-struct Line<'a>(&'a mut String);
+/// Writes the rest of a line, replacing control characters such as CR and LF with spaces. RFC 3261
+/// §25.1 allows none in a header.
+struct LineWriter<'a>(&'a mut String);
 
-impl Write for Line<'_> {
+impl Write for LineWriter<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.0.extend(text.chars().map(|c| if c.is_control() { ' ' } else { c }));
         Ok(())
     }
 }
 
-/// A word of a start line: what would end it is escaped (RFC 3261 §19.1.2).
-struct Token<'a>(&'a mut String);
+/// Writes one token of a start line, escaping whitespace and control characters (RFC 3261 §19.1.2).
+struct TokenWriter<'a>(&'a mut String);
 
-impl Write for Token<'_> {
+impl Write for TokenWriter<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         for c in text.chars() {
             if c.is_control() || c.is_whitespace() {
@@ -153,14 +153,14 @@ impl Write for Token<'_> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
-    /// Whatever stands in a value, the message has the lines that it was given, and one end.
+    /// No value changes the number of lines or ends the message early.
     #[test]
     fn no_value_can_add_a_line() {
-        let nasty = [
+        let hostile = [
             "a\r\nX: y",
             "a\nX: y",
             "a\rX: y",
@@ -170,18 +170,18 @@ mod tests {
             "a\r\n X: folded",
             " SIP/2.0\r\nX: y",
         ];
-        for value in nasty {
+        for value in hostile {
             let bytes = Composer::request(Method::Bye, value)
                 .header("Reason", value)
-                .maybe("To", Some(value))
+                .optional_header("To", Some(value))
                 .routes(&[value.to_owned()])
-                .bare();
+                .finish();
             let text = std::str::from_utf8(&bytes).unwrap();
             let lines: Vec<&str> = text.split("\r\n").collect();
-            let begins = ["BYE ", "Reason: ", "To: ", "Route: ", "Content-Length: 0", "", ""];
-            assert_eq!(lines.len(), begins.len(), "{text}");
-            for (line, begin) in lines.iter().zip(begins) {
-                assert!(line.starts_with(begin), "{text}");
+            let prefixes = ["BYE ", "Reason: ", "To: ", "Route: ", "Content-Length: 0", "", ""];
+            assert_eq!(lines.len(), prefixes.len(), "{text}");
+            for (line, prefix) in lines.iter().zip(prefixes) {
+                assert!(line.starts_with(prefix), "{text}");
                 assert!(!line.contains(char::is_control), "{text:?}");
             }
             assert!(lines[0].ends_with(" SIP/2.0") && lines[0].split(' ').count() == 3, "{text}");
@@ -191,7 +191,7 @@ mod tests {
                  To: <sip:a@b>\r\nCall-ID: i\r\nCSeq: 7 INFO\r\n\r\n",
             );
             let response = Composer::response(&request, 200, value, value);
-            let bytes = response.header("Warning", value).bare();
+            let bytes = response.header("Warning", value).finish();
             let text = std::str::from_utf8(&bytes).unwrap();
             assert_eq!(text.split("\r\n").count(), 10, "{text}");
             assert!(!text.replace("\r\n", "").contains(char::is_control), "{text:?}");
@@ -199,12 +199,12 @@ mod tests {
     }
 
     #[test]
-    fn a_response_repeats_what_it_must() {
+    fn a_response_copies_the_mandatory_headers() {
         let request = Message::parse(
             "OPTIONS sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=1\r\nVia: SIP/2.0/UDP g;branch=2\r\n\
              From: <sip:x@y>;tag=f\r\nTo: <sip:a@b>\r\nCall-ID: i\r\nCSeq: 7 OPTIONS\r\n\r\n",
         );
-        let response = Composer::response(&request, 200, "OK", "t").header("Allow", ALLOW).bare();
+        let response = Composer::response(&request, 200, "OK", "t").header("Allow", ALLOW).finish();
         assert_eq!(
             std::str::from_utf8(&response).unwrap(),
             format!(
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_body_is_counted_in_bytes() {
-        let bytes = Composer::request(Method::Bye, "sip:a@b").sdp(Some("s=云\r\n"));
+        let bytes = Composer::request(Method::Bye, "sip:a@b").finish_with_sdp(Some("s=云\r\n"));
         assert!(bytes.ends_with("Content-Length: 7\r\n\r\ns=云\r\n".as_bytes()));
     }
 }

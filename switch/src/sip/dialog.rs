@@ -1,4 +1,4 @@
-//! A dialog, early or confirmed (RFC 3261 §12): its state, and the requests that we send within it.
+//! An early or confirmed dialog (RFC 3261 §12): its state, and the requests that we send within it.
 
 use bytes::Bytes;
 use yunling_switch_contract::DialogState;
@@ -10,11 +10,11 @@ use super::ids::CallIds;
 use super::invite::{Invite, LocalParty};
 use super::stack::{Message, Method, Target};
 
-/// How far the numbers of a restored dialog are ahead of the stored ones, which are from the answer:
-/// a call may have been refreshed ten thousand times since.
-const RESTORED_GAP: u32 = 20_000;
+/// The amount added to a restored dialog's CSeq. The stored value dates from the answer, and the
+/// call may have been refreshed ten thousand times since.
+const RESTORED_CSEQ_GAP: u32 = 20_000;
 
-/// A dialog that a 2xx made, or a provisional response with a To tag.
+/// A dialog created by a 2xx, or by a provisional response with a To tag.
 #[derive(Debug, Clone)]
 pub(crate) struct Dialog {
     state: DialogState,
@@ -26,21 +26,22 @@ pub(crate) struct Dialog {
 }
 
 impl Dialog {
-    /// The dialog that a response to our INVITE makes (§12.1.2). A peer that names no Contact is called
-    /// back where it was called, one without a To tag is taken as one from before tags.
-    pub(crate) fn of_answer(invite: &Invite, answer: &Message, trunk: Target) -> Self {
+    /// Creates the dialog from a response to our INVITE (§12.1.2). Without a Contact, the remote
+    /// target is the INVITE's Request-URI. A peer without a To tag is treated as one that predates
+    /// tags.
+    pub(crate) fn from_response(invite: &Invite, response: &Message, trunk: Target) -> Self {
         let mut routes: Vec<String> =
-            answer.headers("Record-Route").flat_map(fields::list).map(str::to_owned).collect();
+            response.headers("Record-Route").flat_map(fields::list).map(str::to_owned).collect();
         routes.reverse();
         let state = DialogState {
             call_id: invite.ids.call_id.clone(),
             local_tag: invite.ids.tag.clone(),
-            remote_tag: answer.tag_of_to().unwrap_or_default().to_owned(),
+            remote_tag: response.to_tag().unwrap_or_default().to_owned(),
             local_uri: invite.from_uri.clone(),
             remote_uri: invite.to_uri.clone(),
-            remote_target: answer.contact().unwrap_or(&invite.uri).to_owned(),
+            remote_target: response.contact().unwrap_or(&invite.uri).to_owned(),
             routes,
-            local_cseq: answer.cseq(),
+            local_cseq: response.cseq(),
             origin: None,
         };
         Self {
@@ -52,7 +53,7 @@ impl Dialog {
         }
     }
 
-    /// The dialog of an inbound call (§12.1.1).
+    /// Creates the dialog of an inbound call (§12.1.1).
     pub(crate) fn inbound(mut state: DialogState, ours: &Invite, trunk: Target) -> Self {
         // This state is reported with the answer, when the INVITE has its final response.
         if let Some(origin) = &mut state.origin {
@@ -67,57 +68,56 @@ impl Dialog {
         }
     }
 
-    /// A dialog as it was stored, to be ended by another process than the one that began it.
+    /// Restores a dialog that an earlier process stored, so that this one can end it.
     pub(crate) fn restored(
         mut state: DialogState,
         ids: CallIds,
         local: LocalParty,
         trunk: Target,
     ) -> Self {
-        state.local_cseq = state.local_cseq.saturating_add(RESTORED_GAP);
+        state.local_cseq = state.local_cseq.saturating_add(RESTORED_CSEQ_GAP);
         Self { state, ids, local, trunk, domain: None }
     }
 
-    /// What a restarted engine needs.
+    /// Returns the state that a restarted engine needs.
     pub(crate) fn state(&self) -> &DialogState {
         &self.state
     }
 
-    /// Whether a request of the peer's is in this dialog (§12.2.2).
+    /// Whether a request from the peer belongs to this dialog (§12.2.2).
     pub(crate) fn owns(&self, request: &Message) -> bool {
-        request.tag_of_from().unwrap_or_default() == self.state.remote_tag
-            && request.tag_of_to() == Some(self.state.local_tag.as_str())
+        request.from_tag().unwrap_or_default() == self.state.remote_tag
+            && request.to_tag() == Some(self.state.local_tag.as_str())
     }
 
-    /// Whether a response is to our request of this method within this dialog, the one with its
-    /// CSeq: nobody else knows the branch. A peer from before tags may have learned of them.
-    pub(crate) fn is_answered_by(&self, response: &Message, method: Method) -> bool {
+    /// Whether a response matches our in-dialog request with this method and the response's CSeq.
+    /// The branch cannot be guessed. If the dialog has no remote tag, any To tag matches.
+    pub(crate) fn matches_response(&self, response: &Message, method: Method) -> bool {
         let branch = self.branch(method, response.cseq());
         response.branch() == Some(branch.as_str())
-            && response.tag_of_from() == Some(self.state.local_tag.as_str())
+            && response.from_tag() == Some(self.state.local_tag.as_str())
             && (self.state.remote_tag.is_empty()
-                || response.tag_of_to() == Some(self.state.remote_tag.as_str()))
+                || response.to_tag() == Some(self.state.remote_tag.as_str()))
     }
 
-    /// The peer's tag.
     pub(crate) fn remote_tag(&self) -> &str {
         &self.state.remote_tag
     }
 
-    /// Goes on from the numbers that the early dialog of the same branch had come to.
+    /// Continues the CSeq of the same branch's early dialog.
     pub(crate) fn continue_from(&mut self, early: &Self) {
         self.state.local_cseq = self.state.local_cseq.max(early.state.local_cseq);
     }
 
-    /// Takes the new Contact of a target refresh (§12.2).
+    /// Applies the Contact of a target refresh (§12.2).
     pub(crate) fn refresh_target(&mut self, request: &Message) {
         if let Some(contact) = request.contact() {
             contact.clone_into(&mut self.state.remote_target);
         }
     }
 
-    /// Where requests of this dialog are sent: to the first route, else to the remote target; to
-    /// the trunk if that leads nowhere.
+    /// Returns the next hop for requests: the first route, or else the remote target. The trunk is
+    /// the fallback if that cannot be resolved.
     pub(crate) fn hop(&self) -> Hop {
         let next = UriParts::parse(self.next_hop()).map(|uri| uri.host);
         if next
@@ -128,8 +128,8 @@ impl Dialog {
         }
         Hop::Uri {
             uri: self.next_hop().to_owned(),
-            usual: self.local.transport,
-            otherwise: self.trunk,
+            default_transport: self.local.transport,
+            fallback: self.trunk,
         }
     }
 
@@ -141,33 +141,33 @@ impl Dialog {
             .map_or(self.state.remote_target.as_str(), |route| route.uri)
     }
 
-    /// The Request-URI that requests of this dialog carry.
+    /// Returns the Request-URI of in-dialog requests.
     pub(crate) fn request_uri(&self) -> &str {
         if self.first_route_is_strict() { self.next_hop() } else { &self.state.remote_target }
     }
 
-    /// The ACK of a 2xx to an INVITE (§13.2.2.4): with the answers that the INVITE carried.
+    /// Builds the ACK for a 2xx to an INVITE (§13.2.2.4), with the INVITE's credentials.
     pub(crate) fn ack(&self, cseq: u32, authorization: &[(&'static str, String)]) -> Bytes {
         let branch = self.branch(Method::Ack, cseq);
-        self.request(Method::Ack, cseq, &branch, authorization).bare()
+        self.request(Method::Ack, cseq, &branch, authorization).finish()
     }
 
-    /// The ACK of a final response of 300 and above to a re-INVITE (§17.1.1.3).
-    pub(crate) fn ack_of_failure(&self, cseq: u32) -> Bytes {
+    /// Builds the ACK for a 3xx–6xx response to a re-INVITE (§17.1.1.3).
+    pub(crate) fn failure_ack(&self, cseq: u32) -> Bytes {
         let branch = self.branch(Method::Invite, cseq);
-        self.request(Method::Ack, cseq, &branch, &[]).bare()
+        self.request(Method::Ack, cseq, &branch, &[]).finish()
     }
 
-    /// A BYE with a new CSeq, which the dialog keeps.
+    /// Builds a BYE with the next CSeq.
     pub(crate) fn bye(
         &mut self,
         authorization: &[(&'static str, String)],
         reason: Option<&str>,
     ) -> Bytes {
-        self.next_request(Method::Bye, authorization).maybe("Reason", reason).bare()
+        self.next_request(Method::Bye, authorization).optional_header("Reason", reason).finish()
     }
 
-    /// Another request with a new CSeq, which the dialog keeps.
+    /// Starts a request with the next CSeq.
     pub(crate) fn next_request(
         &mut self,
         method: Method,
@@ -194,8 +194,8 @@ impl Dialog {
             .header("Via", self.local.via(branch))
             .header("Max-Forwards", 70);
         if self.first_route_is_strict() {
-            // §12.2.1.1: a strict router takes its own URI from the request line and finds the
-            // remote target at the end.
+            // §12.2.1.1: a strict router expects its own URI in the request line and the remote
+            // target as the last Route.
             request = request
                 .routes(&state.routes[1..])
                 .header("Route", format_args!("<{}>", state.remote_target));

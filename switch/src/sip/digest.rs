@@ -1,7 +1,8 @@
-//! Digest authentication, both sides (RFC 7616, RFC 8760, RFC 3261 §22.4). Pure: the client
+//! Digest authentication, client and server (RFC 7616, RFC 8760, RFC 3261 §22.4). Pure: the client
 //! nonce is an argument.
 //!
-//! Our own, because the stack's refuses `SHA-256` by its registered name and writes `nc` wrongly.
+//! Implemented here because `rsipstack` rejects the registered name `SHA-256` and formats `nc`
+//! wrongly.
 
 use std::fmt::Write as _;
 
@@ -10,9 +11,9 @@ use aws_lc_rs::digest::{SHA256, digest};
 use md5::{Digest as _, Md5};
 use yunling_switch_contract::Credentials;
 
-use super::fields::params::split_outside;
+use super::fields::params::split_unquoted;
 
-/// A hash, weakest first.
+/// Hash algorithms, weakest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Hash {
     Md5,
@@ -28,82 +29,83 @@ impl Hash {
     }
 }
 
-/// Why a challenge cannot be answered, told as what its sender does.
+/// The reason why a challenge cannot be answered. The messages have its sender as their subject.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Unspoken {
-    /// Another scheme, or no realm or nonce in it.
+pub(crate) enum ChallengeError {
+    /// The scheme is not Digest, or the realm or nonce is missing.
     #[error("sent no valid digest challenge")]
-    Unreadable,
-    /// An algorithm that we do not have.
+    Malformed,
+    /// An unsupported algorithm.
     #[error("requires the digest algorithm {0}; only MD5 and SHA-256 are supported")]
     Algorithm(String),
     /// A `qop` without `auth`.
     #[error("requires the digest qop {0}; only auth is supported")]
-    Protection(String),
+    Qop(String),
 }
 
-/// One challenge that we can answer.
+/// A supported challenge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Challenge {
     realm: String,
     nonce: String,
     opaque: Option<String>,
-    /// As the server wrote it, to be given back; absent means MD5.
+    /// Echoed as the server wrote it. `None` means MD5.
     algorithm: Option<String>,
     hash: Hash,
-    session: bool,
+    is_session_variant: bool,
     qop_auth: bool,
-    /// The nonce was right once and is too old now: the same password may be tried again.
+    /// The nonce was valid but has expired, so the same password may be tried again.
     pub stale: bool,
 }
 
-/// What the answer is computed over besides the challenge.
+/// The inputs of a digest besides the challenge and the credentials.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Attempt<'a> {
-    /// Method of the request.
+pub(crate) struct DigestInput<'a> {
     pub method: &'a str,
-    /// Its Request-URI.
+    /// The Request-URI.
     pub uri: &'a str,
-    /// How often this nonce was used, from 1.
+    /// The number of uses of this nonce, starting at 1.
     pub nonce_count: u32,
-    /// Our nonce.
+    /// The client nonce.
     pub cnonce: &'a str,
 }
 
 impl Challenge {
-    /// The strongest of the challenges that we can answer; `values` are the WWW-Authenticate or
-    /// Proxy-Authenticate headers of one response. Of equal ones the first, which is the server's
+    /// Returns the strongest supported challenge. `values` are the WWW-Authenticate or
+    /// Proxy-Authenticate headers of one response. Ties go to the first, which is the server's
     /// preference (RFC 7616 §3.7).
     ///
     /// # Errors
-    /// [`Unspoken`], if there is none: why the last digest challenge cannot be answered.
-    pub(crate) fn strongest<'a>(values: impl Iterator<Item = &'a str>) -> Result<Self, Unspoken> {
-        let mut best: Result<Self, Unspoken> = Err(Unspoken::Unreadable);
+    /// If none is supported, returns the [`ChallengeError`] of the last digest challenge.
+    pub(crate) fn strongest<'a>(
+        values: impl Iterator<Item = &'a str>,
+    ) -> Result<Self, ChallengeError> {
+        let mut best: Result<Self, ChallengeError> = Err(ChallengeError::Malformed);
         for challenge in values.map(Self::parse) {
             match (&best, &challenge) {
                 (Ok(found), Ok(other)) if other.hash <= found.hash => {}
-                (Ok(_), Err(_)) | (Err(_), Err(Unspoken::Unreadable)) => {}
+                (Ok(_), Err(_)) | (Err(_), Err(ChallengeError::Malformed)) => {}
                 _ => best = challenge,
             }
         }
         best
     }
 
-    /// The nonce, which tells one challenge from the next.
     pub(crate) fn nonce(&self) -> &str {
         &self.nonce
     }
 
-    /// Reads one header. Values may be quoted or not, wherever they stand.
-    fn parse(value: &str) -> Result<Self, Unspoken> {
-        let (scheme, rest) = value.trim().split_once([' ', '\t']).ok_or(Unspoken::Unreadable)?;
+    /// Parses one header. Any value may be quoted or unquoted.
+    fn parse(value: &str) -> Result<Self, ChallengeError> {
+        let (scheme, rest) =
+            value.trim().split_once([' ', '\t']).ok_or(ChallengeError::Malformed)?;
         if !scheme.eq_ignore_ascii_case("Digest") {
-            return Err(Unspoken::Unreadable);
+            return Err(ChallengeError::Malformed);
         }
         let (mut realm, mut nonce, mut opaque, mut algorithm, mut qop) =
             (None, None, None, None, None);
         let mut stale = false;
-        for piece in split_outside(rest, b',') {
+        for piece in split_unquoted(rest, b',') {
             let Some((name, value)) = piece.split_once('=') else { continue };
             let value = unescape(value.trim());
             match name.trim().to_ascii_lowercase().as_str() {
@@ -121,33 +123,33 @@ impl Challenge {
             Some("md5-sess") => (Hash::Md5, true),
             Some("sha-256") => (Hash::Sha256, false),
             Some("sha-256-sess") => (Hash::Sha256, true),
-            Some(_) => return Err(Unspoken::Algorithm(algorithm.unwrap_or_default())),
+            Some(_) => return Err(ChallengeError::Algorithm(algorithm.unwrap_or_default())),
         };
         let offers_auth =
             |list: &str| list.split(',').any(|q| q.trim().eq_ignore_ascii_case("auth"));
         let qop_auth = match qop {
             None => false,
             Some(list) if offers_auth(&list) => true,
-            Some(list) => return Err(Unspoken::Protection(list)),
+            Some(list) => return Err(ChallengeError::Qop(list)),
         };
         Ok(Self {
-            realm: realm.ok_or(Unspoken::Unreadable)?,
-            nonce: nonce.ok_or(Unspoken::Unreadable)?,
+            realm: realm.ok_or(ChallengeError::Malformed)?,
+            nonce: nonce.ok_or(ChallengeError::Malformed)?,
             opaque,
             algorithm,
             hash,
-            session,
+            is_session_variant: session,
             qop_auth,
             stale,
         })
     }
 
-    fn response(&self, credentials: &Credentials, attempt: Attempt<'_>) -> String {
-        let Attempt { method, uri, nonce_count, cnonce } = attempt;
+    fn response(&self, credentials: &Credentials, input: DigestInput<'_>) -> String {
+        let DigestInput { method, uri, nonce_count, cnonce } = input;
         let hash = |text: &str| self.hash.hex(text);
         let mut a1 =
             hash(&format!("{}:{}:{}", credentials.username, self.realm, credentials.password));
-        if self.session {
+        if self.is_session_variant {
             a1 = hash(&format!("{a1}:{}:{cnonce}", self.nonce));
         }
         let a2 = hash(&format!("{method}:{uri}"));
@@ -159,10 +161,14 @@ impl Challenge {
         }
     }
 
-    /// The value of the Authorization or Proxy-Authorization header.
-    pub(crate) fn answer(&self, credentials: &Credentials, attempt: Attempt<'_>) -> String {
-        let Attempt { uri, nonce_count, cnonce, .. } = attempt;
-        let (nonce, response) = (&self.nonce, self.response(credentials, attempt));
+    /// Returns the value of the Authorization or Proxy-Authorization header.
+    pub(crate) fn authorization(
+        &self,
+        credentials: &Credentials,
+        input: DigestInput<'_>,
+    ) -> String {
+        let DigestInput { uri, nonce_count, cnonce, .. } = input;
+        let (nonce, response) = (&self.nonce, self.response(credentials, input));
         let mut value = String::with_capacity(320);
         value.push_str("Digest username=");
         push_quoted(&mut value, &credentials.username);
@@ -183,7 +189,7 @@ impl Challenge {
         if self.qop_auth {
             let _infallible = write!(value, ", qop=auth, nc={nonce_count:08x}");
         }
-        if self.qop_auth || self.session {
+        if self.qop_auth || self.is_session_variant {
             let _infallible = write!(value, ", cnonce=\"{cnonce}\"");
         }
         value
@@ -193,10 +199,10 @@ impl Challenge {
 /// A client's Authorization header.
 #[derive(Debug)]
 pub(crate) struct Authorization {
-    /// The challenge, as the client repeats it.
+    /// The challenge, as the client echoes it.
     challenge: Challenge,
     pub username: String,
-    /// 0 without `qop`, when the response does not cover it.
+    /// 0 without `qop`, because the response then does not cover it.
     pub nonce_count: u32,
     uri: String,
     cnonce: String,
@@ -208,7 +214,7 @@ impl Authorization {
         let challenge = Challenge::parse(value).ok()?;
         let (_, fields) = value.trim().split_once([' ', '\t'])?;
         let field = |wanted: &str| {
-            let mut fields = split_outside(fields, b',').filter_map(|field| field.split_once('='));
+            let mut fields = split_unquoted(fields, b',').filter_map(|field| field.split_once('='));
             let (_, value) = fields.find(|(name, _)| name.trim().eq_ignore_ascii_case(wanted))?;
             Some(unescape(value.trim()))
         };
@@ -230,23 +236,27 @@ impl Authorization {
         self.challenge.nonce()
     }
 
-    /// Whether it answers a challenge with this realm and algorithm.
+    /// Whether the header answers a challenge with this realm and algorithm.
     pub(crate) fn is_for(&self, realm: &str, sha256: bool) -> bool {
         self.challenge.realm == realm && (self.challenge.hash == Hash::Sha256) == sha256
     }
 
     /// Whether the client used this password. The comparison takes constant time.
-    pub(crate) fn proves(&self, method: &str, password: &str) -> bool {
+    pub(crate) fn verify(&self, method: &str, password: &str) -> bool {
         let credentials =
             Credentials { username: self.username.clone(), password: password.to_owned() };
-        let attempt =
-            Attempt { method, uri: &self.uri, nonce_count: self.nonce_count, cnonce: &self.cnonce };
-        let expected = self.challenge.response(&credentials, attempt);
+        let input = DigestInput {
+            method,
+            uri: &self.uri,
+            nonce_count: self.nonce_count,
+            cnonce: &self.cnonce,
+        };
+        let expected = self.challenge.response(&credentials, input);
         verify_slices_are_equal(expected.as_bytes(), self.response.as_bytes()).is_ok()
     }
 }
 
-/// A token as it is, a quoted string without quotes and escapes.
+/// Removes the quotes and escapes of a quoted string. Returns a token unchanged.
 fn unescape(value: &str) -> String {
     let Some(inner) = value.strip_prefix('"') else { return value.to_owned() };
     let inner = inner.strip_suffix('"').unwrap_or(inner);
@@ -271,7 +281,7 @@ fn push_quoted(to: &mut String, text: &str) {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
@@ -279,11 +289,11 @@ mod tests {
         Credentials { username: "Mufasa".into(), password: "Circle of Life".into() }
     }
 
-    /// RFC 7616 §3.9.1 gives these for the same request in both hashes.
+    /// The vectors of RFC 7616 §3.9.1: one request with both hashes.
     #[test]
-    fn the_vectors_of_rfc_7616_hold() {
+    fn matches_rfc_7616_vectors() {
         let nonce = "7ypf/xlj9XXwfDPEoM4URrv/xwf94BcCAzFZH4GiTo0v";
-        let attempt = Attempt {
+        let input = DigestInput {
             method: "GET",
             uri: "/dir/index.html",
             nonce_count: 1,
@@ -299,73 +309,94 @@ mod tests {
                  algorithm={algorithm}, nonce=\"{nonce}\", opaque=\"FQhe/qaU925kfnzjCev0ciny7QMkPqMAFRtzCUYo5tdS\""
             );
             let challenge = Challenge::strongest([header.as_str()].into_iter()).unwrap();
-            let answer = challenge.answer(&mufasa(), attempt);
-            assert!(answer.contains(&format!("response=\"{response}\"")), "{answer}");
-            assert!(answer.contains("nc=00000001") && answer.contains("qop=auth,"), "{answer}");
-            assert!(answer.contains(&format!("algorithm={algorithm}")), "{answer}");
+            let authorization = challenge.authorization(&mufasa(), input);
+            assert!(authorization.contains(&format!("response=\"{response}\"")), "{authorization}");
+            assert!(
+                authorization.contains("nc=00000001") && authorization.contains("qop=auth,"),
+                "{authorization}"
+            );
+            assert!(authorization.contains(&format!("algorithm={algorithm}")), "{authorization}");
         }
     }
 
     /// RFC 2617 §3.5 with qop, and RFC 2069's corrected example without.
     #[test]
-    fn the_older_forms_hold() {
-        let attempt =
-            Attempt { method: "GET", uri: "/dir/index.html", nonce_count: 1, cnonce: "0a4f113b" };
+    fn matches_rfc_2617_and_rfc_2069_vectors() {
+        let input = DigestInput {
+            method: "GET",
+            uri: "/dir/index.html",
+            nonce_count: 1,
+            cnonce: "0a4f113b",
+        };
         let nonce = "dcd98b7102dd2f0e8b11d0f600bfb0c093";
         let with_qop =
             format!("Digest realm=\"testrealm@host.com\",qop=\"auth,auth-int\",nonce=\"{nonce}\"");
-        let answer = Challenge::strongest([with_qop.as_str()].into_iter()).unwrap().answer(
-            &Credentials { username: "Mufasa".into(), password: "Circle Of Life".into() },
-            attempt,
+        let authorization =
+            Challenge::strongest([with_qop.as_str()].into_iter()).unwrap().authorization(
+                &Credentials { username: "Mufasa".into(), password: "Circle Of Life".into() },
+                input,
+            );
+        assert!(
+            authorization.contains("response=\"6629fae49393a05397450978507c4ef1\""),
+            "{authorization}"
         );
-        assert!(answer.contains("response=\"6629fae49393a05397450978507c4ef1\""), "{answer}");
-        assert!(!answer.contains("algorithm"), "none was named: {answer}");
+        assert!(!authorization.contains("algorithm"), "none was named: {authorization}");
 
         let without = format!("Digest realm=\"testrealm@host.com\", nonce=\"{nonce}\"");
-        let answer = Challenge::strongest([without.as_str()].into_iter()).unwrap().answer(
-            &Credentials { username: "Mufasa".into(), password: "CircleOfLife".into() },
-            attempt,
+        let authorization =
+            Challenge::strongest([without.as_str()].into_iter()).unwrap().authorization(
+                &Credentials { username: "Mufasa".into(), password: "CircleOfLife".into() },
+                input,
+            );
+        assert!(
+            authorization.contains("response=\"1949323746fe6a43ef61f9606e7febea\""),
+            "{authorization}"
         );
-        assert!(answer.contains("response=\"1949323746fe6a43ef61f9606e7febea\""), "{answer}");
-        assert!(!answer.contains("qop") && !answer.contains("cnonce"), "{answer}");
+        assert!(
+            !authorization.contains("qop") && !authorization.contains("cnonce"),
+            "{authorization}"
+        );
     }
 
-    /// The session forms hash the first hash with both nonces once more (RFC 7616 §3.4.2); the
-    /// expected values are computed from that definition, step by step.
+    /// The `-sess` variants rehash the first hash with both nonces (RFC 7616 §3.4.2). The expected
+    /// values are computed from that definition.
     #[test]
     fn session_forms_hash_twice() {
-        let attempt = Attempt { method: "INVITE", uri: "sip:1@h", nonce_count: 0x1f, cnonce: "c" };
+        let input =
+            DigestInput { method: "INVITE", uri: "sip:1@h", nonce_count: 0x1f, cnonce: "c" };
         for (name, hash) in [("MD5-sess", Hash::Md5), ("sha-256-SESS", Hash::Sha256)] {
             let header = format!("Digest realm=r, nonce=n, algorithm=\"{name}\", qop=auth");
-            let answer = Challenge::strongest([header.as_str()].into_iter())
+            let authorization = Challenge::strongest([header.as_str()].into_iter())
                 .unwrap()
-                .answer(&mufasa(), attempt);
+                .authorization(&mufasa(), input);
             let first = hash.hex("Mufasa:r:Circle of Life");
             let a1 = hash.hex(&format!("{first}:n:c"));
             let expected =
                 hash.hex(&format!("{a1}:n:0000001f:c:auth:{}", hash.hex("INVITE:sip:1@h")));
-            assert!(answer.contains(&format!("response=\"{expected}\"")), "{answer}");
-            assert!(answer.contains("nc=0000001f"), "{answer}");
+            assert!(authorization.contains(&format!("response=\"{expected}\"")), "{authorization}");
+            assert!(authorization.contains("nc=0000001f"), "{authorization}");
         }
     }
 
     #[test]
-    fn the_strongest_that_we_can_answer_wins() {
+    fn picks_the_strongest_supported_challenge() {
         let md5 = r#"Digest realm="a", nonce="1", algorithm=MD5"#;
         let sha = r#"Digest realm="b", nonce="2", algorithm=SHA-256, qop="auth""#;
         let unknown = r#"Digest realm="c", nonce="3", algorithm=SHA-512-256"#;
         let integrity = r#"Digest realm="d", nonce="4", qop="auth-int""#;
         let basic = r#"Basic realm="e""#;
-        let (algorithm, protection) =
-            (Unspoken::Algorithm("SHA-512-256".into()), Unspoken::Protection("auth-int".into()));
-        let rows: [(&[&str], Result<&str, Unspoken>); 7] = [
+        let (algorithm, qop) = (
+            ChallengeError::Algorithm("SHA-512-256".into()),
+            ChallengeError::Qop("auth-int".into()),
+        );
+        let rows: [(&[&str], Result<&str, ChallengeError>); 7] = [
             (&[md5, sha], Ok("b")),
             (&[sha, md5], Ok("b")),
             (&[unknown, md5], Ok("a")),
             (&[basic, unknown], Err(algorithm)),
-            (&[integrity, basic], Err(protection)),
-            (&[basic, r#"Digest realm="x""#], Err(Unspoken::Unreadable)),
-            (&[], Err(Unspoken::Unreadable)),
+            (&[integrity, basic], Err(qop)),
+            (&[basic, r#"Digest realm="x""#], Err(ChallengeError::Malformed)),
+            (&[], Err(ChallengeError::Malformed)),
         ];
         for (headers, realm) in rows {
             let found = Challenge::strongest(headers.iter().copied());
@@ -383,11 +414,11 @@ mod tests {
         let challenge = Challenge::strongest([header].into_iter()).unwrap();
         assert_eq!((challenge.realm.as_str(), challenge.nonce.as_str()), ("a\"b, c", "abc"));
         assert!(challenge.stale);
-        let attempt = Attempt { method: "INVITE", uri: "sip:h", nonce_count: 1, cnonce: "c" };
-        let answer = challenge.answer(&mufasa(), attempt);
+        let input = DigestInput { method: "INVITE", uri: "sip:h", nonce_count: 1, cnonce: "c" };
+        let authorization = challenge.authorization(&mufasa(), input);
         assert!(
-            answer.contains(r#"realm="a\"b, c""#) && answer.contains("opaque=\"\""),
-            "{answer}"
+            authorization.contains(r#"realm="a\"b, c""#) && authorization.contains("opaque=\"\""),
+            "{authorization}"
         );
     }
 }

@@ -1,13 +1,13 @@
-//! Call-ID, From tag and Via branch of a leg, derived and not drawn: a restarted engine makes the
-//! same ones again and can so CANCEL or acknowledge what an earlier process began.
+//! The Call-ID, From tag and Via branch of a leg. They are derived, not random, so a restarted
+//! engine can recompute them to CANCEL or acknowledge the calls of an earlier process.
 
 use aws_lc_rs::{digest, hmac};
 use yunling_switch_contract::{DialogState, LegId};
 
 use super::stack::Message;
 
-/// Derives the identifiers of legs. Keyed, because whoever can guess a dialog's tags can end the
-/// call: the key must be secret, and the same after a restart.
+/// Derives the identifiers of legs from a key. The key must be secret, because guessing a dialog's
+/// tags is enough to end the call, and must survive a restart.
 #[derive(Clone)]
 pub(crate) struct IdSource {
     key: hmac::Key,
@@ -20,33 +20,33 @@ pub(crate) struct CallIds {
     pub call_id: String,
     /// From tag: 16 hexadecimal digits.
     pub tag: String,
-    /// Our nonce in digests; no part of it is in any other identifier.
+    /// Our digest nonce. It shares no part with any other identifier.
     pub cnonce: String,
-    branch_stem: String,
+    branch_prefix: String,
 }
 
 impl CallIds {
-    /// A number for the session description, the same for the whole attempt.
+    /// Returns the SDP session ID, which is constant for the attempt.
     pub(crate) fn session_id(&self) -> u32 {
         self.tag.get(..8).and_then(|digits| u32::from_str_radix(digits, 16).ok()).unwrap_or(1)
     }
 
-    /// What decides between servers of the same rank, the same for the whole attempt.
-    pub(crate) fn lot(&self) -> u64 {
+    /// Returns the seed that orders servers of equal priority. It is constant for the attempt.
+    pub(crate) fn srv_seed(&self) -> u64 {
         u64::from_str_radix(&self.tag, 16).unwrap_or(0)
     }
 
-    /// The branch of a request of this call (RFC 3261 §8.1.1.7). CANCEL and the ACK of a failure
-    /// take their INVITE's; [`CallIds::branch_in_dialog`] is for what follows an answer.
+    /// Returns the branch of a request (RFC 3261 §8.1.1.7). CANCEL and the ACK for a failure use
+    /// their INVITE's branch. In-dialog requests use [`CallIds::branch_in_dialog`].
     pub(crate) fn branch(&self, method: &str, cseq: u32) -> String {
         let initial =
             method.as_bytes().first().copied().map_or('x', char::from).to_ascii_lowercase();
-        format!("z9hG4bK{}{initial}{cseq}", self.branch_stem)
+        format!("z9hG4bK{}{initial}{cseq}", self.branch_prefix)
     }
 
-    /// The branch of a request within a dialog. Two branches of a forked INVITE make two dialogs
-    /// whose requests have the same numbers, so the remote tag tells them apart: a proxy would take
-    /// the second for a repetition of the first (§17.2.3).
+    /// Returns the branch of an in-dialog request. It includes the remote tag, because the dialogs
+    /// of a forked INVITE use the same CSeqs and a proxy would treat the second request as a
+    /// retransmission (§17.2.3).
     pub(crate) fn branch_in_dialog(&self, method: &str, cseq: u32, remote_tag: &str) -> String {
         let tag = digest::digest(&digest::SHA256, remote_tag.as_bytes());
         format!("{}d{}", self.branch(method, cseq), hex::encode(&tag.as_ref()[..8]))
@@ -58,39 +58,38 @@ impl IdSource {
         Self { key: hmac::Key::new(hmac::HMAC_SHA256, secret) }
     }
 
-    /// The identifiers of an attempt of a leg.
-    pub(crate) fn of(&self, leg: &LegId, attempt: u8) -> CallIds {
+    pub(crate) fn for_attempt(&self, leg: &LegId, attempt: u8) -> CallIds {
         CallIds {
             call_id: self.derive("call-id", leg, attempt, 16),
             tag: self.derive("tag", leg, attempt, 8),
             cnonce: self.derive("cnonce", leg, attempt, 8),
-            branch_stem: self.derive("branch", leg, attempt, 8),
+            branch_prefix: self.derive("branch", leg, attempt, 8),
         }
     }
 
-    /// The identifiers for a stored dialog, whose attempt is not known: Call-ID and tag are the
-    /// stored ones, branches are of no attempt that was ever dialled.
+    /// Returns the identifiers of a stored dialog, whose attempt is unknown. The Call-ID and tag
+    /// are the stored ones, and the branches differ from those of every dialled attempt.
     pub(crate) fn restored(&self, leg: &LegId, dialog: &DialogState) -> CallIds {
         CallIds {
             call_id: dialog.call_id.clone(),
             tag: dialog.local_tag.clone(),
             cnonce: self.derive("cnonce", leg, u8::MAX, 8),
-            branch_stem: self.derive("restored-branch", leg, u8::MAX, 8),
+            branch_prefix: self.derive("restored-branch", leg, u8::MAX, 8),
         }
     }
 
-    /// The To tag for a request: the same for each retransmission (RFC 3261 §8.2.7).
+    /// Returns the To tag for a request, the same for each retransmission (RFC 3261 §8.2.7).
     pub(crate) fn tag_for(&self, request: &Message) -> String {
         let name = format!("{} {}", request.call_id(), request.branch().unwrap_or_default());
         self.derive("to-tag", &LegId::new(name), 0, 8)
     }
 
-    /// The identifiers of an inbound leg.
+    /// Returns the identifiers of an inbound leg.
     pub(crate) fn inbound(&self, leg: &LegId, dialog: &DialogState) -> CallIds {
         CallIds {
             call_id: dialog.call_id.clone(),
             tag: dialog.local_tag.clone(),
-            ..self.of(leg, 0)
+            ..self.for_attempt(leg, 0)
         }
     }
 
@@ -111,12 +110,12 @@ mod tests {
     fn the_same_leg_gets_the_same_ids_and_another_gets_others() {
         let source = IdSource::new(&[7; 32]);
         let leg = LegId::new("CA1");
-        let ids = source.of(&leg, 0);
-        assert_eq!(ids, IdSource::new(&[7; 32]).of(&leg, 0));
+        let ids = source.for_attempt(&leg, 0);
+        assert_eq!(ids, IdSource::new(&[7; 32]).for_attempt(&leg, 0));
         assert_eq!((ids.call_id.len(), ids.tag.len()), (32, 16));
-        assert_ne!(ids, source.of(&leg, 1));
-        assert_ne!(ids, source.of(&LegId::new("CA2"), 0));
-        assert_ne!(ids, IdSource::new(&[8; 32]).of(&leg, 0));
+        assert_ne!(ids, source.for_attempt(&leg, 1));
+        assert_ne!(ids, source.for_attempt(&LegId::new("CA2"), 0));
+        assert_ne!(ids, IdSource::new(&[8; 32]).for_attempt(&leg, 0));
         assert_ne!(ids.branch("INVITE", 1), ids.branch("INVITE", 2));
         assert_ne!(ids.branch("INVITE", 2), ids.branch("BYE", 2));
         assert!(ids.branch("INVITE", 1).starts_with("z9hG4bK"));

@@ -1,4 +1,4 @@
-//! The INVITE of a leg and what belongs to its transaction: CANCEL, and the ACK of a failure.
+//! Builds a leg's INVITE, its CANCEL and the ACK for a failure response.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,21 +15,18 @@ use super::fields::uri::{bracketed, clean_host, escape_user, user_of};
 use super::ids::{CallIds, IdSource};
 use super::stack::{Message, Method};
 
-/// How we present ourselves on one transport.
+/// Our address and User-Agent on one transport.
 #[derive(Debug, Clone)]
 pub(crate) struct LocalParty {
     /// Via's `sent-by` and the host of Contact.
     pub advertised: SocketAddr,
-    /// The transport it is about.
     pub transport: Transport,
-    /// User-Agent.
     pub user_agent: Arc<str>,
-    /// The transport is a WebSocket.
     pub is_websocket: bool,
 }
 
 impl LocalParty {
-    /// A Via entry.
+    /// Returns a Via entry.
     pub(crate) fn via(&self, branch: &str) -> String {
         let transport = match self.transport {
             _ if self.is_websocket => "WS",
@@ -40,13 +37,13 @@ impl LocalParty {
         format!("SIP/2.0/{transport} {};branch={branch};rport", self.advertised)
     }
 
-    /// How a phone is shown the other party. An empty user is anonymous.
+    /// Returns the URI that identifies the other party to a phone. An empty user is anonymous.
     pub(crate) fn party_uri(&self, user: &str) -> String {
         let user = if user.is_empty() { "anonymous".to_owned() } else { escape_user(user) };
         format!("sip:{user}@{}", bracketed(&self.advertised.ip().to_string()))
     }
 
-    /// A Contact entry.
+    /// Returns a Contact entry.
     pub(crate) fn contact(&self, user: &str) -> String {
         let parameter =
             if self.is_websocket { ";transport=ws" } else { transport_parameter(self.transport) };
@@ -63,15 +60,14 @@ fn transport_parameter(transport: Transport) -> &'static str {
     }
 }
 
-/// A trunk's host as a URI writes it, with its port unless that is the default.
+/// Formats a trunk's host for a URI, with its port unless that is the default.
 pub(crate) fn host_port(peer: &Peer) -> String {
     let host = bracketed(&clean_host(&peer.host));
-    let port = peer.port.filter(|port| *port != peer.transport.usual_port());
+    let port = peer.port.filter(|port| *port != peer.transport.default_port());
     port.map_or(host.clone(), |port| format!("{host}:{port}"))
 }
 
-/// All that the INVITE of one attempt says, the same for every repetition of it and for a restarted
-/// engine.
+/// The contents of one attempt's INVITE, identical across retries and engine restarts.
 #[derive(Debug, Clone)]
 pub(crate) struct Invite {
     pub ids: CallIds,
@@ -84,12 +80,12 @@ pub(crate) struct Invite {
     pub to_uri: String,
     /// User part of Contact.
     pub user: String,
-    /// Whether and how a session timer is asked for.
+    /// The session timer to request, if any.
     pub session_timer: SessionTimer,
     /// Whether provisional responses are acknowledged.
     pub reliable: ReliableProvisionals,
-    /// What stands in Route until an answer says otherwise (RFC 3608 §6.1). All goes to the trunk all
-    /// the same: it is our way into that network.
+    /// The preloaded Route set, used until a response establishes the dialog's (RFC 3608 §6.1).
+    /// Requests are still sent to the trunk, which is our entry to that network.
     pub routes: Vec<String>,
     /// The peer is an agent's phone.
     pub is_phone: bool,
@@ -127,7 +123,7 @@ impl Invite {
             }
         };
         Self {
-            ids: ids.of(leg, attempt),
+            ids: ids.for_attempt(leg, attempt),
             uri: format!("sip:{to}@{host}{phone}{}", transport_parameter(local.transport)),
             to_uri: format!("sip:{to}@{host}{phone}"),
             from_uri,
@@ -143,7 +139,7 @@ impl Invite {
         }
     }
 
-    /// Our side of an inbound call, as responses and re-INVITEs present it. A phone has no `peer`.
+    /// Describes our side of an inbound call, for responses and re-INVITEs. A phone has no `peer`.
     pub(crate) fn inbound(
         ids: CallIds,
         dialog: &DialogState,
@@ -200,19 +196,19 @@ impl Invite {
         }
     }
 
-    /// Points the Request-URI at the target of a redirect. A SIP domain stays.
+    /// Points the Request-URI at the target of a redirect, unless the trunk has a SIP domain.
     pub(crate) fn redirect(&mut self, address: SocketAddr) {
         if let (None, Some((user, rest))) = (&self.domain, self.uri.rsplit_once('@')) {
             self.uri = format!("{user}@{address}{}", rest.find(';').map_or("", |at| &rest[at..]));
         }
     }
 
-    /// The value of Allow.
+    /// Returns the value of Allow.
     pub(crate) fn allow(&self) -> &'static str {
         if self.is_phone { ALLOW_PHONES } else { ALLOW }
     }
 
-    /// The options that we have and offer, for Supported; nothing if that is none.
+    /// Returns the value of Supported, or `None` if we offer no options.
     pub(crate) fn supported(&self) -> Option<String> {
         let timer = (self.session_timer != SessionTimer::Off).then_some(TIMER);
         let reliable = (self.reliable != ReliableProvisionals::Off).then_some(RELIABLE);
@@ -222,58 +218,59 @@ impl Invite {
         (!options.is_empty()).then(|| options.join(", "))
     }
 
-    /// The INVITE with this CSeq; `further` are answers to challenges and a session timer's headers.
+    /// Builds the INVITE with this CSeq. `extra_headers` are the authorization and session timer
+    /// headers.
     pub(crate) fn request(
         &self,
         cseq: u32,
         sdp: &str,
-        further: &[(&'static str, String)],
+        extra_headers: &[(&'static str, String)],
     ) -> Bytes {
         let required = (self.reliable == ReliableProvisionals::Required).then_some(RELIABLE);
         let mut request = self
-            .head(Method::Invite, cseq)
+            .start_request(Method::Invite, cseq)
             .header("To", format_args!("<{}>", self.to_uri))
             .header("Contact", self.local.contact(&self.user))
             .header("Allow", self.allow())
-            .maybe("Supported", self.supported())
-            .maybe("Require", required)
+            .optional_header("Supported", self.supported())
+            .optional_header("Require", required)
             // A restarted node cannot cancel a call to a phone, so the phone must stop ringing by itself.
-            .maybe("Expires", self.is_phone.then_some("150"))
+            .optional_header("Expires", self.is_phone.then_some("150"))
             .header("User-Agent", &self.local.user_agent);
         if let Some((name, value)) = &self.extra_header {
             request = request.header(name, value);
         }
-        for (name, value) in further {
+        for (name, value) in extra_headers {
             request = request.header(name, value);
         }
-        request.sdp(Some(sdp))
+        request.finish_with_sdp(Some(sdp))
     }
 
-    /// The CANCEL of the INVITE with this CSeq (RFC 3261 §9.1).
+    /// Builds the CANCEL for the INVITE with this CSeq (RFC 3261 §9.1).
     pub(crate) fn cancel(&self, cseq: u32, reason: Option<&str>) -> Bytes {
-        self.head(Method::Cancel, cseq)
+        self.start_request(Method::Cancel, cseq)
             .header("To", format_args!("<{}>", self.to_uri))
-            .maybe("Reason", reason)
+            .optional_header("Reason", reason)
             .header("User-Agent", &self.local.user_agent)
-            .bare()
+            .finish()
     }
 
-    /// The ACK of a final response of 300 and above (RFC 3261 §17.1.1.3).
-    pub(crate) fn ack_of_failure(&self, response: &Message) -> Bytes {
-        self.head(Method::Ack, response.cseq())
+    /// Builds the ACK for a 3xx–6xx response (RFC 3261 §17.1.1.3).
+    pub(crate) fn failure_ack(&self, response: &Message) -> Bytes {
+        self.start_request(Method::Ack, response.cseq())
             .header("To", response.header("To").unwrap_or_default())
-            .bare()
+            .finish()
     }
 
-    /// Whether a response is to an INVITE or CANCEL of this attempt.
+    /// Whether a response belongs to an INVITE or CANCEL of this attempt.
     pub(crate) fn owns(&self, response: &Message) -> bool {
-        response.tag_of_from() == Some(self.ids.tag.as_str())
+        response.from_tag() == Some(self.ids.tag.as_str())
             && response.branch() == Some(self.ids.branch("INVITE", response.cseq()).as_str())
     }
 
-    /// Request line, Via, Max-Forwards, Route, From, Call-ID and CSeq, the same for all three (§9.1,
-    /// §17.1.1.3).
-    fn head(&self, method: Method, cseq: u32) -> Composer {
+    /// Writes the request line, Via, Max-Forwards, Route, From, Call-ID and CSeq, which INVITE,
+    /// CANCEL and ACK share (§9.1, §17.1.1.3).
+    fn start_request(&self, method: Method, cseq: u32) -> Composer {
         Composer::request(method, &self.uri)
             .header("Via", self.local.via(&self.ids.branch("INVITE", cseq)))
             .header("Max-Forwards", self.max_forwards)
@@ -286,7 +283,7 @@ impl Invite {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
@@ -303,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn an_invite_says_who_calls_whom() {
+    fn an_invite_names_caller_and_callee() {
         let invite = invite(IdentityHeader::PAssertedIdentity, Transport::Udp);
         let text = String::from_utf8(invite.request(1, "v=0\r\n", &[]).to_vec()).unwrap();
         let (tag, call_id) = (&invite.ids.tag, &invite.ids.call_id);
@@ -322,9 +319,9 @@ mod tests {
         );
     }
 
-    /// What the trunk's settings make of Supported and Require.
+    /// Checks Supported and Require for each trunk setting.
     #[test]
-    fn an_invite_offers_what_its_trunk_is_set_to() {
+    fn invite_options_follow_the_trunk_settings() {
         use ReliableProvisionals::{Off, Required, Supported};
         let rows = [
             (SessionTimer::default(), Supported, Some("timer, 100rel"), None),
@@ -342,9 +339,9 @@ mod tests {
         }
     }
 
-    /// Its domain stands wherever we name the caller, and our address where we are to be found.
+    /// From and P-Asserted-Identity use the trunk's domain; Contact uses our address.
     #[test]
-    fn a_trunk_may_want_another_domain() {
+    fn from_domain_applies_to_the_caller_identity() {
         for (from_domain, expected) in [
             ("ims.example", "sip:010@ims.example"),
             ("2001:db8::1", "sip:010@[2001:db8::1]"),

@@ -1,7 +1,7 @@
-//! SIP as a user agent speaks it.
+//! The SIP user agent.
 //!
-//! Everything here but [`stack`] is pure: it takes parsed messages and the time, and gives back
-//! what is to be sent. [`stack`] owns the sockets and is the only place that names `rsipstack`.
+//! Everything except [`stack`] is pure: it takes parsed messages and the time, and returns the
+//! messages to send. [`stack`] owns the sockets and is the only module that uses `rsipstack`.
 
 pub(crate) mod authorizer;
 pub(crate) mod call;

@@ -1,28 +1,30 @@
-//! The times of RFC 3261, and ours where it leaves us free.
+//! The timers of RFC 3261, and our own timeouts.
 
 use std::time::Duration;
 
-/// Times of the signalling. Tests shorten them; carriers rarely want others than the defaults.
+/// Signalling timers. Tests shorten them; carriers rarely need other values than the defaults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Timers {
-    /// T1, the round trip that RFC 3261 §17.1.1.1 assumes: 500 ms. All its timers are multiples.
+    /// T1, the round-trip estimate of RFC 3261 §17.1.1.1: 500 ms. The RFC's timers are multiples of
+    /// it.
     pub t1: Duration,
     /// T2, the longest interval between retransmissions: 4 s.
     pub t2: Duration,
-    /// How long to wait for the peer's last word after our CANCEL or BYE before the leg is
-    /// reported as ended: 4 s. Retransmissions go on behind the report until 64·T1.
-    pub farewell: Duration,
-    /// How long a TCP connection may take to be made: 4 s.
+    /// How long to wait for the final response after our CANCEL or BYE before reporting the leg as
+    /// ended: 4 s. Retransmissions continue after the report until 64·T1.
+    pub teardown: Duration,
+    /// The TCP connect timeout: 4 s.
     pub connect: Duration,
-    /// How long an answer's ACK may wait for the platform's word that the answer is stored; zero: it
-    /// does not wait. Who is killed in between finds the peer repeating its 2xx after the restart,
-    /// and can end the call. The platform's own choice is below T1, when a peer repeats it first.
-    pub acknowledge: Duration,
-    /// How long an orphan's peer may take to reply after a restart: 5 s.
+    /// How long the ACK for a 2xx may wait for the platform to confirm that the answer is stored.
+    /// Zero disables the wait. If the process is killed meanwhile, the peer retransmits its 2xx and
+    /// the restarted engine can end the call. The platform uses a value below T1, when the first
+    /// retransmission is due.
+    pub ack_delay: Duration,
+    /// How long an orphaned call's peer may take to respond after a restart: 5 s.
     pub reap: Duration,
-    /// What a second lasts where a header counts in seconds (Session-Expires, Retry-After), and in
-    /// the waits between refreshes of a session: a second. Shorter only in tests, which so see the
-    /// least interval that RFC 4028 allows, 90 s, pass in a moment.
+    /// The length of one second, for headers that count seconds (Session-Expires, Retry-After) and
+    /// for the waits between session refreshes. Tests shorten it, so that RFC 4028's minimum
+    /// interval of 90 s passes quickly.
     pub second: Duration,
 }
 
@@ -32,7 +34,7 @@ impl Timers {
         self.t1 * 64
     }
 
-    /// How long a silent phone has to reply to a probe within its dialog: 8 s.
+    /// The timeout of an in-dialog probe of a silent phone: 8 s.
     pub(crate) fn probe(&self) -> Duration {
         self.t1 * 16
     }
@@ -43,9 +45,9 @@ impl Default for Timers {
         Self {
             t1: Duration::from_millis(500),
             t2: Duration::from_secs(4),
-            farewell: Duration::from_secs(4),
+            teardown: Duration::from_secs(4),
             connect: Duration::from_secs(4),
-            acknowledge: Duration::ZERO,
+            ack_delay: Duration::ZERO,
             reap: Duration::from_secs(5),
             second: Duration::from_secs(1),
         }

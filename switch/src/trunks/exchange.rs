@@ -1,5 +1,5 @@
-//! One request to a trunk, up to its final answer: the shell round a client transaction. Challenges
-//! are answered, and a server that cannot serve makes way for the next.
+//! Sends one request to a trunk and awaits its final response. Drives the client transaction,
+//! answers challenges and fails over to the next server.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -8,57 +8,57 @@ use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{Credentials, Peer};
 
-use super::Office;
-use super::outcome::{Answer, Outcome};
-use super::requests::{Labels, Request};
-use crate::engine::{Following, Inbox, Letter, Registry, foreign_challenge};
+use super::TrunkContext;
+use super::outcome::{Outcome, TrunkResponse};
+use super::requests::{Request, RequestIds};
+use crate::engine::{Envelope, Inbox, Registry, TraceGuard, foreign_challenge};
 use crate::random;
-use crate::sip::authorizer::{Authorizer, Tries};
-use crate::sip::stack::{Reached, Start};
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::authorizer::{AuthTries, Authorizer};
+use crate::sip::stack::{ConnectedServer, StartLine};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
-/// Servers of one trunk that one request is sent to at most.
-const MOST_SERVERS: usize = 3;
+/// The maximum number of a trunk's servers to try for one request.
+const MAX_SERVERS: usize = 3;
 
-/// A series of requests to one trunk: the same Call-ID and tag, rising CSeq (RFC 3261 §10.2.4).
-pub(super) struct Series {
+/// A series of requests to one trunk, with the same Call-ID and tag and an increasing CSeq (RFC
+/// 3261 §10.2.4).
+pub(super) struct RequestSeries {
     inbox: Inbox,
     call_id: String,
     tag: String,
-    branch_stem: String,
-    /// Decides between servers of the same rank: the same for the whole series, so that a
-    /// registration is refreshed where it is.
-    lot: u64,
+    branch_prefix: String,
+    /// Orders servers of equal priority. It is constant, so that a registration is refreshed at the
+    /// same server.
+    srv_seed: u64,
     cseq: u32,
     authorizer: Authorizer,
-    /// Its messages are shown for as long as it lasts.
-    _followed: Option<Following>,
+    /// Traces the series' messages until it is dropped.
+    _trace: Option<TraceGuard>,
 }
 
-/// How an exchange ended.
-pub(super) struct Ended {
+pub(super) struct ExchangeResult {
     pub outcome: Outcome,
-    /// From the last sending of a new request to its answer.
+    /// The time from the last new request to its response.
     pub round_trip: Duration,
-    /// Cancelled when the connection that it went over is lost; absent where it took none.
+    /// Cancelled when the request's connection is lost. `None` if it used none.
     pub lost: Option<CancellationToken>,
 }
 
-impl Series {
-    /// Begins a series to the trunk of this name. Credentials answer challenges.
-    pub(super) fn begin(
-        office: &Office,
+impl RequestSeries {
+    /// Starts a series to the named trunk. `credentials` are used for challenges.
+    pub(super) fn new(
+        context: &TrunkContext,
         trunk: &Arc<str>,
         credentials: Option<Credentials>,
     ) -> Self {
         let call_id = hex::encode(random::bytes::<16>());
         Self {
-            inbox: Registry::open_inbox(&office.registry, &call_id),
-            _followed: office.tracer.follow_trunk(&call_id, trunk),
+            inbox: Registry::open_inbox(&context.registry, &call_id),
+            _trace: context.tracer.follow_trunk(&call_id, trunk),
             call_id,
             tag: hex::encode(random::bytes::<8>()),
-            branch_stem: hex::encode(random::bytes::<8>()),
-            lot: chance(),
+            branch_prefix: hex::encode(random::bytes::<8>()),
+            srv_seed: random_u64(),
             cseq: 0,
             authorizer: Authorizer::new(
                 credentials,
@@ -68,152 +68,163 @@ impl Series {
         }
     }
 
-    /// Sends a request and waits for its final answer, for `patience` at each server. A server that
-    /// is silent or unavailable is left out for a while, and the request goes to the next one of
-    /// the trunk at once (RFC 3263 §4.3). One that only closes its connection, as many do behind a
-    /// challenge, is asked once more over a new one, with the answer to its challenge.
-    pub(super) async fn ask(
+    /// Sends a request and awaits its final response, for up to `max_wait` per server. A silent or
+    /// unavailable server is marked as failed, and the next one is tried at once (RFC 3263 §4.3).
+    /// If a server only closes the connection, as many do after a challenge, the request is retried
+    /// once over a new one, with credentials.
+    pub(super) async fn send(
         &mut self,
-        office: &Office,
+        context: &TrunkContext,
         peer: &Peer,
         request: &Request,
-        patience: Duration,
-    ) -> Ended {
-        let (mut servers, mut was_cut_off, mut tries) = (0, false, Tries::default());
+        max_wait: Duration,
+    ) -> ExchangeResult {
+        let (mut servers, mut has_reconnected, mut tries) = (0, false, AuthTries::default());
         loop {
-            let reached = match office.stack.reach(peer, self.lot).await {
-                Ok(reached) => reached,
+            let server = match context.stack.connect_trunk(peer, self.srv_seed).await {
+                Ok(server) => server,
                 Err(error) => {
                     let outcome = Outcome::Unreachable(error.to_string());
-                    return Ended { outcome, round_trip: Duration::ZERO, lost: None };
+                    return ExchangeResult { outcome, round_trip: Duration::ZERO, lost: None };
                 }
             };
-            self.authorizer.set_servers(Arc::clone(&reached.servers));
-            let conversing = self.converse(office, &reached, request, &mut tries, patience);
-            let (outcome, round_trip) = conversing.await;
-            if outcome == Outcome::ConnectionLost && !std::mem::replace(&mut was_cut_off, true) {
+            self.authorizer.set_servers(Arc::clone(&server.servers));
+            let exchange = self.send_to_server(context, &server, request, &mut tries, max_wait);
+            let (outcome, round_trip) = exchange.await;
+            if outcome == Outcome::ConnectionLost && !std::mem::replace(&mut has_reconnected, true)
+            {
                 continue;
             }
             servers += 1;
-            if outcome.blames_server() {
-                office.stack.shun(&reached.target);
-                if servers < MOST_SERVERS && office.stack.has_fresh(peer, self.lot).await {
-                    tries = Tries::default();
+            if outcome.should_fail_over() {
+                context.stack.mark_failed(&server.target);
+                if servers < MAX_SERVERS
+                    && context.stack.has_healthy_server(peer, self.srv_seed).await
+                {
+                    tries = AuthTries::default();
                     continue;
                 }
             }
-            return Ended { outcome, round_trip, lost: reached.lost };
+            return ExchangeResult { outcome, round_trip, lost: server.lost };
         }
     }
 
-    /// The request, and again with answers to what it is challenged with, to one server.
-    async fn converse(
+    /// Sends the request to one server, and retries with credentials if it is challenged.
+    async fn send_to_server(
         &mut self,
-        office: &Office,
-        reached: &Reached,
+        context: &TrunkContext,
+        server: &ConnectedServer,
         request: &Request,
-        tries: &mut Tries,
-        patience: Duration,
+        tries: &mut AuthTries,
+        max_wait: Duration,
     ) -> (Outcome, Duration) {
-        let Reached { target, party, lost, servers: _ } = reached;
+        let ConnectedServer { target, party, lost, servers: _ } = server;
         let is_lost = || lost.as_ref().is_some_and(CancellationToken::is_cancelled);
         loop {
             if is_lost() {
                 return (Outcome::ConnectionLost, Duration::ZERO);
             }
             self.cseq += 1;
-            let branch = format!("z9hG4bK{}{}", self.branch_stem, self.cseq);
-            let labels =
-                Labels { call_id: &self.call_id, tag: &self.tag, branch: &branch, cseq: self.cseq };
-            let answers = self.authorizer.headers(request.method.as_str(), &request.uri);
-            let bytes = request.write(party, labels, &answers);
+            let branch = format!("z9hG4bK{}{}", self.branch_prefix, self.cseq);
+            let ids = RequestIds {
+                call_id: &self.call_id,
+                tag: &self.tag,
+                branch: &branch,
+                cseq: self.cseq,
+            };
+            let authorization = self.authorizer.headers(request.method.as_str(), &request.uri);
+            let bytes = request.to_bytes(party, ids, &authorization);
             let sent_at = Instant::now();
-            if let Err(error) = office.stack.send(&bytes, *target).await {
+            if let Err(error) = context.stack.send(&bytes, *target).await {
                 let outcome = match is_lost() {
                     true => Outcome::ConnectionLost,
                     false => Outcome::Unreachable(error.to_string()),
                 };
                 return (outcome, sent_at.elapsed());
             }
-            let mut transaction =
-                ClientTransaction::other(bytes, target.is_reliable(), &office.timers, sent_at);
-            let letter = loop {
-                let give_up_at = sent_at + patience;
-                let wake_at = transaction.deadline().map_or(give_up_at, |at| at.min(give_up_at));
+            let mut transaction = ClientTransaction::non_invite(
+                bytes,
+                target.is_reliable(),
+                &context.timers,
+                sent_at,
+            );
+            let received = loop {
+                let timeout_at = sent_at + max_wait;
+                let wake_at = transaction.deadline().map_or(timeout_at, |at| at.min(timeout_at));
                 tokio::select! {
                     biased;
-                    Some(letter) = self.inbox.recv() => {
-                        match self.weigh(&letter, &branch) {
-                            Weight::Final => break letter,
-                            Weight::Provisional => transaction.provisional(&office.timers),
-                            Weight::Nothing => {}
+                    Some(received) = self.inbox.recv() => {
+                        match self.classify(&received, &branch) {
+                            ResponseKind::Final => break received,
+                            ResponseKind::Provisional => transaction.on_provisional(&context.timers),
+                            ResponseKind::Ignored => {}
                         }
                     }
-                    () = cancelled(lost.as_ref()) => {
+                    () = connection_lost(lost.as_ref()) => {
                         return (Outcome::ConnectionLost, sent_at.elapsed());
                     }
                     () = sleep_until(wake_at.into()) => {
                         let now = Instant::now();
-                        match transaction.on_time(&office.timers, now) {
-                            Due::Resend => {
-                                // One that fails is no worse than one that is lost.
-                                let again = transaction.request();
-                                let _sent = office.stack.send(again, *target).await;
+                        match transaction.on_time(&context.timers, now) {
+                            TimerAction::Retransmit => {
+                                // A retransmission that fails is treated as a lost one.
+                                let bytes = transaction.request();
+                                let _sent = context.stack.send(bytes, *target).await;
                             }
-                            Due::Nothing if now < give_up_at => {}
-                            Due::Nothing | Due::GaveUp => {
-                                return (Outcome::Silent, sent_at.elapsed());
+                            TimerAction::Wait if now < timeout_at => {}
+                            TimerAction::Wait | TimerAction::TimedOut => {
+                                return (Outcome::TimedOut, sent_at.elapsed());
                             }
                         }
                     }
                 }
             };
             let round_trip = sent_at.elapsed();
-            let answer = Answer::read(&letter.0, &request.contact(party));
-            if !matches!(answer.code, 401 | 407) || !self.authorizer.has_password() {
-                return (Outcome::Answered(answer), round_trip);
+            let response = TrunkResponse::parse(&received.0, &request.contact(party));
+            if !matches!(response.code, 401 | 407) || !self.authorizer.has_password() {
+                return (Outcome::Responded(response), round_trip);
             }
-            if let Err(refusal) = self.authorizer.take(tries, &letter.0, answer.code) {
-                let text = refusal.to_string();
-                return (Outcome::Refused { sip_code: answer.code, text }, round_trip);
+            if let Err(error) = self.authorizer.on_challenge(tries, &received.0, response.code) {
+                let text = error.to_string();
+                return (Outcome::AuthFailed { sip_code: response.code, text }, round_trip);
             }
         }
     }
 
-    /// What a message means to the request with this branch.
-    fn weigh(&self, letter: &Letter, branch: &str) -> Weight {
-        let (message, from) = (&letter.0, &letter.1);
-        let Start::Response { status, .. } = message.start() else { return Weight::Nothing };
+    /// Classifies a message for the request with this branch.
+    fn classify(&self, received: &Envelope, branch: &str) -> ResponseKind {
+        let (message, from) = (&received.0, &received.1);
+        let StartLine::Response { status, .. } = message.start_line() else {
+            return ResponseKind::Ignored;
+        };
         if message.branch() != Some(branch) || message.cseq() != self.cseq {
-            return Weight::Nothing;
+            return ResponseKind::Ignored;
         }
         match *status {
-            ..200 => Weight::Provisional,
-            status if self.authorizer.is_foreign(status, *from) => {
+            ..200 => ResponseKind::Provisional,
+            status if self.authorizer.is_foreign_challenge(status, *from) => {
                 foreign_challenge(from.address);
-                Weight::Nothing
+                ResponseKind::Ignored
             }
-            _ => Weight::Final,
+            _ => ResponseKind::Final,
         }
     }
 }
 
-/// What a message means.
-enum Weight {
-    Nothing,
+enum ResponseKind {
+    Ignored,
     Provisional,
     Final,
 }
 
 /// Completes when a connection is lost.
-pub(super) async fn cancelled(lost: Option<&CancellationToken>) {
+pub(super) async fn connection_lost(lost: Option<&CancellationToken>) {
     match lost {
         Some(lost) => lost.cancelled().await,
         None => std::future::pending().await,
     }
 }
 
-/// A number by chance.
-pub(super) fn chance() -> u64 {
+pub(super) fn random_u64() -> u64 {
     u64::from_ne_bytes(random::bytes())
 }

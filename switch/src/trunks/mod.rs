@@ -1,19 +1,21 @@
-//! Trunks, calls aside: registered with, and asked for signs of life.
+//! Trunk registration and health probes.
 //!
-//! - [`Trunks`] has one task for each trunk, its `keeper`: begun, replaced and ended as the platform
-//!   says. One that fails disturbs no other.
-//! - `registration` and `probe` decide, purely: when to ask, what an answer means.
-//! - `exchange` carries one request to its answer, `requests` writes it, `outcome` reads what came.
+//! - [`Trunks`] runs one `monitor` task per trunk, and starts, replaces and stops it as the
+//!   platform requests. A failure of one does not affect the others.
+//! - `registration` and `probe` are pure state machines that schedule requests and interpret
+//!   responses.
+//! - `exchange` sends one request and awaits its response, `requests` builds it, and `outcome`
+//!   parses the result.
 
 mod exchange;
-mod figures;
-mod keeper;
+mod monitor;
 mod outcome;
 mod probe;
 mod registration;
 mod requests;
 mod service_routes;
 mod sources;
+mod stats;
 
 use std::collections::HashMap;
 use std::panic::AssertUnwindSafe;
@@ -29,19 +31,18 @@ use yunling_switch_contract::{EventSink, TrunkPlan};
 use crate::engine::{Registry, Tracer};
 use crate::sip::stack::Stack;
 use crate::sip::timers::Timers;
-use keeper::Leave;
+use monitor::StopSignal;
 pub(crate) use service_routes::ServiceRoutes;
 pub(crate) use sources::Sources;
 
-/// The pause before a keeper that panicked is begun anew; it doubles with each time, until one has
-/// run for longer than [`LONGEST_PAUSE`].
-const PAUSE: Duration = Duration::from_secs(1);
+/// The delay before restarting a monitor that panicked. It doubles each time, until a monitor has
+/// run for longer than [`MAX_RESTART_DELAY`].
+const MIN_RESTART_DELAY: Duration = Duration::from_secs(1);
 
-/// The longest of these pauses.
-const LONGEST_PAUSE: Duration = Duration::from_secs(60);
+const MAX_RESTART_DELAY: Duration = Duration::from_secs(60);
 
-/// What all keepers share.
-pub(crate) struct Office {
+/// The state shared by all trunk monitors.
+pub(crate) struct TrunkContext {
     pub stack: Arc<Stack>,
     pub tracer: Arc<Tracer>,
     pub registry: Arc<Registry>,
@@ -50,44 +51,42 @@ pub(crate) struct Office {
     pub service_routes: ServiceRoutes,
 }
 
-/// See the module's head.
+/// The monitors of all trunks.
 pub(crate) struct Trunks {
-    office: Arc<Office>,
+    context: Arc<TrunkContext>,
     state: Mutex<State>,
 }
 
 #[derive(Default)]
 struct State {
-    kept: HashMap<Arc<str>, Kept>,
-    /// Keepers that were asked to leave and may not be gone yet.
-    leaving: Vec<Leaving>,
+    running: HashMap<Arc<str>, RunningMonitor>,
+    /// Monitors that were requested to stop and may still be running.
+    stopping: Vec<StoppingMonitor>,
     closed: bool,
 }
 
-/// A trunk that is kept.
-struct Kept {
+struct RunningMonitor {
     plan: TrunkPlan,
-    leave: Leave,
-    gone: CancellationToken,
+    stop: StopSignal,
+    finished: CancellationToken,
 }
 
-/// A keeper on its way out.
-struct Leaving {
+struct StoppingMonitor {
     binding: Option<Binding>,
-    gone: CancellationToken,
+    finished: CancellationToken,
 }
 
-/// What a registrar knows us by: host and user. One that is taken back must be gone before it is
-/// made anew, or the farewell of the old keeper undoes what the new one did.
+/// The host and user that identify us to a registrar. An old binding must be removed before it is
+/// registered again, or the old monitor's unregistration would undo the new registration.
 type Binding = (String, String);
 
 fn binding(plan: &TrunkPlan) -> Option<Binding> {
     plan.register.as_ref().map(|register| (plan.peer.host.clone(), register.user.clone()))
 }
 
-/// Whether two plans register the same contact at the same place.
-fn is_bound_alike(one: &TrunkPlan, other: &TrunkPlan) -> bool {
-    let place = |plan: &TrunkPlan| {
+/// Whether two plans register the same contact with the same registrar.
+fn has_same_binding(one: &TrunkPlan, other: &TrunkPlan) -> bool {
+    let registrar = |plan: &TrunkPlan| {
         let peer = &plan.peer;
         (
             peer.host.clone(),
@@ -98,98 +97,106 @@ fn is_bound_alike(one: &TrunkPlan, other: &TrunkPlan) -> bool {
     };
     one.register.as_ref().map(|register| &register.user)
         == other.register.as_ref().map(|register| &register.user)
-        && place(one) == place(other)
+        && registrar(one) == registrar(other)
 }
 
 impl Trunks {
-    pub(crate) fn new(office: Office) -> Self {
-        Self { office: Arc::new(office), state: Mutex::default() }
+    pub(crate) fn new(context: TrunkContext) -> Self {
+        Self { context: Arc::new(context), state: Mutex::default() }
     }
 
-    /// The Route of a new call over a trunk, as its registrar wants it.
+    /// Returns the Route for a new call over a trunk, from its registrar's Service-Route.
     pub(crate) fn service_route(&self, trunk: &str) -> Vec<String> {
-        self.office.service_routes.of(trunk)
+        self.context.service_routes.get(trunk)
     }
 
-    /// Keeps these trunks from now on. A trunk that is as it was goes on undisturbed, one that
-    /// changed is begun anew, one that is gone is unregistered.
-    pub(crate) fn keep(&self, plans: Vec<TrunkPlan>) {
+    /// Replaces the set of trunks. An unchanged trunk is not disturbed, a changed one is restarted,
+    /// and a removed one is unregistered.
+    pub(crate) fn set_plans(&self, plans: Vec<TrunkPlan>) {
         let mut state = self.state.lock();
         if state.closed {
             return;
         }
-        state.leaving.retain(|leaving| !leaving.gone.is_cancelled());
-        let mut before = std::mem::take(&mut state.kept);
+        state.stopping.retain(|stopping| !stopping.finished.is_cancelled());
+        let mut previous = std::mem::take(&mut state.running);
         let mut changed: Vec<TrunkPlan> = Vec::new();
         for plan in plans {
             let is_changed = changed.iter().any(|other| other.name == plan.name);
-            if is_changed || state.kept.contains_key(&plan.name) {
+            if is_changed || state.running.contains_key(&plan.name) {
                 tracing::error!(trunk = %plan.name, "duplicate trunk definition; using the first");
                 continue;
             }
-            match before.remove(&plan.name) {
-                Some(kept) if kept.plan == plan => {
-                    state.kept.insert(Arc::clone(&plan.name), kept);
+            match previous.remove(&plan.name) {
+                Some(monitor) if monitor.plan == plan => {
+                    state.running.insert(Arc::clone(&plan.name), monitor);
                 }
-                Some(kept) => {
-                    // Replaced by the next registration, so that there is no moment without one.
-                    if is_bound_alike(&kept.plan, &plan) {
-                        kept.leave.ask_silently();
+                Some(monitor) => {
+                    // Do not unregister: the next registration replaces this one without a gap.
+                    if has_same_binding(&monitor.plan, &plan) {
+                        monitor.stop.request_without_unregister();
                     }
-                    state.leaving.push(kept.go());
+                    state.stopping.push(monitor.request_stop());
                     changed.push(plan);
                 }
                 None => changed.push(plan),
             }
         }
-        for (_, gone) in before {
-            state.leaving.push(gone.go());
+        for (_, finished) in previous {
+            state.stopping.push(finished.request_stop());
         }
-        // Begun when all who leave are known.
+        // Start the new monitors only once all stopping ones are known.
         for plan in changed {
             let binding = binding(&plan);
-            let after: Vec<CancellationToken> = state
-                .leaving
+            let predecessors: Vec<CancellationToken> = state
+                .stopping
                 .iter()
-                .filter(|leaving| binding.is_some() && leaving.binding == binding)
-                .map(|leaving| leaving.gone.clone())
+                .filter(|stopping| binding.is_some() && stopping.binding == binding)
+                .map(|stopping| stopping.finished.clone())
                 .collect();
-            let kept = self.begin(plan, after);
-            state.kept.insert(Arc::clone(&kept.plan.name), kept);
+            let monitor = self.spawn_monitor(plan, predecessors);
+            state.running.insert(Arc::clone(&monitor.plan.name), monitor);
         }
     }
 
-    fn begin(&self, plan: TrunkPlan, after: Vec<CancellationToken>) -> Kept {
-        let kept = Kept { plan, leave: Leave::default(), gone: CancellationToken::new() };
-        let (office, plan) = (Arc::clone(&self.office), kept.plan.clone());
-        let (leave, gone) = (kept.leave.clone(), kept.gone.clone());
+    fn spawn_monitor(
+        &self,
+        plan: TrunkPlan,
+        predecessors: Vec<CancellationToken>,
+    ) -> RunningMonitor {
+        let monitor = RunningMonitor {
+            plan,
+            stop: StopSignal::default(),
+            finished: CancellationToken::new(),
+        };
+        let (context, plan) = (Arc::clone(&self.context), monitor.plan.clone());
+        let (stop, finished) = (monitor.stop.clone(), monitor.finished.clone());
         tokio::spawn(async move {
-            let _gone = gone.drop_guard();
-            for other in after {
-                // Their farewells are bounded too.
-                let _bounded = timeout(office.timers.farewell * 2, other.cancelled()).await;
+            let _finished = finished.drop_guard();
+            for other in predecessors {
+                // Their unregistration has a timeout too.
+                let _bounded = timeout(context.timers.teardown * 2, other.cancelled()).await;
             }
-            supervise(&office, &plan, &leave).await;
+            supervise(&context, &plan, &stop).await;
         });
-        kept
+        monitor
     }
 
-    /// Takes back all registrations, within so long, and keeps no trunk any more.
-    pub(crate) async fn close(&self, patience: Duration) {
-        let leaving = {
+    /// Unregisters all trunks within `max_wait` and stops their monitors.
+    pub(crate) async fn close(&self, max_wait: Duration) {
+        let stopping = {
             let mut state = self.state.lock();
             state.closed = true;
-            let kept = std::mem::take(&mut state.kept);
-            let mut leaving = std::mem::take(&mut state.leaving);
-            leaving.extend(kept.into_values().map(Kept::go));
-            leaving
+            let running = std::mem::take(&mut state.running);
+            let mut stopping = std::mem::take(&mut state.stopping);
+            stopping.extend(running.into_values().map(RunningMonitor::request_stop));
+            stopping
         };
-        let gone = async {
-            for keeper in leaving {
-                keeper.gone.cancelled().await;
+        let finished = async {
+            for monitor in stopping {
+                monitor.finished.cancelled().await;
             }
         };
-        if timeout(patience, gone).await.is_err() {
+        if timeout(max_wait, finished).await.is_err() {
             tracing::warn!("shutting down with trunks that did not unregister in time");
         }
     }
@@ -197,41 +204,40 @@ impl Trunks {
 
 impl Drop for Trunks {
     fn drop(&mut self) {
-        for kept in self.state.get_mut().kept.values() {
-            kept.leave.ask_silently();
+        for monitor in self.state.get_mut().running.values() {
+            monitor.stop.request_without_unregister();
         }
     }
 }
 
-impl Kept {
-    /// Asks the keeper to leave.
-    fn go(self) -> Leaving {
-        self.leave.ask();
-        Leaving { binding: binding(&self.plan), gone: self.gone }
+impl RunningMonitor {
+    fn request_stop(self) -> StoppingMonitor {
+        self.stop.request();
+        StoppingMonitor { binding: binding(&self.plan), finished: self.finished }
     }
 }
 
-/// Runs a keeper until it is asked to leave; one that panics is begun anew after a pause.
-async fn supervise(office: &Office, plan: &TrunkPlan, leave: &Leave) {
-    let mut pause = PAUSE;
+/// Runs a monitor until it is stopped. Restarts it after a delay if it panics.
+async fn supervise(context: &TrunkContext, plan: &TrunkPlan, stop: &StopSignal) {
+    let mut delay = MIN_RESTART_DELAY;
     loop {
-        let began = Instant::now();
-        let keeping = AssertUnwindSafe(keeper::keep(office, plan, leave)).catch_unwind();
-        if keeping.await.is_ok() {
+        let started_at = Instant::now();
+        let run = AssertUnwindSafe(monitor::run(context, plan, stop)).catch_unwind();
+        if run.await.is_ok() {
             return;
         }
-        // The hook has printed where.
+        // The panic hook has printed the location.
         tracing::error!(
             trunk = %plan.name,
             "a trunk's monitoring task panicked; restarting it"
         );
-        figures::keeper_panicked();
-        if began.elapsed() > LONGEST_PAUSE {
-            pause = PAUSE;
+        stats::count_monitor_panic();
+        if started_at.elapsed() > MAX_RESTART_DELAY {
+            delay = MIN_RESTART_DELAY;
         }
         tokio::select! {
-            () = leave.asked() => return,
-            () = sleep(pause) => pause = (pause * 2).min(LONGEST_PAUSE),
+            () = stop.requested() => return,
+            () = sleep(delay) => delay = (delay * 2).min(MAX_RESTART_DELAY),
         }
     }
 }

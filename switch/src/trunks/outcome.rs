@@ -1,83 +1,82 @@
-//! What came of a request to a trunk, and how pauses are spread.
+//! The outcome of a request to a trunk, and jitter for delays.
 
 use std::time::Duration;
 
 use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::fields::{self, NameAddr};
-use crate::sip::stack::{Message, Start};
+use crate::sip::stack::{Message, StartLine};
 
-/// What came of a REGISTER or an OPTIONS.
+/// The outcome of a REGISTER or OPTIONS.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Outcome {
-    /// A final answer that is no challenge.
-    Answered(Answer),
-    /// A challenge that our password does not satisfy; the text says what the trunk does.
-    Refused { sip_code: u16, text: String },
-    /// No final answer in time.
-    Silent,
-    /// It could not be sent; the text says why.
+    /// A final response, other than a challenge that we tried to answer.
+    Responded(TrunkResponse),
+    /// Authentication failed. The text describes the trunk's behaviour.
+    AuthFailed { sip_code: u16, text: String },
+    /// No final response arrived in time.
+    TimedOut,
+    /// The request could not be sent, for this reason.
     Unreachable(String),
     /// The connection broke while we waited.
     ConnectionLost,
 }
 
 impl Outcome {
-    /// The status, where there was one.
+    /// Returns the status, if there was a response.
     pub(super) fn sip_code(&self) -> Option<u16> {
         match self {
-            Self::Answered(answer) => Some(answer.code),
-            Self::Refused { sip_code, .. } => Some(*sip_code),
-            Self::Silent | Self::Unreachable(_) | Self::ConnectionLost => None,
+            Self::Responded(response) => Some(response.code),
+            Self::AuthFailed { sip_code, .. } => Some(*sip_code),
+            Self::TimedOut | Self::Unreachable(_) | Self::ConnectionLost => None,
         }
     }
 
-    /// For people.
+    /// Returns a description for the operator.
     pub(super) fn text(&self) -> String {
         match self {
-            Self::Answered(answer) => answer.phrase.clone(),
-            Self::Refused { text, .. } => format!("the trunk {text}"),
-            Self::Silent => "no response".to_owned(),
+            Self::Responded(response) => response.phrase.clone(),
+            Self::AuthFailed { text, .. } => format!("the trunk {text}"),
+            Self::TimedOut => "no response".to_owned(),
             Self::Unreachable(text) => text.clone(),
             Self::ConnectionLost => "the connection was lost before a response".to_owned(),
         }
     }
 
     /// Whether another server of the same trunk may do better (RFC 3263 §4.3).
-    pub(super) fn blames_server(&self) -> bool {
+    pub(super) fn should_fail_over(&self) -> bool {
         match self {
-            Self::Answered(answer) => answer.code == 503,
-            Self::Silent | Self::ConnectionLost => true,
-            // All servers were tried, or one has decided.
-            Self::Unreachable(_) | Self::Refused { .. } => false,
+            Self::Responded(response) => response.code == 503,
+            Self::TimedOut | Self::ConnectionLost => true,
+            // All servers were tried, or one gave a definitive result.
+            Self::Unreachable(_) | Self::AuthFailed { .. } => false,
         }
     }
 }
 
-/// A final answer.
+/// A final response.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(super) struct Answer {
-    /// The status.
+pub(super) struct TrunkResponse {
     pub code: u16,
-    /// The trunk's words.
+    /// The reason phrase.
     pub phrase: String,
-    /// For how long it keeps our contact, seconds (RFC 3261 §10.2.4).
+    /// The granted lifetime of our binding (RFC 3261 §10.2.4).
     pub expires_s: Option<u32>,
-    /// The least that it takes, seconds (§20.23).
+    /// Min-Expires (§20.23).
     pub min_expires_s: Option<u32>,
-    /// When it wants to be asked again, seconds (§20.33).
+    /// Retry-After (§20.33).
     pub retry_after_s: Option<u32>,
-    /// Its first Contact.
+    /// The first Contact.
     pub contact: Option<String>,
-    /// The way that it wants our calls to take (RFC 3608).
+    /// The route for our calls (RFC 3608).
     pub service_route: Vec<String>,
 }
 
-impl Answer {
-    /// Reads a response; `ours` is the URI that we registered, without brackets.
-    pub(super) fn read(response: &Message, ours: &str) -> Self {
-        let (code, phrase) = match response.start() {
-            Start::Response { status, phrase } => (*status, phrase.chars().take(128).collect()),
-            Start::Request(_) => (0, String::new()),
+impl TrunkResponse {
+    /// Parses a response. `our_contact` is the URI that we registered, without brackets.
+    pub(super) fn parse(response: &Message, our_contact: &str) -> Self {
+        let (code, phrase) = match response.start_line() {
+            StartLine::Response { status, phrase } => (*status, phrase.chars().take(128).collect()),
+            StartLine::Request(_) => (0, String::new()),
         };
         let seconds = |name| response.header(name).and_then(delta_seconds);
         let contacts: Vec<NameAddr<'_>> = response
@@ -85,18 +84,19 @@ impl Answer {
             .flat_map(fields::list)
             .filter_map(NameAddr::parse)
             .collect();
-        let of_contact = match contacts.iter().find(|contact| is_same(contact.uri, ours)) {
-            Some(found) => found.param("expires").and_then(delta_seconds),
-            // A registrar behind a NAT may write our address as it sees it.
-            None => match contacts.as_slice() {
-                [only] => only.param("expires").and_then(delta_seconds),
-                _ => None,
-            },
-        };
+        let contact_expires_s =
+            match contacts.iter().find(|contact| is_same_contact(contact.uri, our_contact)) {
+                Some(found) => found.param("expires").and_then(delta_seconds),
+                // A registrar behind a NAT may write our address as it sees it.
+                None => match contacts.as_slice() {
+                    [only] => only.param("expires").and_then(delta_seconds),
+                    _ => None,
+                },
+            };
         Self {
             code,
             phrase,
-            expires_s: of_contact.or_else(|| seconds("Expires")),
+            expires_s: contact_expires_s.or_else(|| seconds("Expires")),
             min_expires_s: seconds("Min-Expires"),
             retry_after_s: seconds("Retry-After"),
             contact: contacts.first().map(|contact| contact.uri.chars().take(80).collect()),
@@ -110,18 +110,18 @@ impl Answer {
     }
 }
 
-/// Whether two URIs name the same contact, parameters aside.
-fn is_same(uri: &str, ours: &str) -> bool {
+/// Whether two URIs name the same contact, ignoring parameters.
+fn is_same_contact(uri: &str, our_contact: &str) -> bool {
     let bare = |uri: &str| uri.split(';').next().unwrap_or_default().to_ascii_lowercase();
-    bare(uri) == bare(ours)
+    bare(uri) == bare(our_contact)
 }
 
-/// A part of a time between two percentages, by chance.
-pub(super) fn share(time: Duration, random: u64, from_percent: u32, to_percent: u32) -> Duration {
+/// Returns a random duration between two percentages of `base`.
+pub(super) fn jitter(base: Duration, random: u64, from_percent: u32, to_percent: u32) -> Duration {
     // Thousandths are fine enough to keep hundreds of trunks apart.
     let thousandths = u32::try_from(random >> 32).map_or(0, |high| high / (u32::MAX / 1_000));
     let spread = (to_percent - from_percent) * thousandths.min(1_000);
-    time * (from_percent * 1_000 + spread) / 100_000
+    base * (from_percent * 1_000 + spread) / 100_000
 }
 
 #[cfg(test)]
@@ -129,8 +129,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_registrar_grants_is_read_from_our_contact_first() {
-        let ours = "sip:u1@192.0.2.1:5060";
+    fn the_granted_expiry_is_read_from_our_contact_first() {
+        let our_contact = "sip:u1@192.0.2.1:5060";
         let rows = [
             ("Contact: <sip:u1@192.0.2.1:5060>;expires=120\r\nExpires: 600\r\n", Some(120)),
             ("Contact: <sip:a@h>;expires=9, <SIP:U1@192.0.2.1:5060;x=y>;expires=60\r\n", Some(60)),
@@ -148,19 +148,23 @@ mod tests {
                 "SIP/2.0 200 OK\r\nVia: SIP/2.0/UDP h;branch=z\r\nFrom: <sip:a>;tag=1\r\n\
                  To: <sip:a>;tag=2\r\nCall-ID: c\r\nCSeq: 1 REGISTER\r\n{headers}\r\n"
             ));
-            assert_eq!(Answer::read(&response, ours).expires_s, expected, "{headers}");
+            assert_eq!(
+                TrunkResponse::parse(&response, our_contact).expires_s,
+                expected,
+                "{headers}"
+            );
         }
     }
 
     #[test]
-    fn shares_lie_between_their_bounds() {
-        let time = Duration::from_secs(100);
-        assert_eq!(share(time, 0, 75, 125), Duration::from_secs(75));
-        assert_eq!(share(time, u64::MAX, 75, 125), Duration::from_secs(125));
+    fn jitter_stays_within_its_bounds() {
+        let base = Duration::from_secs(100);
+        assert_eq!(jitter(base, 0, 75, 125), Duration::from_secs(75));
+        assert_eq!(jitter(base, u64::MAX, 75, 125), Duration::from_secs(125));
         for random in [1 << 40, 1 << 50, 1 << 60, 1 << 63] {
-            let found = share(time, random, 90, 110);
+            let found = jitter(base, random, 90, 110);
             assert!((90..=110).contains(&found.as_secs()), "{found:?}");
         }
-        assert_eq!(share(Duration::from_secs(7 * 86_400), u64::MAX, 45, 55).as_secs(), 332_640);
+        assert_eq!(jitter(Duration::from_secs(7 * 86_400), u64::MAX, 45, 55).as_secs(), 332_640);
     }
 }

@@ -1,38 +1,36 @@
-//! When to register with a trunk, and what an answer means (RFC 3261 §10.2): a pure machine. What
-//! came of each REGISTER goes in, with the time and chance; what to tell and when to register next
-//! comes out.
+//! A pure state machine for registering with a trunk (RFC 3261 §10.2). It takes each REGISTER's
+//! outcome, the time and a random number, and returns the event to report and the time of the next
+//! REGISTER.
 
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::TrunkEventKind;
 
-use super::outcome::{Answer, Outcome, share};
+use super::outcome::{Outcome, TrunkResponse, jitter};
 
-/// The first pause after a failure, seconds; it doubles with each.
-const RETRY_S: u32 = 30;
+/// The delay after the first failure. It doubles with each further one.
+const MIN_RETRY_S: u32 = 30;
 
-/// The longest of these pauses, seconds.
-const RETRY_MOST_S: u32 = 1_800;
+const MAX_RETRY_S: u32 = 1_800;
 
-/// The pause after a refusal that will be the same the next time, seconds: a password must be
-/// changed on one of both sides, and each try is a line in the registrar's log of break-ins.
-const REFUSED_S: u32 = 600;
+/// The delay after a permanent rejection. One side must change its password first, and each attempt
+/// appears in the registrar's intrusion log.
+const REJECTED_RETRY_S: u32 = 600;
 
-/// The longest that a Retry-After is heeded, seconds.
-const RETRY_AFTER_MOST_S: u32 = 3_600;
+const MAX_RETRY_AFTER_S: u32 = 3_600;
 
-/// The longest expiry that a registrar's Min-Expires may make us ask for, seconds.
-const MIN_EXPIRES_MOST_S: u32 = 7 * 86_400;
+/// The longest expiry that a registrar's Min-Expires can make us request.
+const MAX_MIN_EXPIRES_S: u32 = 7 * 86_400;
 
-/// See the module's head.
+/// The registration state of one trunk.
 #[derive(Debug)]
 pub(super) struct Registration {
     user: String,
-    asked_s: u32,
-    /// What a second lasts; shorter only in tests.
+    requested_s: u32,
+    /// The length of a second, which only tests shorten.
     second: Duration,
     failures: u32,
-    /// The registrar wanted more seconds than we asked for; not again for the same registration.
+    /// The expiry was raised after a 423. This happens once per registration attempt.
     raised: bool,
     registered_at: Option<Instant>,
     registered_until: Option<Instant>,
@@ -40,11 +38,11 @@ pub(super) struct Registration {
 }
 
 impl Registration {
-    /// Due at once.
+    /// The first REGISTER is due at once.
     pub(super) fn new(user: &str, expires_s: u32, second: Duration, now: Instant) -> Self {
         Self {
             user: user.to_owned(),
-            asked_s: expires_s,
+            requested_s: expires_s,
             second,
             failures: 0,
             raised: false,
@@ -54,101 +52,112 @@ impl Registration {
         }
     }
 
-    /// When to register next.
+    /// Returns when the next REGISTER is due.
     pub(super) fn due(&self) -> Instant {
         self.due
     }
 
-    /// The expiry to ask for, seconds.
-    pub(super) fn asks_for_s(&self) -> u32 {
-        self.asked_s
+    /// Returns the expiry to request.
+    pub(super) fn requested_s(&self) -> u32 {
+        self.requested_s
     }
 
-    /// Whether a registration holds, as far as is known.
+    /// Whether we are registered, as far as we know.
     pub(super) fn is_registered(&self, now: Instant) -> bool {
         self.registered_until.is_some_and(|until| now < until)
     }
 
-    /// What came of a REGISTER; gives what to tell, if anything. `random` spreads the next ones, so
-    /// that a registrar that comes back is not fallen upon by all at once.
+    /// Handles a REGISTER's outcome and returns the event to report, if any. `random` adds jitter,
+    /// so that a recovering registrar does not get all requests at once.
     pub(super) fn on_outcome(
         &mut self,
         outcome: &Outcome,
         now: Instant,
         random: u64,
     ) -> Option<TrunkEventKind> {
-        let answer = match outcome {
-            Outcome::Answered(answer) => answer,
-            Outcome::Refused { sip_code, text } => {
+        let response = match outcome {
+            Outcome::Responded(response) => response,
+            Outcome::AuthFailed { sip_code, text } => {
                 self.registered_until = None;
                 let text = format!("the trunk {text}");
-                return Some(self.refused(Some(*sip_code), text, now, random));
+                return Some(self.on_rejection(Some(*sip_code), text, now, random));
             }
-            Outcome::Silent | Outcome::ConnectionLost | Outcome::Unreachable(_) => {
-                return Some(self.failed(None, outcome.text(), None, now, random));
+            Outcome::TimedOut | Outcome::ConnectionLost | Outcome::Unreachable(_) => {
+                return Some(self.on_temporary_failure(None, outcome.text(), None, now, random));
             }
         };
-        let code = Some(answer.code);
-        match answer.code {
-            200..300 => return Some(self.registered(answer, now, random)),
-            // Too brief for the registrar (§10.2.8): at once with what it wants, once.
-            423 => match answer.min_expires_s {
-                Some(least) if !self.raised && self.may_raise_to(least) => {
-                    (self.asked_s, self.raised, self.due) = (least, true, now);
+        let code = Some(response.code);
+        match response.code {
+            200..300 => return Some(self.on_success(response, now, random)),
+            // Interval Too Brief (§10.2.8): retry at once with the registrar's minimum, but only
+            // once.
+            423 => match response.min_expires_s {
+                Some(min_expires_s) if !self.raised && self.may_raise_to(min_expires_s) => {
+                    (self.requested_s, self.raised, self.due) = (min_expires_s, true, now);
                     return None;
                 }
                 _ => {}
             },
             _ => {}
         }
-        if !matches!(answer.code, 408 | 500..600) {
-            // Whatever held before, the registrar has just said otherwise.
+        if !matches!(response.code, 408 | 500..600) {
+            // The registrar's response overrides any earlier registration.
             self.registered_until = None;
         }
-        Some(match answer.code {
-            408 | 429 | 480 | 491 | 500..600 => {
-                self.failed(code, answer.phrase.clone(), answer.retry_after_s, now, random)
-            }
+        Some(match response.code {
+            408 | 429 | 480 | 491 | 500..600 => self.on_temporary_failure(
+                code,
+                response.phrase.clone(),
+                response.retry_after_s,
+                now,
+                random,
+            ),
             _ => {
-                let text = self.meaning(answer);
-                self.refused(code, text, now, random)
+                let text = self.rejection_text(response);
+                self.on_rejection(code, text, now, random)
             }
         })
     }
 
-    /// The connection that we registered over is gone, and with it what the registrar would call us
-    /// by (RFC 5626 §4.4): again at once, or soon if that happens often.
+    /// Handles the loss of the connection over which the registrar reaches us (RFC 5626 §4.4).
+    /// Registers again almost at once, or after a delay if the last registration was recent.
     pub(super) fn on_connection_lost(&mut self, now: Instant, random: u64) {
-        let soon = share(self.second * 2, random, 0, 100);
-        let often = self
+        let spread = jitter(self.second * 2, random, 0, 100);
+        let is_flapping = self
             .registered_at
-            .is_some_and(|at| now.saturating_duration_since(at) < self.second * RETRY_S);
-        let pause = if often { self.second * RETRY_S } else { Duration::ZERO };
-        self.due = now + soon + pause;
+            .is_some_and(|at| now.saturating_duration_since(at) < self.second * MIN_RETRY_S);
+        let delay = if is_flapping { self.second * MIN_RETRY_S } else { Duration::ZERO };
+        self.due = now + spread + delay;
     }
 
-    fn may_raise_to(&self, least_s: u32) -> bool {
-        least_s > self.asked_s && least_s <= MIN_EXPIRES_MOST_S
+    fn may_raise_to(&self, min_expires_s: u32) -> bool {
+        min_expires_s > self.requested_s && min_expires_s <= MAX_MIN_EXPIRES_S
     }
 
-    fn registered(&mut self, answer: &Answer, now: Instant, random: u64) -> TrunkEventKind {
-        let expires_s = answer.expires_s.unwrap_or(self.asked_s);
+    fn on_success(
+        &mut self,
+        response: &TrunkResponse,
+        now: Instant,
+        random: u64,
+    ) -> TrunkEventKind {
+        let expires_s = response.expires_s.unwrap_or(self.requested_s);
         if expires_s == 0 {
             let text =
                 "the registrar accepted the request but did not store the registration".to_owned();
-            return self.refused(Some(answer.code), text, now, random);
+            return self.on_rejection(Some(response.code), text, now, random);
         }
         (self.failures, self.raised) = (0, false);
-        let holds = self.second * expires_s;
+        let lifetime = self.second * expires_s;
         self.registered_at = Some(now);
-        self.registered_until = Some(now + holds);
-        // About half of it, so that a refresh that fails can be tried again before it runs out.
-        self.due = now + share(holds, random, 45, 55).max(self.second);
+        self.registered_until = Some(now + lifetime);
+        // Refresh at about half the lifetime, so that a failed refresh can be retried before
+        // expiry.
+        self.due = now + jitter(lifetime, random, 45, 55).max(self.second);
         TrunkEventKind::Registered { expires_s }
     }
 
-    /// Something that may be better the next time.
-    fn failed(
+    /// Schedules a retry with exponential backoff.
+    fn on_temporary_failure(
         &mut self,
         sip_code: Option<u16>,
         text: String,
@@ -156,49 +165,49 @@ impl Registration {
         now: Instant,
         random: u64,
     ) -> TrunkEventKind {
-        let doubled = RETRY_S.saturating_mul(1 << self.failures.min(10)).min(RETRY_MOST_S);
+        let doubled = MIN_RETRY_S.saturating_mul(1 << self.failures.min(10)).min(MAX_RETRY_S);
         self.failures += 1;
-        let wanted = retry_after_s.unwrap_or(0).min(RETRY_AFTER_MOST_S);
-        let pause = share(self.second * doubled, random, 75, 125).max(share(
+        let wanted = retry_after_s.unwrap_or(0).min(MAX_RETRY_AFTER_S);
+        let delay = jitter(self.second * doubled, random, 75, 125).max(jitter(
             self.second * wanted,
             random,
             100,
             110,
         ));
-        self.not_registered(sip_code, text, pause, now)
+        self.schedule_retry(sip_code, text, delay, now)
     }
 
-    /// Something that will be the same until somebody changes a setting.
-    fn refused(
+    /// Handles a failure that persists until a setting is changed.
+    fn on_rejection(
         &mut self,
         sip_code: Option<u16>,
         text: String,
         now: Instant,
         random: u64,
     ) -> TrunkEventKind {
-        let pause = share(self.second * REFUSED_S, random, 75, 125);
-        self.not_registered(sip_code, text, pause, now)
+        let delay = jitter(self.second * REJECTED_RETRY_S, random, 75, 125);
+        self.schedule_retry(sip_code, text, delay, now)
     }
 
-    fn not_registered(
+    fn schedule_retry(
         &mut self,
         sip_code: Option<u16>,
         text: String,
-        pause: Duration,
+        delay: Duration,
         now: Instant,
     ) -> TrunkEventKind {
         self.raised = false;
-        self.due = now + pause;
-        let retry_ms = u64::try_from(pause.as_millis()).unwrap_or(u64::MAX);
+        self.due = now + delay;
+        let retry_ms = u64::try_from(delay.as_millis()).unwrap_or(u64::MAX);
         TrunkEventKind::NotRegistered { sip_code, text, retry_ms }
     }
 
-    /// A refusal in words that say what to do.
-    fn meaning(&self, answer: &Answer) -> String {
-        let Answer { code, phrase, .. } = answer;
+    /// Describes a rejection so that the operator can act on it.
+    fn rejection_text(&self, response: &TrunkResponse) -> String {
+        let TrunkResponse { code, phrase, .. } = response;
         match code {
             300..400 => {
-                let to = answer.contact.as_deref().unwrap_or("another address");
+                let to = response.contact.as_deref().unwrap_or("another address");
                 format!(
                     "the registrar redirects to {to}, and redirects are not followed: set it as the trunk's host"
                 )
@@ -208,10 +217,10 @@ impl Registration {
             ),
             404 => format!("the registrar does not know the user {} ({phrase})", self.user),
             423 => {
-                let wanted = answer.min_expires_s.map_or("more".to_owned(), |s| s.to_string());
+                let wanted = response.min_expires_s.map_or("more".to_owned(), |s| s.to_string());
                 format!(
                     "the registrar requires an expiry of {wanted} s and refuses {}",
-                    self.asked_s
+                    self.requested_s
                 )
             }
             _ => phrase.clone(),
@@ -221,7 +230,7 @@ impl Registration {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use proptest::prelude::*;
 
@@ -229,16 +238,16 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn answer(code: u16) -> Answer {
-        Answer { code, phrase: format!("phrase {code}"), ..Answer::default() }
+    fn response(code: u16) -> TrunkResponse {
+        TrunkResponse { code, phrase: format!("phrase {code}"), ..TrunkResponse::default() }
     }
 
     fn registration(now: Instant) -> Registration {
         Registration::new("u1", 600, SECOND, now)
     }
 
-    /// Seconds until the next try, with chance in the middle.
-    fn pause_s(registration: &mut Registration, outcome: &Outcome, now: Instant) -> u64 {
+    /// Returns the seconds until the next attempt, with mid-range jitter.
+    fn delay_s(registration: &mut Registration, outcome: &Outcome, now: Instant) -> u64 {
         registration.on_outcome(outcome, now, u64::MAX / 2);
         (registration.due() - now).as_secs()
     }
@@ -249,7 +258,7 @@ mod tests {
             let now = Instant::now();
             let mut registration = registration(now);
             assert_eq!(registration.due(), now);
-            let outcome = Outcome::Answered(Answer { expires_s: granted, ..answer(200) });
+            let outcome = Outcome::Responded(TrunkResponse { expires_s: granted, ..response(200) });
             let event = registration.on_outcome(&outcome, now, 0).unwrap();
             assert_eq!(event, TrunkEventKind::Registered { expires_s: expected_s });
             let earliest = SECOND * expected_s * 45 / 100;
@@ -266,78 +275,84 @@ mod tests {
         let now = Instant::now();
         let mut registration = registration(now);
         let outcomes = [
-            Outcome::Silent,
-            Outcome::Answered(answer(503)),
+            Outcome::TimedOut,
+            Outcome::Responded(response(503)),
             Outcome::Unreachable("x".into()),
             Outcome::ConnectionLost,
-            Outcome::Answered(answer(408)),
-            Outcome::Silent,
-            Outcome::Silent,
-            Outcome::Silent,
+            Outcome::Responded(response(408)),
+            Outcome::TimedOut,
+            Outcome::TimedOut,
+            Outcome::TimedOut,
         ];
-        let pauses = outcomes.map(|outcome| pause_s(&mut registration, &outcome, now));
-        assert_eq!(pauses, [30, 60, 120, 240, 480, 960, 1_800, 1_800]);
-        registration.on_outcome(&Outcome::Answered(answer(200)), now, 0);
-        assert_eq!(pause_s(&mut registration, &Outcome::Silent, now), 30, "counted anew");
+        let delays = outcomes.map(|outcome| delay_s(&mut registration, &outcome, now));
+        assert_eq!(delays, [30, 60, 120, 240, 480, 960, 1_800, 1_800]);
+        registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
+        assert_eq!(delay_s(&mut registration, &Outcome::TimedOut, now), 30, "counted anew");
     }
 
     #[test]
-    fn a_retry_after_is_heeded_within_reason() {
-        for (asked, expected) in [(5, 30), (100, 105), (999_999, 3_780)] {
+    fn retry_after_is_honoured_up_to_a_limit() {
+        for (retry_after, expected) in [(5, 30), (100, 105), (999_999, 3_780)] {
             let now = Instant::now();
-            let outcome = Outcome::Answered(Answer { retry_after_s: Some(asked), ..answer(503) });
-            assert_eq!(pause_s(&mut registration(now), &outcome, now), expected, "{asked}");
+            let outcome = Outcome::Responded(TrunkResponse {
+                retry_after_s: Some(retry_after),
+                ..response(503)
+            });
+            assert_eq!(delay_s(&mut registration(now), &outcome, now), expected, "{retry_after}");
         }
     }
 
     #[test]
-    fn refusals_are_told_in_words_and_retried_slowly() {
+    fn rejections_are_explained_and_retried_slowly() {
         let contact = Some("sip:other.example".to_owned());
         let rows = [
             (
-                Outcome::Refused {
+                Outcome::AuthFailed {
                     sip_code: 401,
                     text: "rejected the configured username or password".into(),
                 },
                 "the trunk rejected the configured username or password",
             ),
             (
-                Outcome::Answered(answer(403)),
+                Outcome::Responded(response(403)),
                 "the registrar refused the registration (phrase 403): check the username, password",
             ),
             (
-                Outcome::Answered(answer(404)),
+                Outcome::Responded(response(404)),
                 "the registrar does not know the user u1 (phrase 404)",
             ),
             (
-                Outcome::Answered(Answer { contact, ..answer(302) }),
+                Outcome::Responded(TrunkResponse { contact, ..response(302) }),
                 "the registrar redirects to sip:other.example",
             ),
-            (Outcome::Answered(answer(405)), "phrase 405"),
+            (Outcome::Responded(response(405)), "phrase 405"),
             (
-                Outcome::Answered(Answer { expires_s: Some(0), ..answer(200) }),
+                Outcome::Responded(TrunkResponse { expires_s: Some(0), ..response(200) }),
                 "the registrar accepted the request but",
             ),
             (
-                Outcome::Answered(Answer { min_expires_s: Some(10), ..answer(423) }),
+                Outcome::Responded(TrunkResponse { min_expires_s: Some(10), ..response(423) }),
                 "the registrar requires an expiry of 10 s and refuses 600",
             ),
             (
-                Outcome::Answered(Answer { min_expires_s: Some(u32::MAX), ..answer(423) }),
+                Outcome::Responded(TrunkResponse {
+                    min_expires_s: Some(u32::MAX),
+                    ..response(423)
+                }),
                 "the registrar requires an expiry of 4294967295 s",
             ),
-            (Outcome::Answered(answer(423)), "the registrar requires an expiry of more s"),
-            (Outcome::Answered(answer(603)), "phrase 603"),
+            (Outcome::Responded(response(423)), "the registrar requires an expiry of more s"),
+            (Outcome::Responded(response(603)), "phrase 603"),
         ];
-        for (outcome, begin) in rows {
+        for (outcome, prefix) in rows {
             let now = Instant::now();
             let mut registration = registration(now);
-            registration.on_outcome(&Outcome::Answered(answer(200)), now, 0);
+            registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
             let event = registration.on_outcome(&outcome, now, u64::MAX / 2).unwrap();
             let TrunkEventKind::NotRegistered { text, retry_ms, .. } = event else {
-                panic!("{begin}: {event:?}");
+                panic!("{prefix}: {event:?}");
             };
-            assert!(text.starts_with(begin), "{text}");
+            assert!(text.starts_with(prefix), "{text}");
             assert!((450_000..=750_000).contains(&retry_ms), "{text}: {retry_ms}");
         }
     }
@@ -346,20 +361,22 @@ mod tests {
     fn a_longer_expiry_is_tried_once_and_kept() {
         let now = Instant::now();
         let mut registration = registration(now);
-        let brief = Outcome::Answered(Answer { min_expires_s: Some(1_800), ..answer(423) });
+        let brief =
+            Outcome::Responded(TrunkResponse { min_expires_s: Some(1_800), ..response(423) });
         assert_eq!(registration.on_outcome(&brief, now, 0), None);
-        assert_eq!((registration.asks_for_s(), registration.due()), (1_800, now));
-        let more = Outcome::Answered(Answer { min_expires_s: Some(3_600), ..answer(423) });
+        assert_eq!((registration.requested_s(), registration.due()), (1_800, now));
+        let more =
+            Outcome::Responded(TrunkResponse { min_expires_s: Some(3_600), ..response(423) });
         assert!(registration.on_outcome(&more, now, 0).is_some(), "a registrar that plays with us");
-        registration.on_outcome(&Outcome::Answered(answer(200)), now, 0);
-        assert_eq!(registration.asks_for_s(), 1_800);
+        registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
+        assert_eq!(registration.requested_s(), 1_800);
     }
 
     #[test]
-    fn a_lost_connection_is_registered_over_at_once_but_not_in_a_loop() {
+    fn re_registers_at_once_after_connection_loss_but_not_in_a_loop() {
         let now = Instant::now();
         let mut registration = registration(now);
-        registration.on_outcome(&Outcome::Answered(answer(200)), now, 0);
+        registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
         registration.on_connection_lost(now + SECOND, 0);
         assert_eq!(registration.due(), now + SECOND * 31);
         registration.on_connection_lost(now + SECOND * 60, 0);
@@ -367,22 +384,22 @@ mod tests {
     }
 
     #[test]
-    fn what_a_silent_refresh_leaves_holds_until_it_runs_out() {
+    fn a_registration_survives_a_temporary_refresh_failure() {
         let now = Instant::now();
         let mut registration = registration(now);
-        registration.on_outcome(&Outcome::Answered(answer(200)), now, 0);
-        registration.on_outcome(&Outcome::Silent, now + SECOND, 0);
-        registration.on_outcome(&Outcome::Answered(answer(503)), now + SECOND, 0);
+        registration.on_outcome(&Outcome::Responded(response(200)), now, 0);
+        registration.on_outcome(&Outcome::TimedOut, now + SECOND, 0);
+        registration.on_outcome(&Outcome::Responded(response(503)), now + SECOND, 0);
         assert!(registration.is_registered(now + SECOND * 2));
-        registration.on_outcome(&Outcome::Answered(answer(403)), now + SECOND * 2, 0);
+        registration.on_outcome(&Outcome::Responded(response(403)), now + SECOND * 2, 0);
         assert!(!registration.is_registered(now + SECOND * 3));
     }
 
     proptest! {
-        /// Whatever a registrar answers, it is neither flooded nor forgotten.
+        /// For any responses, the registrar is never flooded and always retried.
         #[test]
         fn the_next_try_is_never_too_soon_and_always_comes(
-            answers in prop::collection::vec(
+            responses in prop::collection::vec(
                 (100u16..700, any::<Option<u32>>(), any::<Option<u32>>(), any::<u64>()),
                 1..50,
             ),
@@ -390,23 +407,23 @@ mod tests {
             let mut now = Instant::now();
             let mut registration = registration(now);
             let mut at_once = 0;
-            for (code, number, other, random) in answers {
-                let outcome = Outcome::Answered(Answer {
+            for (code, number, other, random) in responses {
+                let outcome = Outcome::Responded(TrunkResponse {
                     expires_s: number.map(|n| n % 100_000),
                     min_expires_s: number,
                     retry_after_s: other,
-                    ..answer(code)
+                    ..response(code)
                 });
                 registration.on_outcome(&outcome, now, random);
-                let pause = registration.due() - now;
-                if pause < SECOND {
+                let delay = registration.due() - now;
+                if delay < SECOND {
                     at_once += 1;
                     prop_assert!(at_once <= 1, "{outcome:?}");
                 } else {
                     at_once = 0;
                 }
-                prop_assert!(pause <= SECOND * 55_000, "{pause:?} {outcome:?}");
-                now += pause;
+                prop_assert!(delay <= SECOND * 55_000, "{delay:?} {outcome:?}");
+                now += delay;
             }
         }
     }

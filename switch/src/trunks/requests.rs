@@ -1,4 +1,4 @@
-//! The two requests that a trunk gets besides calls: REGISTER (RFC 3261 §10.2) and OPTIONS (§11.1).
+//! Builds the out-of-dialog requests to a trunk: REGISTER (RFC 3261 §10.2) and OPTIONS (§11.1).
 
 use bytes::Bytes;
 use yunling_switch_contract::Peer;
@@ -8,76 +8,76 @@ use crate::sip::fields::uri::{bracketed, clean_host, escape_user};
 use crate::sip::invite::{LocalParty, host_port};
 use crate::sip::stack::Method;
 
-/// What tells one request from all others.
+/// The identifiers of one request.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Labels<'a> {
+pub(super) struct RequestIds<'a> {
     pub call_id: &'a str,
     pub tag: &'a str,
     pub branch: &'a str,
     pub cseq: u32,
 }
 
-/// A request as it is before anybody knows by which way it goes.
+/// A request before its server and local address are chosen.
 #[derive(Debug, Clone)]
 pub(super) struct Request {
     pub method: Method,
     /// Request-URI.
     pub uri: String,
-    /// The address of record; the trunk itself for OPTIONS.
-    record: String,
+    /// For OPTIONS, this is the trunk itself.
+    address_of_record: String,
     user: String,
     expires_s: Option<u32>,
 }
 
 impl Request {
-    /// Registers a user for so many seconds; 0 takes the registration back (§10.2.2).
+    /// Creates a REGISTER. An expiry of 0 unregisters (§10.2.2).
     pub(super) fn register(peer: &Peer, user: &str, expires_s: u32) -> Self {
         let domain = domain(peer);
         let user = escape_user(user);
         Self {
             method: Method::Register,
             uri: format!("sip:{domain}{}", transport(peer)),
-            record: format!("sip:{user}@{domain}"),
+            address_of_record: format!("sip:{user}@{domain}"),
             user,
             expires_s: Some(expires_s),
         }
     }
 
-    /// Asks whether somebody is there.
+    /// Creates an OPTIONS probe.
     pub(super) fn options(peer: &Peer) -> Self {
         let host = host_port(peer);
         Self {
             method: Method::Options,
             uri: format!("sip:{host}{}", transport(peer)),
-            record: format!("sip:{host}"),
+            address_of_record: format!("sip:{host}"),
             user: String::new(),
             expires_s: None,
         }
     }
 
-    /// Our contact as the request names it, without brackets.
+    /// Returns our Contact URI, without brackets.
     pub(super) fn contact(&self, party: &LocalParty) -> String {
         let contact = party.contact(&self.user);
         contact.trim_start_matches('<').trim_end_matches('>').to_owned()
     }
 
-    /// The request, `authorization` being the answers to challenges.
-    pub(super) fn write(
+    /// Serialises the request with these authorization headers.
+    pub(super) fn to_bytes(
         &self,
         party: &LocalParty,
-        labels: Labels<'_>,
+        ids: RequestIds<'_>,
         authorization: &[(&'static str, String)],
     ) -> Bytes {
-        let Labels { call_id, tag, branch, cseq } = labels;
+        let RequestIds { call_id, tag, branch, cseq } = ids;
         let from = match self.expires_s {
-            Some(_) => self.record.clone(),
+            Some(_) => self.address_of_record.clone(),
             None => format!("sip:{}", bracketed(&party.advertised.ip().to_string())),
         };
         let mut request = Composer::request(self.method, &self.uri)
             .header("Via", party.via(branch))
             .header("Max-Forwards", 70)
             .header("From", format_args!("<{from}>;tag={tag}"))
-            .header("To", format_args!("<{}>", self.record))
+            .header("To", format_args!("<{}>", self.address_of_record))
             .header("Call-ID", call_id)
             .header("CSeq", format_args!("{cseq} {}", self.method.as_str()));
         let contact = party.contact(&self.user);
@@ -91,11 +91,12 @@ impl Request {
         for (name, value) in authorization {
             request = request.header(name, value);
         }
-        request.bare()
+        request.finish()
     }
 }
 
-/// The domain that we register in: the trunk's SIP domain, else that of From, else its host.
+/// Returns the domain to register in: the trunk's SIP domain, or else its From domain, or else its
+/// host.
 fn domain(peer: &Peer) -> String {
     match peer.domain.as_ref().or(peer.from_domain.as_ref()) {
         Some(domain) => bracketed(&clean_host(domain)),
@@ -113,7 +114,7 @@ fn transport(peer: &Peer) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use yunling_switch_contract::Transport;
 
@@ -124,13 +125,14 @@ mod tests {
         LocalParty { advertised, transport, user_agent: "Yunling".into(), is_websocket: false }
     }
 
-    const LABELS: Labels<'static> = Labels { call_id: "c", tag: "t", branch: "z9hG4bKb", cseq: 7 };
+    const IDS: RequestIds<'static> =
+        RequestIds { call_id: "c", tag: "t", branch: "z9hG4bKb", cseq: 7 };
 
     #[test]
-    fn a_register_says_who_and_for_how_long() {
+    fn a_register_names_the_user_and_expiry() {
         let peer = Peer { port: Some(5070), ..Peer::new("t", "10.0.0.1", Transport::Udp) };
         let request = Request::register(&peer, "u 1", 600);
-        let text = request.write(&party(Transport::Udp), LABELS, &[("Authorization", "x".into())]);
+        let text = request.to_bytes(&party(Transport::Udp), IDS, &[("Authorization", "x".into())]);
         assert_eq!(
             std::str::from_utf8(&text).unwrap(),
             format!(
@@ -147,10 +149,10 @@ mod tests {
     }
 
     #[test]
-    fn the_domain_of_our_calls_is_registered_in() {
+    fn registers_in_the_from_domain() {
         let mut peer = Peer::new("t", "gw.example", Transport::Tls);
         peer.from_domain = Some("ims.example".into());
-        let text = Request::register(&peer, "u", 0).write(&party(Transport::Tls), LABELS, &[]);
+        let text = Request::register(&peer, "u", 0).to_bytes(&party(Transport::Tls), IDS, &[]);
         let text = std::str::from_utf8(&text).unwrap();
         assert!(text.starts_with("REGISTER sip:ims.example;transport=tls SIP/2.0\r\n"), "{text}");
         assert!(text.contains("\r\nTo: <sip:u@ims.example>\r\n"), "{text}");
@@ -158,9 +160,9 @@ mod tests {
     }
 
     #[test]
-    fn options_ask_the_trunk_itself() {
+    fn options_addresses_the_trunk_itself() {
         let peer = Peer::new("t", "2001:db8::1", Transport::Tcp);
-        let text = Request::options(&peer).write(&party(Transport::Tcp), LABELS, &[]);
+        let text = Request::options(&peer).to_bytes(&party(Transport::Tcp), IDS, &[]);
         let text = std::str::from_utf8(&text).unwrap();
         assert!(text.starts_with("OPTIONS sip:[2001:db8::1];transport=tcp SIP/2.0\r\n"), "{text}");
         assert!(text.contains("\r\nFrom: <sip:192.0.2.1>;tag=t\r\n"), "{text}");

@@ -1,32 +1,31 @@
-//! The ways that registrars want our calls to take through their networks (RFC 3608), by trunk.
+//! The Service-Route of each trunk's registrar (RFC 3608).
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-/// See the module's head. A trunk's way is known while its registration holds; that of one that was
-/// taken away is asked for by nobody.
+/// A trunk's route is stored while it is registered. The entry of a removed trunk is never read.
 #[derive(Default)]
 pub(crate) struct ServiceRoutes(Mutex<HashMap<Arc<str>, Vec<String>>>);
 
 impl ServiceRoutes {
-    /// A registrar has taken us, and named this way, or none any more (§6.1).
-    pub(super) fn learn(&self, trunk: &Arc<str>, route: Vec<String>) {
+    /// Stores the route from a successful REGISTER. An empty route removes the entry (§6.1).
+    pub(super) fn set(&self, trunk: &Arc<str>, route: Vec<String>) {
         if route.is_empty() {
-            self.forget(trunk);
+            self.remove(trunk);
         } else {
             self.0.lock().insert(Arc::clone(trunk), route);
         }
     }
 
-    /// The registration is over.
-    pub(super) fn forget(&self, trunk: &str) {
+    /// Removes the route when the registration ends.
+    pub(super) fn remove(&self, trunk: &str) {
         self.0.lock().remove(trunk);
     }
 
-    /// What an INVITE to a trunk lists as Route, in this order; mostly nothing.
-    pub(super) fn of(&self, trunk: &str) -> Vec<String> {
+    /// Returns the Route entries for an INVITE to a trunk, in order. Usually empty.
+    pub(super) fn get(&self, trunk: &str) -> Vec<String> {
         self.0.lock().get(trunk).cloned().unwrap_or_default()
     }
 }
@@ -35,17 +34,17 @@ impl ServiceRoutes {
 mod tests {
     use super::*;
 
-    /// What one REGISTER after another is answered with, and what the next call lists.
+    /// Each REGISTER response replaces the route for the next call.
     #[test]
-    fn the_last_answer_counts_while_the_registration_holds() {
+    fn the_last_response_applies_while_registered() {
         let (routes, trunk) = (ServiceRoutes::default(), Arc::from("a"));
-        for named in [&["<sip:x;lr>", "<sip:y;lr>"][..], &["<sip:z;lr>"], &[]] {
-            routes.learn(&trunk, named.iter().map(|route| (*route).to_owned()).collect());
-            assert_eq!(routes.of("a"), named);
+        for route_set in [&["<sip:x;lr>", "<sip:y;lr>"][..], &["<sip:z;lr>"], &[]] {
+            routes.set(&trunk, route_set.iter().map(|route| (*route).to_owned()).collect());
+            assert_eq!(routes.get("a"), route_set);
         }
-        routes.learn(&trunk, vec!["<sip:x;lr>".to_owned()]);
-        assert!(routes.of("b").is_empty());
-        routes.forget("a");
-        assert!(routes.of("a").is_empty());
+        routes.set(&trunk, vec!["<sip:x;lr>".to_owned()]);
+        assert!(routes.get("b").is_empty());
+        routes.remove("a");
+        assert!(routes.get("a").is_empty());
     }
 }

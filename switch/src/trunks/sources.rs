@@ -12,12 +12,12 @@ use yunling_switch_contract::{SessionTimer, SrtpMode, Transport, TrunkPlan};
 
 use crate::sip::stack::{Stack, Target};
 use crate::sip::timers::Timers;
-use crate::supervision::Vitals;
+use crate::supervision::TaskSupervisor;
 
-/// Seconds between look-ups. The resolver caches answers for their TTL.
+/// Seconds between lookups. The resolver caches answers for their TTL.
 const REFRESH_S: u32 = 5;
 
-/// The most addresses that are remembered of one trunk.
+/// The maximum number of addresses stored per trunk.
 const MAX_SERVERS: usize = 256;
 
 /// The addresses of all trunks. Names are resolved in advance, so an INVITE never waits for DNS.
@@ -29,7 +29,7 @@ pub(crate) struct Sources {
 
 struct Entry {
     plan: TrunkPlan,
-    /// With the time at which DNS last gave each.
+    /// Each address with the time at which DNS last returned it.
     servers: Vec<((IpAddr, u16), Instant)>,
 }
 
@@ -41,10 +41,10 @@ impl Entry {
     }
 
     /// A registrar keeps sending calls until our registration expires, even if DNS has moved on.
-    fn locate(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
-        let keep_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
+    fn update_servers(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
+        let retain_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
         self.servers
-            .retain(|(old, seen)| now < *seen + timers.second * keep_s && !servers.contains(old));
+            .retain(|(old, seen)| now < *seen + timers.second * retain_s && !servers.contains(old));
         self.servers.splice(..0, servers.into_iter().map(|server| (server, now)));
         self.servers.truncate(MAX_SERVERS);
     }
@@ -52,10 +52,14 @@ impl Entry {
 
 impl Sources {
     /// Starts the task that keeps names resolved until the sockets close.
-    pub(crate) fn start(stack: Arc<Stack>, timers: Timers, vitals: &Vitals) -> Arc<Self> {
+    pub(crate) fn start(
+        stack: Arc<Stack>,
+        timers: Timers,
+        supervisor: &TaskSupervisor,
+    ) -> Arc<Self> {
         let sources = Arc::new(Self { stack, entries: RwLock::default(), changed: Notify::new() });
         let shared = Arc::clone(&sources);
-        vitals.keep_up("resolution of trunk addresses", move || {
+        supervisor.spawn("resolution of trunk addresses", move || {
             let sources = Arc::clone(&shared);
             async move {
                 while sources.stack.while_open(sources.refresh(timers)).await.is_some() {}
@@ -72,7 +76,7 @@ impl Sources {
             let previous =
                 || Some(entries.iter().find(|old| old.plan.peer == plan.peer)?.servers.clone());
             let located = || {
-                let servers = self.stack.located(&plan.peer)?.into_iter();
+                let servers = self.stack.locate_cached(&plan.peer)?.into_iter();
                 Some(servers.map(|server| (server, Instant::now())).collect())
             };
             let servers = previous().or_else(located).unwrap_or_default();
@@ -83,7 +87,7 @@ impl Sources {
         self.changed.notify_one();
     }
 
-    /// The trunks at this IP and port, or else all that accept the IP.
+    /// Returns the trunks at this IP and port, or else all that accept the IP.
     pub(crate) fn matching(&self, source: Target) -> Vec<(Arc<str>, (SessionTimer, SrtpMode))> {
         let (entries, ip) = (self.entries.read(), source.address.ip().to_canonical());
         let is_exact = |entry: &Entry| {
@@ -117,7 +121,7 @@ impl Sources {
             let servers = self.stack.locate(peer).await;
             let mut entries = self.entries.write();
             if let Some(entry) = entries.get_mut(index).filter(|entry| entry.plan.peer == *peer) {
-                entry.locate(servers, timers, Instant::now());
+                entry.update_servers(servers, timers, Instant::now());
             }
         }))
         .await;

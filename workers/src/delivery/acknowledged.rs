@@ -1,4 +1,4 @@
-//! Records acknowledged callbacks, many to a statement.
+//! Records acknowledged callbacks, many per statement.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -7,51 +7,55 @@ use yunling_store::deliveries::platform_side::{Acknowledged, acknowledge};
 use yunling_store::endpoints::platform_side::is_any_disabled;
 use yunling_store::{DatabaseTransaction, Merge, StoreError};
 
-use super::alarm::{self, Address};
-use super::record::Record;
+use super::endpoint_status::{self, Destination};
+use super::record::AttemptRecord;
 
-/// What is noted of one.
+/// The write for one acknowledged callback.
 #[derive(Debug, Clone)]
-pub(crate) struct Fact {
-    told: Acknowledged,
-    address: Address,
+pub(crate) struct AcknowledgedWrite {
+    acknowledged: Acknowledged,
+    address: Destination,
     ended_at: Micros,
 }
 
-impl Fact {
-    pub(crate) fn of(record: &Record) -> Self {
+impl AcknowledgedWrite {
+    pub(crate) fn new(record: &AttemptRecord) -> Self {
         let delivery = &record.delivery;
         Self {
-            told: Acknowledged {
-                id: delivery.caused.id.clone(),
+            acknowledged: Acknowledged {
+                id: delivery.event.id.clone(),
                 endpoint_id: delivery.endpoint_id,
                 version: record.version,
                 attempt: record.attempt.clone(),
             },
-            address: Address::of(delivery),
+            address: Destination::from_delivery(delivery),
             ended_at: record.ended_at,
         }
     }
 }
 
-impl Merge for Fact {
+impl Merge for AcknowledgedWrite {
     type Output = ();
 
-    /// A receiver or an address that was disabled is in use again.
-    async fn write_all(tx: &DatabaseTransaction, facts: &[Self]) -> Result<Vec<()>, StoreError> {
-        let told: Vec<Acknowledged> = facts.iter().map(|fact| fact.told.clone()).collect();
-        acknowledge(tx, &told).await?;
-        let mut accounts: HashMap<_, BTreeMap<&Address, Micros>> = HashMap::new();
-        for fact in facts {
-            accounts.entry(&fact.address.account).or_default().insert(&fact.address, fact.ended_at);
+    /// Also re-enables any of these receivers and URLs that were disabled.
+    async fn write_all(tx: &DatabaseTransaction, writes: &[Self]) -> Result<Vec<()>, StoreError> {
+        let acknowledged: Vec<Acknowledged> =
+            writes.iter().map(|write| write.acknowledged.clone()).collect();
+        acknowledge(tx, &acknowledged).await?;
+        let mut accounts: HashMap<_, BTreeMap<&Destination, Micros>> = HashMap::new();
+        for write in writes {
+            accounts
+                .entry(&write.address.account)
+                .or_default()
+                .insert(&write.address, write.ended_at);
         }
         for (account, addresses) in accounts {
             if is_any_disabled(tx, account).await? {
                 for (address, now) in addresses {
-                    alarm::enable(tx, address, now).await?;
+                    endpoint_status::enable(tx, address, now).await?;
                 }
             }
         }
-        Ok(vec![(); facts.len()])
+        Ok(vec![(); writes.len()])
     }
 }

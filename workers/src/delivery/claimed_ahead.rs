@@ -1,5 +1,5 @@
-//! Deliveries that are claimed before they have a seat, so that a fast receiver's backlog costs one
-//! claim for many callbacks. Pure.
+//! Deliveries that are claimed before they have a slot, so that one claim covers many callbacks of
+//! a fast receiver's backlog. Pure.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -9,27 +9,27 @@ use yunling_store::deliveries::Delivery;
 
 /// A receiver is fast if it acknowledged its last callback within this time.
 pub(super) const FAST_MS: u32 = 250;
-/// How long a receiver counts as fast, and a claimed delivery may wait. A claim outlasts an attempt
-/// by more than this.
-const PATIENCE: Duration = Duration::from_secs(4);
-/// Deliveries that may wait in total. Further ones stay in the database.
+/// How long a receiver counts as fast, and how long a claimed delivery may wait. A claim outlasts
+/// an attempt by more than this.
+const MAX_AGE: Duration = Duration::from_secs(4);
+/// The maximum number of waiting deliveries. The rest stay in the database.
 const CAPACITY: usize = 4_096;
-/// Fast receivers that are remembered. Further ones are treated as slow.
+/// The maximum number of fast receivers tracked. The rest are treated as slow.
 const MAX_FAST: usize = 1_024;
 
 #[derive(Debug, Default)]
 pub(super) struct ClaimedAhead {
-    /// When each fast endpoint last answered.
+    /// When each fast endpoint last responded.
     fast: HashMap<i64, Instant>,
-    /// By endpoint: when they were claimed, and the deliveries in order.
+    /// Each endpoint's claim time and ordered deliveries.
     waiting: HashMap<i64, (Instant, Vec<Delivery>)>,
-    /// Those of endpoints that were slow or failed since, to be given back.
+    /// Deliveries to release, because their endpoint has since been slow or failed.
     withdrawn: Vec<Delivery>,
 }
 
 impl ClaimedAhead {
-    /// Notes how an endpoint's attempt went.
-    pub(super) fn answered(&mut self, endpoint: i64, is_fast: bool, now: Instant) {
+    /// Records whether an endpoint's last attempt was fast.
+    pub(super) fn record_attempt(&mut self, endpoint: i64, is_fast: bool, now: Instant) {
         if !is_fast {
             self.fast.remove(&endpoint);
             self.withdrawn
@@ -43,7 +43,7 @@ impl ClaimedAhead {
         !self.fast.is_empty()
     }
 
-    /// Those of `due` that are worth claiming ahead.
+    /// Returns the deliveries in `due` that are worth claiming ahead.
     pub(super) fn choose(&self, due: impl Iterator<Item = Delivery>) -> Vec<Delivery> {
         let held: usize = self.waiting.values().map(|(_, deliveries)| deliveries.len()).sum();
         let fast = due.filter(|delivery| self.fast.contains_key(&delivery.endpoint_id));
@@ -54,33 +54,33 @@ impl ClaimedAhead {
         self.waiting.entry(delivery.endpoint_id).or_insert((now, Vec::new())).1.push(delivery);
     }
 
-    /// Endpoints that have deliveries here.
+    /// Returns the endpoints that have waiting deliveries.
     pub(super) fn endpoints(&self) -> Vec<i64> {
         self.waiting.keys().copied().collect()
     }
 
-    /// Offers an endpoint's deliveries to `seat`, which returns those that still wait.
+    /// Offers an endpoint's deliveries to `pick`, which returns those that must still wait.
     pub(super) fn offer(
         &mut self,
         endpoint: i64,
-        seat: impl FnOnce(Vec<Delivery>) -> Vec<Delivery>,
+        pick: impl FnOnce(Vec<Delivery>) -> Vec<Delivery>,
     ) {
         let Some((claimed_at, deliveries)) = self.waiting.remove(&endpoint) else { return };
-        let rest = seat(deliveries);
+        let rest = pick(deliveries);
         if !rest.is_empty() {
             self.waiting.insert(endpoint, (claimed_at, rest));
         }
     }
 
-    /// When the oldest has waited too long.
+    /// Returns when the oldest waiting delivery becomes stale.
     pub(super) fn expires_at(&self) -> Option<Instant> {
-        self.waiting.values().map(|(claimed_at, _)| *claimed_at + PATIENCE).min()
+        self.waiting.values().map(|(claimed_at, _)| *claimed_at + MAX_AGE).min()
     }
 
     /// Removes the deliveries that waited too long, or whose receiver is no longer fast.
     pub(super) fn take_stale(&mut self, now: Instant) -> Vec<Delivery> {
-        self.fast.retain(|_, at| now < *at + PATIENCE);
-        let stale = self.waiting.extract_if(|_, (claimed_at, _)| now >= *claimed_at + PATIENCE);
+        self.fast.retain(|_, at| now < *at + MAX_AGE);
+        let stale = self.waiting.extract_if(|_, (claimed_at, _)| now >= *claimed_at + MAX_AGE);
         stale.flat_map(|(_, (_, deliveries))| deliveries).chain(self.withdrawn.drain(..)).collect()
     }
 

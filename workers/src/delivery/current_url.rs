@@ -5,22 +5,22 @@ use yunling_store::deliveries::{self, Delivery};
 use yunling_store::{Lane, StoreError};
 
 /// Updates the row and `delivery`. If the application has no such URL any more, the old one stays.
-pub(super) async fn follow(app: &App, delivery: &mut Delivery) -> Result<(), StoreError> {
+pub(super) async fn refresh(app: &App, delivery: &mut Delivery) -> Result<(), StoreError> {
     let directory = app.directory();
-    let current = delivery.caused.url_source.and_then(|source| {
-        let application = directory.application(&delivery.account, &delivery.caused.application)?;
-        callbacks::urls::of_application(application, source)
+    let current = delivery.event.url_source.and_then(|source| {
+        let application = directory.application(&delivery.account, &delivery.event.application)?;
+        callbacks::urls::application_url(application, source)
     });
-    let Some(current) = current.filter(|url| *url != delivery.caused.url) else { return Ok(()) };
-    let (account, id) = (delivery.account.clone(), delivery.caused.id.clone());
+    let Some(current) = current.filter(|url| *url != delivery.event.url) else { return Ok(()) };
+    let (account, id) = (delivery.account.clone(), delivery.event.id.clone());
     let (url, now) = (current.to_owned(), app.clock().now());
     delivery.endpoint_id = app
         .store()
         .writer()
-        .write_patiently(Lane::Record, move |tx| {
+        .write_with_backpressure(Lane::Record, move |tx| {
             Box::pin(async move { deliveries::set_url(tx, &account, &id, &url, now).await })
         })
         .await?;
-    current.clone_into(&mut delivery.caused.url);
+    current.clone_into(&mut delivery.event.url);
     Ok(())
 }

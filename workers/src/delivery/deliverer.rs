@@ -1,4 +1,4 @@
-//! The task that looks at the outbox, claims what may go, and keeps the lanes.
+//! The task that polls the outbox, claims due deliveries and manages the lanes.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -10,56 +10,55 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{self, Due};
+use yunling_store::deliveries::platform_side::{self, DueQuery};
 use yunling_store::{Lane, StoreError};
 
-use super::attempt::{self, Ended};
+use super::attempt::{self, AttemptResult};
 use super::claimed_ahead::{ClaimedAhead, FAST_MS};
 use super::lanes::Lanes;
 use super::sender::Sender;
-use super::wakes::Wakes;
+use super::wakes::WakeTimers;
 use super::{DeliverySettings, claim_ms, millis};
 
-/// Rows of one receiver that one window reads: more than a lane is wide, because first attempts of
-/// one conversation wait for each other and must not hide another conversation's.
+/// Rows read per receiver in one window. This exceeds a lane's width, because first attempts of one
+/// conversation are sent in sequence and must not hide another conversation's.
 const WINDOW_PER_ENDPOINT: u64 = 32;
-/// The same while a receiver is fast enough for [`ClaimedAhead`].
+/// Rows read per receiver while any receiver is fast enough for [`ClaimedAhead`].
 const WINDOW_PER_FAST_ENDPOINT: u64 = 128;
 /// While this many acknowledgements wait to be written, nothing is claimed.
 const MAX_UNRECORDED: usize = 4_096;
-/// Receivers of one window.
+/// The maximum number of receivers in one window.
 const WINDOW_ENDPOINTS: u64 = 256;
-/// Rows that one window reads at most; a body is some 500 bytes.
+/// The maximum number of rows in one window. A body is about 500 bytes.
 const WINDOW_ROWS: u64 = 4_096;
-/// Windows of one look at most; the next look goes on behind them.
-const WINDOWS: usize = 16;
-/// How long a stop waits at least for acknowledgements to be written, milliseconds.
-const RECORD_AT_STOP_MS: u64 = 1_000;
-/// After the database failed, it is looked at again after this time, milliseconds.
-const LOOK_AGAIN_MS: u64 = 1_000;
+/// The next poll continues after the last window.
+const MAX_WINDOWS_PER_POLL: usize = 16;
+/// The minimum time that shutdown allows for writing acknowledgements.
+const MIN_FLUSH_MS: u64 = 1_000;
+/// The delay before the next poll after a database error.
+const POLL_RETRY_MS: u64 = 1_000;
 
-/// The state of the task.
 pub(super) struct Deliverer {
     app: App,
     sender: Sender,
     lanes: Lanes,
     ahead: ClaimedAhead,
-    wakes: Wakes,
-    running: JoinSet<Ended>,
+    wakes: WakeTimers,
+    running: JoinSet<AttemptResult>,
     /// The delivery and the endpoint of each running task.
     tasks: HashMap<Id, (String, i64)>,
-    /// Writes acknowledgements, after their seats are free.
+    /// Tasks that write acknowledgements after their slots are freed.
     recording: JoinSet<()>,
     /// The delivery of each recording task.
     unrecorded: HashMap<Id, String>,
-    /// The receiver behind which the next window begins.
-    above: i64,
-    /// Whether deliveries are due that had no seat at the last look.
-    others_wait: bool,
-    /// The next look without a reason.
+    /// The next window starts after this receiver ID.
+    cursor: i64,
+    /// Whether the last poll left due deliveries without a slot.
+    has_backlog: bool,
+    /// When to poll next if there is no wake-up.
     sweep_at: Instant,
     sweep_ms: u64,
-    finish_ms: u64,
+    stop_timeout_ms: u64,
     claim_ms: i64,
 }
 
@@ -68,7 +67,7 @@ impl Deliverer {
         app: App,
         sender: Sender,
         lanes: Lanes,
-        wakes: Wakes,
+        wakes: WakeTimers,
         settings: &DeliverySettings,
     ) -> Self {
         Self {
@@ -81,17 +80,17 @@ impl Deliverer {
             ahead: ClaimedAhead::default(),
             recording: JoinSet::new(),
             unrecorded: HashMap::new(),
-            above: 0,
-            others_wait: false,
+            cursor: 0,
+            has_backlog: false,
             sweep_at: Instant::now(),
             sweep_ms: settings.sweep_ms.max(1),
-            finish_ms: settings.finish_ms,
+            stop_timeout_ms: settings.stop_timeout_ms,
             claim_ms: claim_ms(settings.callbacks.timeout_ms),
         }
     }
 
-    /// Runs until `stopping`.
-    pub(super) async fn run(mut self, poked: Arc<Notify>, stopping: CancellationToken) {
+    /// Runs until `stopping` is cancelled.
+    pub(super) async fn run(mut self, wake: Arc<Notify>, stopping: CancellationToken) {
         loop {
             let wake_at = self.wake_at();
             tokio::select! {
@@ -100,14 +99,14 @@ impl Deliverer {
                 Some(ended) = self.running.join_next_with_id() => {
                     let mut freed = 1;
                     self.finish(ended);
-                    // All that have ended give back their seats before one look fills them.
+                    // Free the slots of all finished tasks, so that one poll can fill them.
                     while let Some(ended) = self.running.try_join_next_with_id() {
                         freed += 1;
                         self.finish(ended);
                     }
                     let before = self.lanes.in_flight();
-                    self.send_ahead().await;
-                    if !self.others_wait || self.lanes.in_flight() >= before + freed {
+                    self.send_claimed_ahead().await;
+                    if !self.has_backlog || self.lanes.in_flight() >= before + freed {
                         continue;
                     }
                 }
@@ -117,15 +116,15 @@ impl Deliverer {
                         continue;
                     }
                 }
-                () = poked.notified() => {}
+                () = wake.notified() => {}
                 () = tokio::time::sleep_until(wake_at) => {}
             }
-            if let Err(error) = self.look().await {
-                tracing::warn!(%error, "failed to read the outbox; retrying in {LOOK_AGAIN_MS} ms");
-                self.sweep_at = Instant::now() + millis(LOOK_AGAIN_MS);
+            if let Err(error) = self.poll().await {
+                tracing::warn!(%error, "failed to read the outbox; retrying in {POLL_RETRY_MS} ms");
+                self.sweep_at = Instant::now() + millis(POLL_RETRY_MS);
             }
         }
-        self.wind_down().await;
+        self.shut_down().await;
     }
 
     fn wake_at(&mut self) -> Instant {
@@ -134,47 +133,48 @@ impl Deliverer {
         near.into_iter().chain(self.ahead.expires_at()).fold(self.sweep_at, Instant::min)
     }
 
-    /// Claims what is due and has a seat, and sends it on its way.
-    async fn look(&mut self) -> Result<(), StoreError> {
+    /// Claims and sends the due deliveries that get a slot.
+    async fn poll(&mut self) -> Result<(), StoreError> {
         if self.sweep_at <= Instant::now() {
             self.sweep_at = Instant::now() + millis(self.sweep_ms);
         }
-        self.send_ahead().await;
-        self.others_wait = false;
-        // Once round all receivers, from where the last look stopped.
-        let from = self.above;
+        self.send_claimed_ahead().await;
+        self.has_backlog = false;
+        // Visit each receiver once, starting where the last poll stopped.
+        let from = self.cursor;
         let mut wrapped = from == 0;
-        for _ in 0..WINDOWS {
-            if !self.lanes.has_room() || self.unrecorded.len() >= MAX_UNRECORDED {
-                self.others_wait = true;
+        for _ in 0..MAX_WINDOWS_PER_POLL {
+            if !self.lanes.has_capacity() || self.unrecorded.len() >= MAX_UNRECORDED {
+                self.has_backlog = true;
                 break;
             }
-            let next = self.window().await?;
-            self.above = next.unwrap_or(0);
+            let next = self.poll_window().await?;
+            self.cursor = next.unwrap_or(0);
             match next {
                 None if wrapped => break,
                 None => wrapped = true,
-                Some(above) if wrapped && from > 0 && above >= from => break,
+                Some(cursor) if wrapped && from > 0 && cursor >= from => break,
                 Some(_) => {}
             }
         }
-        self.show();
+        self.update_gauges();
         Ok(())
     }
 
-    /// Some receivers' due deliveries. Gives the receiver behind which there are more.
-    async fn window(&mut self) -> Result<Option<i64>, StoreError> {
+    /// Reads and claims one window of due deliveries. Returns the receiver ID to continue after, if
+    /// there are more.
+    async fn poll_window(&mut self) -> Result<Option<i64>, StoreError> {
         let now = self.app.clock().now();
         self.lanes.resume(now);
         let per_endpoint =
             if self.ahead.is_any_fast() { WINDOW_PER_FAST_ENDPOINT } else { WINDOW_PER_ENDPOINT };
-        let wanted = Due {
+        let wanted = DueQuery {
             now,
             per_endpoint,
-            endpoints: WINDOW_ENDPOINTS,
+            max_endpoints: WINDOW_ENDPOINTS,
             limit: WINDOW_ROWS,
-            above: self.above,
-            exclude: [self.lanes.full(), self.ahead.endpoints()].concat(),
+            after_endpoint: self.cursor,
+            exclude_endpoints: [self.lanes.full_endpoints(), self.ahead.endpoints()].concat(),
             exclude_accounts: self.lanes.full_accounts(),
         };
         let mut due = platform_side::due(self.app.store().reader(), &wanted).await?;
@@ -182,36 +182,39 @@ impl Deliverer {
             // Another node may have changed the URL or the signing secret just now.
             self.app.refresh_in_cluster().await?;
         }
-        let may_be_more = !wanted.exclude.is_empty()
+        let may_be_more = !wanted.exclude_endpoints.is_empty()
             || !wanted.exclude_accounts.is_empty()
-            || due.go_on_above.is_some()
+            || due.resume_after.is_some()
             || due.deliveries.len() as u64 >= per_endpoint;
         if !due.deliveries.is_empty() {
-            // A claim may run out while the database is too slow to take the acknowledgement.
+            // A claim may expire while a slow database has yet to store the acknowledgement.
             let unrecorded: HashSet<&String> = self.unrecorded.values().collect();
-            due.deliveries.retain(|delivery| !unrecorded.contains(&delivery.caused.id));
+            due.deliveries.retain(|delivery| !unrecorded.contains(&delivery.event.id));
         }
         let picked = self.lanes.pick(due.deliveries);
         let waiting = picked.rest.len();
-        let rest = picked.rest.into_iter().filter(|one| self.lanes.is_unconstrained(one));
+        let rest = picked.rest.into_iter().filter(|delivery| self.lanes.is_unconstrained(delivery));
         let ahead = self.ahead.choose(rest);
-        self.others_wait |= picked.others_wait && ahead.len() < waiting || may_be_more;
-        if !picked.now.is_empty() || !ahead.is_empty() {
-            self.claim(picked.now, ahead, now.plus_ms(self.claim_ms)).await?;
+        self.has_backlog |= picked.has_backlog && ahead.len() < waiting || may_be_more;
+        if !picked.ready.is_empty() || !ahead.is_empty() {
+            self.claim(picked.ready, ahead, now.plus_ms(self.claim_ms)).await?;
         }
-        Ok(due.go_on_above)
+        Ok(due.resume_after)
     }
 
-    /// Claims `picked`, which have seats, and `ahead`, which wait for them.
+    /// Claims `picked`, which have slots, and `ahead`, which wait for one.
     async fn claim(
         &mut self,
         picked: Vec<Delivery>,
         ahead: Vec<Delivery>,
         until: Micros,
     ) -> Result<(), StoreError> {
-        let began = Instant::now();
-        let wanted: Vec<(String, i64)> =
-            picked.iter().chain(&ahead).map(|one| (one.caused.id.clone(), one.version)).collect();
+        let started_at = Instant::now();
+        let wanted: Vec<(String, i64)> = picked
+            .iter()
+            .chain(&ahead)
+            .map(|delivery| (delivery.event.id.clone(), delivery.version))
+            .collect();
         let claimed = self
             .app
             .store()
@@ -227,75 +230,78 @@ impl Deliverer {
             Ok(taken) => taken,
             Err(error) => {
                 for delivery in &picked {
-                    self.lanes.leave(&delivery.caused.id, None);
+                    self.lanes.release(&delivery.event.id, None);
                 }
-                self.others_wait = true;
+                self.has_backlog = true;
                 return Err(error);
             }
         };
         for delivery in picked {
-            if taken.contains(&delivery.caused.id) {
+            if taken.contains(&delivery.event.id) {
                 self.send(delivery);
             } else {
-                // Another node was faster, or somebody re-sent it this moment.
-                self.lanes.leave(&delivery.caused.id, None);
+                // Another node claimed it first, or it has just been resent.
+                self.lanes.release(&delivery.event.id, None);
             }
         }
-        for delivery in ahead.into_iter().filter(|delivery| taken.contains(&delivery.caused.id)) {
-            self.ahead.add(delivery, began);
+        for delivery in ahead.into_iter().filter(|delivery| taken.contains(&delivery.event.id)) {
+            self.ahead.add(delivery, started_at);
         }
-        self.send_ahead().await;
+        self.send_claimed_ahead().await;
         Ok(())
     }
 
-    /// Fills free seats with deliveries that are claimed already.
-    async fn send_ahead(&mut self) {
+    /// Fills free slots with deliveries that are already claimed.
+    async fn send_claimed_ahead(&mut self) {
         let stale = self.ahead.take_stale(Instant::now());
-        self.give_back(stale).await;
-        let mut seated = Vec::new();
+        self.release(stale).await;
+        let mut ready = Vec::new();
         for endpoint in self.ahead.endpoints() {
             self.ahead.offer(endpoint, |deliveries| {
                 let picked = self.lanes.pick(deliveries);
-                seated.extend(picked.now);
+                ready.extend(picked.ready);
                 picked.rest
             });
         }
-        for delivery in seated {
+        for delivery in ready {
             self.send(delivery);
         }
     }
 
-    async fn give_back(&mut self, unsent: Vec<Delivery>) {
+    async fn release(&mut self, unsent: Vec<Delivery>) {
         if unsent.is_empty() {
             return;
         }
-        self.others_wait = true;
-        let given = self.app.store().writer().write(Lane::Live, move |tx| {
-            Box::pin(async move { platform_side::give_back(tx, &unsent).await })
+        self.has_backlog = true;
+        let releasing = self.app.store().writer().write(Lane::Live, move |tx| {
+            Box::pin(async move { platform_side::release(tx, &unsent).await })
         });
-        if let Err(error) = given.await {
+        if let Err(error) = releasing.await {
             tracing::warn!(%error, "unsent callbacks wait until their claims expire");
         }
     }
 
     fn send(&mut self, delivery: Delivery) {
-        let of = (delivery.caused.id.clone(), delivery.endpoint_id);
-        let task =
-            self.running.spawn(attempt::traced(self.app.clone(), self.sender.clone(), delivery));
-        self.tasks.insert(task.id(), of);
+        let task_info = (delivery.event.id.clone(), delivery.endpoint_id);
+        let task = self.running.spawn(attempt::attempt_traced(
+            self.app.clone(),
+            self.sender.clone(),
+            delivery,
+        ));
+        self.tasks.insert(task.id(), task_info);
     }
 
-    /// One delivery's task has ended: its seat is free.
-    fn finish(&mut self, ended: Result<(Id, Ended), JoinError>) {
+    /// Handles a finished attempt and frees its slot.
+    fn finish(&mut self, ended: Result<(Id, AttemptResult), JoinError>) {
         let task = ended.as_ref().map_or_else(JoinError::id, |(task, _)| *task);
         let (id, endpoint) = self.tasks.remove(&task).unwrap_or_default();
         match ended {
             Ok((_, ended)) => {
-                self.lanes.leave(&id, ended.answered);
+                self.lanes.release(&id, ended.responsive);
                 let latency_ms =
                     ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
                 let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
-                self.ahead.answered(endpoint, is_fast, Instant::now());
+                self.ahead.record_attempt(endpoint, is_fast, Instant::now());
                 if let Some(record) = ended.acknowledged {
                     let app = self.app.clone();
                     let task = self.recording.spawn(async move {
@@ -307,12 +313,12 @@ impl Deliverer {
                 if let Some((endpoint, until)) = ended.pause {
                     self.lanes.pause(endpoint, until);
                 }
-                for (endpoint, at) in ended.due_again.into_iter().chain(ended.pause) {
+                for (endpoint, at) in ended.retry.into_iter().chain(ended.pause) {
                     self.wakes.add(endpoint, at, self.app.clock().now());
                 }
             }
             Err(error) => {
-                self.lanes.leave(&id, None);
+                self.lanes.release(&id, None);
                 metrics::counter!("yunling_delivery_attempts_total", "outcome" => "panicked")
                     .increment(1);
                 tracing::error!(delivery = id, %error, "a callback attempt panicked; its claim will expire");
@@ -320,15 +326,15 @@ impl Deliverer {
         }
     }
 
-    fn show(&self) {
+    fn update_gauges(&self) {
         metrics::gauge!("yunling_deliveries_in_flight").set(self.lanes.in_flight() as f64);
-        metrics::gauge!("yunling_delivery_lanes_busy").set(self.lanes.busy() as f64);
+        metrics::gauge!("yunling_delivery_lanes_busy").set(self.lanes.busy_endpoints() as f64);
     }
 
-    async fn wind_down(mut self) {
-        let until = Instant::now() + millis(self.finish_ms);
+    async fn shut_down(mut self) {
+        let until = Instant::now() + millis(self.stop_timeout_ms);
         let unsent = self.ahead.take_all();
-        let _ = tokio::time::timeout_at(until, self.give_back(unsent)).await;
+        let _ = tokio::time::timeout_at(until, self.release(unsent)).await;
         while let Ok(Some(ended)) =
             tokio::time::timeout_at(until, self.running.join_next_with_id()).await
         {
@@ -341,8 +347,8 @@ impl Deliverer {
             );
         }
         self.running.shutdown().await;
-        // These receivers have their callbacks, which must not be sent again.
-        let until = until.max(Instant::now() + millis(RECORD_AT_STOP_MS));
+        // Store the pending acknowledgements, so that their callbacks are not sent again.
+        let until = until.max(Instant::now() + millis(MIN_FLUSH_MS));
         while let Ok(Some(_)) = tokio::time::timeout_at(until, self.recording.join_next()).await {}
     }
 }

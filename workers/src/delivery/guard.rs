@@ -1,13 +1,13 @@
-//! Which addresses callbacks may reach: a tenant names the URL, so that without this check anyone
-//! with an account could make the platform call into the operator's own network. Pure.
+//! Restricts the addresses that callbacks may reach. Tenants choose the URL, so without this check
+//! any account could make the platform call into the operator's own network. Pure.
 
 use std::net::IpAddr;
 
 use yunling_app::config::settings::Cidr;
 
-/// What is closed unless the operator opens it, by the IANA registries of special-purpose
-/// addresses. Of IPv6 only 2000::/3 is open at all.
-const CLOSED: &[(&str, &str)] = &[
+/// Ranges blocked unless the operator allows them, from the IANA special-purpose address
+/// registries. IPv6 outside 2000::/3 is also blocked.
+const BLOCKED_RANGES: &[(&str, &str)] = &[
     ("0.0.0.0/8", "unspecified"),
     ("10.0.0.0/8", "private"),
     ("100.64.0.0/10", "shared by carrier-grade NAT"),
@@ -29,38 +29,37 @@ const CLOSED: &[(&str, &str)] = &[
     ("3fff::/20", "documentation"),
 ];
 
-/// The operator's rule.
 #[derive(Debug, Clone)]
-pub(crate) struct Guard {
-    closed: Vec<(Cidr, &'static str)>,
+pub(crate) struct AddressGuard {
+    blocked: Vec<(Cidr, &'static str)>,
     allowed: Vec<Cidr>,
 }
 
 /// An address that callbacks may not reach.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{address} ({what}) is blocked: the operator can allow it in callbacks.allow")]
-pub(crate) struct Forbidden {
+#[error("{address} ({kind}) is blocked: the operator can allow it in callbacks.allow")]
+pub(crate) struct BlockedAddress {
     address: IpAddr,
-    what: &'static str,
+    kind: &'static str,
 }
 
-impl Guard {
-    /// Closed but for `allowed`.
+impl AddressGuard {
+    /// Blocks the special-purpose ranges except for `allowed`.
     pub(crate) fn new(allowed: Vec<Cidr>) -> Self {
-        let closed = CLOSED.iter().map(|(range, what)| {
-            (range.parse().expect("the table holds well-formed ranges"), *what)
+        let blocked = BLOCKED_RANGES.iter().map(|(range, kind)| {
+            (range.parse().expect("the table holds well-formed ranges"), *kind)
         });
-        Self { closed: closed.collect(), allowed }
+        Self { blocked: blocked.collect(), allowed }
     }
 
-    /// Whether this address may be connected to.
-    pub(crate) fn check(&self, address: IpAddr) -> Result<(), Forbidden> {
+    /// Checks whether callbacks may connect to this address.
+    pub(crate) fn check(&self, address: IpAddr) -> Result<(), BlockedAddress> {
         if self.allowed.iter().any(|range| range.contains(address)) {
             return Ok(());
         }
-        let forbidden = |what| Err(Forbidden { address, what });
+        let forbidden = |kind| Err(BlockedAddress { address, kind });
         if let IpAddr::V6(v6) = address {
-            // A name server that answers so means to get around this table.
+            // A name server that returns such an address is trying to bypass the table.
             if v6.to_ipv4_mapped().is_some() {
                 return forbidden("IPv4 mapped into IPv6");
             }
@@ -69,32 +68,32 @@ impl Guard {
                 return forbidden("not global unicast");
             }
         }
-        match self.closed.iter().find(|(range, _)| range.contains(address)) {
-            Some((_, what)) => forbidden(what),
+        match self.blocked.iter().find(|(range, _)| range.contains(address)) {
+            Some((_, kind)) => forbidden(kind),
             None => Ok(()),
         }
     }
 }
 
-/// Why callbacks may not reach this address while the operator has opened these ranges; none where
-/// they may.
+/// Returns the reason that callbacks may not reach `address`, or `None` if they may. `allowed` has
+/// the operator's exceptions.
 pub fn callback_refusal(allowed: &[Cidr], address: IpAddr) -> Option<String> {
-    Guard::new(allowed.to_vec()).check(address).err().map(|forbidden| forbidden.to_string())
+    AddressGuard::new(allowed.to_vec()).check(address).err().map(|forbidden| forbidden.to_string())
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 
-    fn may(guard: &Guard, address: &str) -> bool {
+    fn is_allowed(guard: &AddressGuard, address: &str) -> bool {
         guard.check(address.parse().unwrap()).is_ok()
     }
 
     #[test]
-    fn only_the_public_internet_is_open() {
-        let guard = Guard::new(Vec::new());
-        let open = [
+    fn only_public_addresses_are_allowed_by_default() {
+        let guard = AddressGuard::new(Vec::new());
+        let allowed = [
             "1.1.1.1",
             "9.255.255.255",
             "11.0.0.0",
@@ -115,10 +114,10 @@ mod tests {
             "2001:4860:4860::8888",
             "2001:200::1",
         ];
-        for address in open {
-            assert!(may(&guard, address), "{address} is public");
+        for address in allowed {
+            assert!(is_allowed(&guard, address), "{address} is public");
         }
-        let closed = [
+        let blocked = [
             "0.0.0.0",
             "0.1.2.3",
             "10.0.0.1",
@@ -161,28 +160,29 @@ mod tests {
             "fec0::1",
             "ff02::1",
         ];
-        for address in closed {
-            assert!(!may(&guard, address), "{address} is not public");
+        for address in blocked {
+            assert!(!is_allowed(&guard, address), "{address} is not public");
         }
     }
 
     #[test]
-    fn the_operator_opens_ranges_and_no_more() {
+    fn only_the_configured_ranges_are_added() {
         let allow = ["127.0.0.0/8", "10.1.0.0/16", "fd00::/8", "64:ff9b::/96"];
-        let guard = Guard::new(allow.iter().map(|range| range.parse().unwrap()).collect());
-        let open =
+        let guard = AddressGuard::new(allow.iter().map(|range| range.parse().unwrap()).collect());
+        let allowed =
             ["127.0.0.1", "::ffff:127.0.0.1", "10.1.2.3", "fd00::1", "64:ff9b::808:808", "1.1.1.1"];
-        for address in open {
-            assert!(may(&guard, address), "{address} was opened");
+        for address in allowed {
+            assert!(is_allowed(&guard, address), "{address} was opened");
         }
         for address in ["10.2.0.1", "::1", "fc00::1", "169.254.169.254", "::ffff:10.2.0.1"] {
-            assert!(!may(&guard, address), "{address} was not opened");
+            assert!(!is_allowed(&guard, address), "{address} was not opened");
         }
     }
 
     #[test]
-    fn a_refusal_says_why_and_who_can_open_it() {
-        let refused = Guard::new(Vec::new()).check("169.254.169.254".parse().unwrap()).unwrap_err();
+    fn a_refusal_names_the_range_and_the_setting() {
+        let refused =
+            AddressGuard::new(Vec::new()).check("169.254.169.254".parse().unwrap()).unwrap_err();
         assert_eq!(
             refused.to_string(),
             "169.254.169.254 (link-local) is blocked: the operator can allow it in callbacks.allow"

@@ -1,28 +1,28 @@
-//! Holds back what waits for a receiver or an address that was disabled, in bulk turns. Where that
-//! stops half-way, the rest is tried, answered as before, and held back then.
+//! Holds back the pending deliveries of a disabled receiver or URL, in bulk transactions. If this
+//! stops half-way, the rest are attempted, get the same response, and are held back then.
 
 use yunling_app::App;
-use yunling_store::deliveries::platform_side::{Waiting, hold_back, waiting};
+use yunling_store::deliveries::platform_side::{PendingFilter, hold_back, list_pending};
 use yunling_store::{BULK_ROWS, Cursor, Lane, StoreError};
 
-/// Holds back all that waits now. Gives how many.
+/// Holds back all matching pending deliveries and returns their number.
 ///
 /// # Errors
-/// The turns before the failed one are kept.
-pub(crate) async fn run(app: &App, what: &Waiting) -> Result<u64, StoreError> {
+/// A database error. Earlier transactions stay committed.
+pub(crate) async fn hold_back_all(app: &App, filter: &PendingFilter) -> Result<u64, StoreError> {
     let store = app.store();
     let mut held = 0;
-    let mut after: Option<Cursor> = None;
+    let mut cursor: Option<Cursor> = None;
     loop {
-        let some = waiting(store.reader(), what, after.as_ref(), BULK_ROWS as u64).await?;
-        let Some(last) = some.last().cloned() else { return Ok(held) };
-        let ids: Vec<String> = some.into_iter().map(|one| one.id).collect();
+        let rows = list_pending(store.reader(), filter, cursor.as_ref(), BULK_ROWS as u64).await?;
+        let Some(last) = rows.last().cloned() else { return Ok(held) };
+        let ids: Vec<String> = rows.into_iter().map(|row| row.id).collect();
         held += store
             .writer()
-            .write_patiently(Lane::Bulk, move |tx| {
+            .write_with_backpressure(Lane::Bulk, move |tx| {
                 Box::pin(async move { hold_back(tx, &ids).await })
             })
             .await?;
-        after = Some(last);
+        cursor = Some(last);
     }
 }

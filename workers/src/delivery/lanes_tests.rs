@@ -5,7 +5,7 @@ use super::*;
 
 fn delivery(id: &str, endpoint: i64, conversation: &str, tries: u32) -> Delivery {
     Delivery {
-        caused: NewDelivery {
+        event: NewDelivery {
             id: id.to_owned(),
             application: ApplicationId::new("app"),
             conversation_id: (!conversation.is_empty()).then(|| ConversationId::new(conversation)),
@@ -31,7 +31,7 @@ fn plain(ids: &[(&str, i64)]) -> Vec<Delivery> {
 }
 
 fn ids(picked: &Picked) -> Vec<&str> {
-    picked.now.iter().map(|delivery| delivery.caused.id.as_str()).collect()
+    picked.ready.iter().map(|delivery| delivery.event.id.as_str()).collect()
 }
 
 fn lanes(total: usize, per_endpoint: usize) -> Lanes {
@@ -44,19 +44,19 @@ fn endpoints_take_turns_up_to_their_width() {
     let picked =
         lanes.pick(plain(&[("a1", 1), ("a2", 1), ("a3", 1), ("b1", 2), ("c1", 3), ("c2", 3)]));
     assert_eq!(ids(&picked), ["a1", "b1", "c1", "a2", "c2"]);
-    assert!(picked.others_wait, "a3 waits");
-    assert!(!lanes.has_room());
-    assert_eq!((lanes.in_flight(), lanes.busy()), (5, 3));
-    lanes.leave("a1", Some(true));
+    assert!(picked.has_backlog, "a3 waits");
+    assert!(!lanes.has_capacity());
+    assert_eq!((lanes.in_flight(), lanes.busy_endpoints()), (5, 3));
+    lanes.release("a1", Some(true));
     assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("a3", 1)]))), ["a3"]);
 }
 
 #[test]
-fn what_is_in_flight_is_not_sent_again() {
+fn a_delivery_in_flight_is_not_picked_again() {
     let mut lanes = lanes(8, 8);
     assert_eq!(ids(&lanes.pick(plain(&[("a1", 1)]))), ["a1"]);
     let again = lanes.pick(plain(&[("a1", 1)]));
-    assert!(again.now.is_empty() && !again.others_wait);
+    assert!(again.ready.is_empty() && !again.has_backlog);
 }
 
 #[test]
@@ -73,79 +73,79 @@ fn first_attempts_of_a_conversation_go_one_after_the_other() {
     };
     let picked = lanes.pick(due());
     assert_eq!(ids(&picked), ["x0", "x-other", "y0", "x-retry"]);
-    assert!(picked.others_wait, "x1 waits for x0");
-    // Whatever became of the head, the next one goes on.
-    lanes.leave("x0", Some(false));
-    lanes.leave("y0", Some(true));
-    lanes.leave("x-retry", Some(true));
+    assert!(picked.has_backlog, "x1 waits for x0");
+    // The next delivery proceeds even though the first failed.
+    lanes.release("x0", Some(false));
+    lanes.release("y0", Some(true));
+    lanes.release("x-retry", Some(true));
     assert_eq!(ids(&lanes.pick(vec![delivery("x1", 1, "x", 0)])), ["x1"]);
 }
 
 #[test]
-fn silent_receivers_get_one_at_a_time_and_half_of_the_whole() {
+fn unresponsive_receivers_get_one_slot_each_and_half_in_total() {
     let mut lanes = lanes(4, 4);
     for (id, endpoint) in [("a", 1), ("b", 2), ("c", 3)] {
         assert_eq!(ids(&lanes.pick(plain(&[(id, endpoint)]))), [id]);
-        lanes.leave(id, Some(false));
+        lanes.release(id, Some(false));
     }
     let picked = lanes.pick(plain(&[("a1", 1), ("a2", 1), ("b1", 2), ("c1", 3), ("d1", 4)]));
     assert_eq!(ids(&picked), ["a1", "b1", "d1"], "one each, two together; d is healthy");
-    assert!(picked.others_wait);
-    let mut full = lanes.full();
+    assert!(picked.has_backlog);
+    let mut full = lanes.full_endpoints();
     full.sort_unstable();
     assert_eq!(full, [1, 2, 3]);
-    // The first answer opens the lane again.
-    lanes.leave("a1", Some(true));
+    // The first response restores the lane's full width.
+    lanes.release("a1", Some(true));
     assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("a3", 1)]))), ["a2", "a3"]);
 }
 
 #[test]
-fn an_account_with_many_receivers_gets_half_of_the_whole() {
+fn an_account_gets_at_most_half_of_the_slots() {
     let mut lanes = lanes(4, 4);
-    let of = |account: &str, ids: &[(&str, i64)]| {
+    let for_account = |account: &str, ids: &[(&str, i64)]| {
         let account = AccountId::new(account);
         let due = plain(ids).into_iter();
-        due.map(|one| Delivery { account: account.clone(), ..one }).collect::<Vec<_>>()
+        due.map(|delivery| Delivery { account: account.clone(), ..delivery }).collect::<Vec<_>>()
     };
-    let hostile = of("hostile", &[("a", 1), ("b", 2), ("c", 3), ("d", 4)]);
-    let picked = lanes.pick([hostile, of("other", &[("x", 9), ("y", 9)])].concat());
+    let hostile = for_account("hostile", &[("a", 1), ("b", 2), ("c", 3), ("d", 4)]);
+    let picked = lanes.pick([hostile, for_account("other", &[("x", 9), ("y", 9)])].concat());
     assert_eq!(ids(&picked), ["a", "b", "x", "y"]);
-    assert!(picked.others_wait);
+    assert!(picked.has_backlog);
     let mut full: Vec<String> =
         lanes.full_accounts().iter().map(|account| account.to_string()).collect();
     full.sort_unstable();
     assert_eq!(full, ["hostile", "other"]);
     for id in ["a", "x", "y"] {
-        lanes.leave(id, Some(true));
+        lanes.release(id, Some(true));
     }
     assert!(lanes.full_accounts().is_empty());
-    assert_eq!(ids(&lanes.pick(of("hostile", &[("c", 3), ("d", 4)]))), ["c"]);
+    assert_eq!(ids(&lanes.pick(for_account("hostile", &[("c", 3), ("d", 4)]))), ["c"]);
 }
 
 #[test]
 fn an_accounts_dead_receivers_leave_half_of_its_share_to_its_others() {
     let mut lanes = lanes(8, 4);
-    let of_one = |ids: &[(&str, i64)]| {
+    let for_account = |ids: &[(&str, i64)]| {
         let account = AccountId::new("one");
         let due = plain(ids).into_iter();
-        due.map(|one| Delivery { account: account.clone(), ..one }).collect::<Vec<_>>()
+        due.map(|delivery| Delivery { account: account.clone(), ..delivery }).collect::<Vec<_>>()
     };
     for (id, endpoint) in [("a", 1), ("b", 2), ("c", 3), ("d", 4)] {
-        lanes.pick(of_one(&[(id, endpoint)]));
-        lanes.leave(id, Some(false));
+        lanes.pick(for_account(&[(id, endpoint)]));
+        lanes.release(id, Some(false));
     }
-    let picked = lanes.pick(of_one(&[("a1", 1), ("b1", 2), ("c1", 3), ("d1", 4), ("x", 9)]));
+    let picked = lanes.pick(for_account(&[("a1", 1), ("b1", 2), ("c1", 3), ("d1", 4), ("x", 9)]));
     assert_eq!(ids(&picked), ["a1", "b1", "x"]);
 }
 
 #[test]
-fn nothing_is_remembered_of_healthy_idle_lanes() {
+fn healthy_idle_lanes_are_removed() {
     let mut lanes = lanes(4, 4);
     lanes.pick(plain(&[("a", 1), ("b", 2), ("c", 3)]));
-    lanes.leave("a", Some(true));
-    lanes.leave("b", Some(false));
-    lanes.leave("c", None);
-    lanes.leave("unknown", Some(true));
+    lanes.release("a", Some(true));
+    lanes.release("b", Some(false));
+    lanes.release("c", None);
+    lanes.release("unknown", Some(true));
     assert_eq!(lanes.in_flight(), 0);
     assert!(lanes.accounts.is_empty());
     assert_eq!(lanes.lanes.keys().copied().collect::<Vec<_>>(), [2]);
@@ -155,14 +155,14 @@ fn nothing_is_remembered_of_healthy_idle_lanes() {
 fn a_paused_lane_takes_nothing_and_resumes_one_at_a_time() {
     let mut lanes = lanes(8, 4);
     lanes.pick(plain(&[("a1", 1)]));
-    lanes.leave("a1", Some(false));
+    lanes.release("a1", Some(false));
     lanes.pause(1, Micros(200));
     lanes.pause(1, Micros(100));
     lanes.resume(Micros(199));
-    assert_eq!(lanes.full(), [1]);
+    assert_eq!(lanes.full_endpoints(), [1]);
     assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("b1", 2)]))), ["b1"]);
     lanes.resume(Micros(200));
     assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("a3", 1)]))), ["a2"]);
-    lanes.leave("a2", Some(true));
+    lanes.release("a2", Some(true));
     assert_eq!(ids(&lanes.pick(plain(&[("a3", 1), ("a4", 1)]))), ["a3", "a4"]);
 }

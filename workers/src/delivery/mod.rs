@@ -1,14 +1,12 @@
-//! Delivery of callbacks: what the outbox holds and is due goes out as a signed POST, again and
-//! again by the schedule, each endpoint in a lane of its own. The rows are the truth: whatever is
-//! lost here is found there.
+//! Callback delivery. Due outbox rows are sent as signed POSTs and retried on a schedule, with one
+//! lane per endpoint. The rows hold the state, so anything lost in memory is recovered from them.
 
 mod acknowledged;
-pub(crate) mod alarm;
-mod ask;
 mod attempt;
 mod claimed_ahead;
 mod current_url;
 mod deliverer;
+pub(crate) mod endpoint_status;
 mod guard;
 pub(crate) mod hold_back;
 mod lanes;
@@ -18,6 +16,7 @@ mod resolver;
 mod schedule;
 mod sender;
 mod wakes;
+mod webhook_client;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,35 +29,37 @@ use yunling_app::config::settings::Callbacks;
 use yunling_store::StoreError;
 
 use deliverer::Deliverer;
-use guard::Guard;
+use guard::AddressGuard;
 use lanes::{Lanes, Limits};
 use sender::Sender;
-use wakes::Wakes;
+use wakes::WakeTimers;
 
-pub use ask::Asker;
 pub use guard::callback_refusal;
 pub use probe::{blocked_address, send_test_event};
-pub(crate) use wakes::{FarWake, FarWakes};
+pub(crate) use wakes::{StoredWake, StoredWakeSender};
+pub use webhook_client::WebhookClient;
 
-/// How deliveries are made.
 #[derive(Debug, Clone)]
 pub struct DeliverySettings {
-    /// What the operator has set.
+    /// The operator's configuration.
     pub callbacks: Callbacks,
-    /// How often the outbox is looked at without a reason, milliseconds.
+    /// The interval at which the outbox is polled without a wake-up.
     pub sweep_ms: u64,
-    /// How long attempts in flight may go on at the stop, milliseconds.
-    pub finish_ms: u64,
+    /// How long attempts in flight may continue at shutdown.
+    pub stop_timeout_ms: u64,
 }
 
 impl DeliverySettings {
-    /// As the node's settings have it.
-    pub fn of(app: &App) -> Self {
-        Self { callbacks: app.settings().callbacks.clone(), sweep_ms: 5_000, finish_ms: 5_000 }
+    pub fn from_app(app: &App) -> Self {
+        Self {
+            callbacks: app.settings().callbacks.clone(),
+            sweep_ms: 5_000,
+            stop_timeout_ms: 5_000,
+        }
     }
 }
 
-/// The delivery of callbacks, running.
+/// A handle to the running callback delivery task.
 #[derive(Debug)]
 pub struct Deliveries {
     stopping: CancellationToken,
@@ -66,31 +67,31 @@ pub struct Deliveries {
 }
 
 impl Deliveries {
-    /// Starts. `poked` is notified when deliveries may have become due.
+    /// Starts delivery. Notify `wake` when deliveries may have become due.
     ///
     /// # Errors
-    /// [`StoreError::Configuration`] where the HTTP client cannot be made.
+    /// [`StoreError::Configuration`] if the HTTP client cannot be created.
     pub fn start(
         app: App,
-        poked: Arc<Notify>,
+        wake: Arc<Notify>,
         settings: &DeliverySettings,
     ) -> Result<Self, StoreError> {
-        let (far, _) = FarWakes::channel();
-        Self::start_with(app, poked, settings, far)
+        let (wake_sender, _) = StoredWakeSender::channel();
+        Self::start_with(app, wake, settings, wake_sender)
     }
 
-    /// As [`start`](Self::start), with far retries stored as wake-up jobs.
+    /// Like [`start`](Self::start), but stores distant retries as wake-up jobs.
     pub(crate) fn start_with(
         app: App,
-        poked: Arc<Notify>,
+        wake: Arc<Notify>,
         settings: &DeliverySettings,
-        far: FarWakes,
+        wake_sender: StoredWakeSender,
     ) -> Result<Self, StoreError> {
         let callbacks = &settings.callbacks;
-        let guard = Guard::new(callbacks.allow.iter().map(|range| range.0).collect());
+        let guard = AddressGuard::new(callbacks.allow.iter().map(|range| range.0).collect());
         let sender = Sender::new(guard, callbacks.timeout_ms).map_err(|error| {
             StoreError::Configuration {
-                what: format!("failed to create the callback HTTP client: {error}"),
+                detail: format!("failed to create the callback HTTP client: {error}"),
                 expected: "a TLS library that starts",
             }
         })?;
@@ -99,13 +100,13 @@ impl Deliveries {
             per_endpoint: at_least_one(callbacks.max_in_flight_per_endpoint),
         });
         let stopping = CancellationToken::new();
-        let deliverer = Deliverer::new(app, sender, lanes, Wakes::new(far), settings);
-        let task = tokio::spawn(deliverer.run(poked, stopping.clone()));
+        let deliverer = Deliverer::new(app, sender, lanes, WakeTimers::new(wake_sender), settings);
+        let task = tokio::spawn(deliverer.run(wake, stopping.clone()));
         Ok(Self { stopping, task })
     }
 
-    /// Takes nothing new, lets attempts in flight end for a while, then drops the rest: their
-    /// claims run out and they are sent again.
+    /// Stops claiming, gives attempts in flight time to finish, then drops the rest. Their claims
+    /// expire and they are sent again.
     pub async fn stop(self) {
         self.stopping.cancel();
         if let Err(error) = self.task.await {
@@ -118,7 +119,7 @@ fn at_least_one(setting: u32) -> usize {
     usize::try_from(setting).unwrap_or(usize::MAX).max(1)
 }
 
-/// Longer than an attempt can last, with its record.
+/// Returns the duration of a claim, which must outlast an attempt and the write of its result.
 fn claim_ms(timeout_ms: u32) -> i64 {
     i64::from(timeout_ms) + 15_000
 }

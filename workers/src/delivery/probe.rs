@@ -1,4 +1,4 @@
-//! Checks of a callback URL that a user asks for. They do not affect its deliveries.
+//! User-requested checks of a callback URL. They do not affect its deliveries.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -9,15 +9,15 @@ use yunling_app::{App, AppError};
 use yunling_domain::error_code::INTERNAL;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 
-use super::guard::Guard;
+use super::guard::AddressGuard;
 use super::sender::Sender;
 
 /// A user is waiting, and the system's resolver may take half a minute.
-const LOOKUP_LIMIT: Duration = Duration::from_secs(2);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_WAIT_MS: u32 = 15_000;
 
-fn guard(app: &App) -> Guard {
-    Guard::new(app.settings().callbacks.allow.iter().map(|range| range.0).collect())
+fn guard(app: &App) -> AddressGuard {
+    AddressGuard::new(app.settings().callbacks.allow.iter().map(|range| range.0).collect())
 }
 
 /// Sends the event once, with the signature and address guard of callbacks.
@@ -38,15 +38,15 @@ pub async fn send_test_event(app: &App, event: &TestEvent) -> Result<DeliveryAtt
     Ok(sender.send_to(&event.url, message, secrets, app.clock().now()).await.attempt)
 }
 
-/// One of the URL's addresses, if the guard refuses all of them. Nothing is connected to, and a name that
-/// does not resolve is not blocked.
+/// Returns one of the URL's addresses if the guard blocks all of them. Opens no connection. A name
+/// that does not resolve is not blocked.
 pub async fn blocked_address(app: &App, url: &str) -> Option<IpAddr> {
     let url = Url::parse(url).ok()?;
     let addresses: Vec<IpAddr> = match url.host()? {
         Host::Ipv4(address) => vec![address.into()],
         Host::Ipv6(address) => vec![address.into()],
         Host::Domain(name) => {
-            let lookup = tokio::time::timeout(LOOKUP_LIMIT, tokio::net::lookup_host((name, 0)));
+            let lookup = tokio::time::timeout(LOOKUP_TIMEOUT, tokio::net::lookup_host((name, 0)));
             lookup.await.ok()?.ok()?.map(|address| address.ip()).collect()
         }
     };

@@ -1,20 +1,21 @@
-//! What an attempt came to, written in one transaction: the attempt, what follows for the delivery,
-//! and what follows for its endpoint.
+//! Stores an attempt and its effects on the delivery and the endpoint in one transaction.
 
 use std::time::Duration;
 
 use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{After, DeliveryAttempt, postpone, record_failure};
+use yunling_store::deliveries::platform_side::{
+    DeliveryAttempt, FailureAction, postpone, record_failure,
+};
 use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
 
-use super::acknowledged::Fact;
-use super::alarm;
-use super::schedule::Next;
+use super::acknowledged::AcknowledgedWrite;
+use super::endpoint_status;
+use super::schedule::NextStep;
 
-/// Waits between tries to write, while the database does not take it.
-const PATIENCE: [Duration; 6] = [
+/// Delays between writes after transient database errors.
+const RETRY_DELAYS: [Duration; 6] = [
     Duration::from_millis(100),
     Duration::from_millis(300),
     Duration::from_secs(1),
@@ -23,76 +24,83 @@ const PATIENCE: [Duration; 6] = [
     Duration::from_secs(3),
 ];
 
-/// An attempt and what follows from it.
+/// An attempt and the delivery's next step.
 #[derive(Debug, Clone)]
-pub(crate) struct Record {
+pub(crate) struct AttemptRecord {
     /// The delivery as it was claimed.
     pub(crate) delivery: Delivery,
-    /// The version that the claim gave it.
+    /// The delivery's version after the claim.
     pub(crate) version: i64,
     pub(crate) attempt: DeliveryAttempt,
-    pub(crate) next: Next,
-    /// When the attempt was over.
+    pub(crate) next: NextStep,
     pub(crate) ended_at: Micros,
 }
 
-/// Writes it, again and again for a while where the database does not take it. Gives when the
-/// delivery is due again, if it is.
+/// Stores the record, retrying transient database errors for a while. Returns the time of the next
+/// attempt, if any.
 ///
 /// # Errors
-/// It was not written: the claim runs out and the callback is sent again.
-pub(crate) async fn write(app: &App, record: &Record) -> Result<Option<Micros>, StoreError> {
-    let mut patience = PATIENCE.iter();
+/// The record was not stored. The claim expires and the callback is sent again.
+pub(crate) async fn write(app: &App, record: &AttemptRecord) -> Result<Option<Micros>, StoreError> {
+    let mut delays = RETRY_DELAYS.iter();
     loop {
-        match (write_once(app, record).await, patience.next()) {
+        match (write_once(app, record).await, delays.next()) {
             (Err(error), Some(wait)) if error.is_transient() => {
                 tracing::warn!(%error, "some callback attempts were not stored yet");
                 tokio::time::sleep(*wait).await;
             }
-            (written, _) => return written.map(|()| due_again(record)),
+            (written, _) => return written.map(|()| next_attempt_at(record)),
         }
     }
 }
 
-fn due_again(record: &Record) -> Option<Micros> {
+fn next_attempt_at(record: &AttemptRecord) -> Option<Micros> {
     match record.next {
-        Next::After(wait_ms) | Next::Postpone(wait_ms) => Some(record.ended_at.plus_ms(wait_ms)),
-        Next::Delivered | Next::GiveUp | Next::Disable => None,
+        NextStep::Retry(wait_ms) | NextStep::Postpone(wait_ms) => {
+            Some(record.ended_at.plus_ms(wait_ms))
+        }
+        NextStep::Delivered | NextStep::GiveUp | NextStep::Disable => None,
     }
 }
 
-async fn write_once(app: &App, record: &Record) -> Result<(), StoreError> {
+async fn write_once(app: &App, record: &AttemptRecord) -> Result<(), StoreError> {
     let writer = app.store().writer();
     let after = match record.next {
-        Next::Delivered => {
-            return writer.merge(Lane::Record, Urgency::NextTick, Fact::of(record)).await;
+        NextStep::Delivered => {
+            return writer
+                .merge(Lane::Record, Urgency::NextTick, AcknowledgedWrite::new(record))
+                .await;
         }
-        Next::After(wait_ms) | Next::Postpone(wait_ms) => {
-            After::Retry(record.ended_at.plus_ms(wait_ms))
+        NextStep::Retry(wait_ms) | NextStep::Postpone(wait_ms) => {
+            FailureAction::Retry(record.ended_at.plus_ms(wait_ms))
         }
-        Next::GiveUp => After::GivenUp,
-        Next::Disable => After::HeldBack,
+        NextStep::GiveUp => FailureAction::GiveUp,
+        NextStep::Disable => FailureAction::HoldBack,
     };
     let record = record.clone();
     writer
-        .write_patiently(Lane::Record, move |tx| {
+        .write_with_backpressure(Lane::Record, move |tx| {
             Box::pin(async move { apply(tx, &record, after).await })
         })
         .await
 }
 
-async fn apply(tx: &DatabaseTransaction, record: &Record, after: After) -> Result<(), StoreError> {
+async fn apply(
+    tx: &DatabaseTransaction,
+    record: &AttemptRecord,
+    after: FailureAction,
+) -> Result<(), StoreError> {
     let delivery = &record.delivery;
-    let id = &delivery.caused.id;
-    if let (Next::Postpone(_), After::Retry(next_at)) = (record.next, after) {
+    let id = &delivery.event.id;
+    if let (NextStep::Postpone(_), FailureAction::Retry(next_at)) = (record.next, after) {
         return postpone(tx, id, record.version, next_at).await.map(drop);
     }
-    // Where the delivery was changed meanwhile (re-sent, held back, claimed by another node), the
-    // attempt is kept all the same and the change stands.
+    // If the delivery changed meanwhile (resent, held back or claimed by another node), the attempt
+    // is still stored and the change stands.
     record_failure(tx, id, record.version, &record.attempt, after).await?;
-    if record.next == Next::Disable {
+    if record.next == NextStep::Disable {
         let reason = "the receiver returned 410 Gone";
-        alarm::disable_address(tx, delivery, reason, record.ended_at).await?;
+        endpoint_status::disable_url(tx, delivery, reason, record.ended_at).await?;
     }
     Ok(())
 }

@@ -1,56 +1,56 @@
-//! Names are resolved here and nowhere else, so that the address that was checked is the address
-//! that is connected to.
+//! The only DNS resolver for callbacks, so that the client connects to the address that was
+//! checked.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 
-use super::guard::{Forbidden, Guard};
+use super::guard::{AddressGuard, BlockedAddress};
 
-/// The system's resolver behind the guard.
+/// The system resolver, filtered by the address guard.
 #[derive(Debug)]
-pub(crate) struct GuardedResolver(pub(crate) Arc<Guard>);
+pub(crate) struct GuardedResolver(pub(crate) Arc<AddressGuard>);
 
 impl Resolve for GuardedResolver {
     fn resolve(&self, name: Name) -> Resolving {
         let guard = Arc::clone(&self.0);
         Box::pin(async move {
-            // The port is a placeholder: the client puts in the URL's own.
+            // The port is a placeholder that the client replaces with the URL's.
             let found = tokio::net::lookup_host((name.as_str(), 0)).await?;
-            let open = keep_open(&guard, found)?;
-            Ok(Box::new(open.into_iter()) as Addrs)
+            let allowed = filter_allowed(&guard, found)?;
+            Ok(Box::new(allowed.into_iter()) as Addrs)
         })
     }
 }
 
-/// The addresses that may be connected to. A name that has only others is refused.
-fn keep_open(
-    guard: &Guard,
+/// Returns the allowed addresses. Fails if the name has only blocked ones.
+fn filter_allowed(
+    guard: &AddressGuard,
     found: impl Iterator<Item = SocketAddr>,
-) -> Result<Vec<SocketAddr>, Forbidden> {
+) -> Result<Vec<SocketAddr>, BlockedAddress> {
     let mut refused = None;
-    let mut open = Vec::new();
+    let mut allowed = Vec::new();
     for address in found {
         match guard.check(address.ip()) {
-            Ok(()) => open.push(address),
+            Ok(()) => allowed.push(address),
             Err(forbidden) => refused = Some(forbidden),
         }
     }
     match refused {
-        Some(forbidden) if open.is_empty() => Err(forbidden),
-        _ => Ok(open),
+        Some(forbidden) if allowed.is_empty() => Err(forbidden),
+        _ => Ok(allowed),
     }
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 
     #[test]
-    fn only_open_addresses_of_a_name_are_kept() {
-        let guard = Guard::new(Vec::new());
+    fn only_allowed_addresses_of_a_name_are_returned() {
+        let guard = AddressGuard::new(Vec::new());
         let addresses = |list: &[&str]| -> Vec<SocketAddr> {
             list.iter().map(|ip| SocketAddr::new(ip.parse().unwrap(), 0)).collect()
         };
@@ -61,8 +61,8 @@ mod tests {
             (&[], Some(&[])),
         ];
         for (found, expected) in cases {
-            let kept = keep_open(&guard, addresses(found).into_iter()).ok();
-            assert_eq!(kept, expected.map(addresses), "{found:?}");
+            let allowed = filter_allowed(&guard, addresses(found).into_iter()).ok();
+            assert_eq!(allowed, expected.map(addresses), "{found:?}");
         }
     }
 }

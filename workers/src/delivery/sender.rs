@@ -1,4 +1,4 @@
-//! One attempt at a callback: one signed POST and what came of it.
+//! Sends one signed POST and reports its result.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,55 +13,54 @@ use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 
-use super::guard::{Forbidden, Guard};
+use super::guard::{AddressGuard, BlockedAddress};
 use super::resolver::GuardedResolver;
 use super::schedule::Outcome;
 use crate::signature;
 
-/// Bytes of an answer that are kept with the attempt.
-const KEPT_BYTES: usize = 512;
-/// Bytes of an answer that are read, so that the connection of a common short answer can be used
-/// again; of a longer one it is dropped.
-const READ_BYTES: usize = 4_096;
-/// How long the answer's body is read: the status has decided already.
-const BODY_LIMIT: Duration = Duration::from_secs(2);
-/// Idle connections kept to one receiver.
-const IDLE_CONNECTIONS: usize = 4;
-const IDLE_LIMIT: Duration = Duration::from_secs(30);
-/// How errors of attempts without a connection begin: the attempt log is where the schedule learns
-/// how a round began.
+/// Bytes of a response body that are stored with the attempt.
+const MAX_STORED_BYTES: usize = 512;
+/// Bytes of a response body that are read, so that the connection can be reused after a typical
+/// short response. After a longer one it is dropped.
+const MAX_READ_BYTES: usize = 4_096;
+/// Limits reading the response body. The status has already decided the outcome.
+const BODY_TIMEOUT: Duration = Duration::from_secs(2);
+/// Per receiver.
+const MAX_IDLE_CONNECTIONS: usize = 4;
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Error prefixes for attempts without a connection. The schedule finds them in the attempt log to
+/// learn how a round began.
 const NO_CONNECTION: &str = "no connection";
-const BROKEN: &str = "the connection broke";
-/// Characters of an error that are kept.
-const ERROR_CHARS: usize = 300;
+const CONNECTION_BROKE: &str = "the connection broke";
+const MAX_ERROR_CHARS: usize = 300;
 
-/// What came of an attempt.
 #[derive(Debug)]
-pub(crate) struct Report {
+pub(crate) struct SendReport {
     /// For the attempt log.
     pub(crate) attempt: DeliveryAttempt,
     /// For the schedule.
     pub(crate) outcome: Outcome,
-    /// Milliseconds that the receiver asks to be left alone.
+    /// The receiver's `Retry-After`.
     pub(crate) retry_after_ms: Option<i64>,
-    /// Whether the receiver answered at all.
-    pub(crate) answered: bool,
+    /// Whether the receiver sent any response.
+    pub(crate) responded: bool,
 }
 
 /// Sends callbacks. Cheap to clone.
 #[derive(Debug, Clone)]
 pub(crate) struct Sender {
     client: Client,
-    guard: Arc<Guard>,
+    guard: Arc<AddressGuard>,
     timeout_ms: u32,
 }
 
 impl Sender {
-    /// A client that follows no redirect, knows no proxy and connects only where `guard` allows.
+    /// Creates a client that follows no redirects, uses no proxy and connects only where `guard`
+    /// allows.
     ///
     /// # Errors
-    /// The TLS library cannot be started.
-    pub(crate) fn new(guard: Guard, timeout_ms: u32) -> Result<Self, reqwest::Error> {
+    /// The TLS library cannot be initialised.
+    pub(crate) fn new(guard: AddressGuard, timeout_ms: u32) -> Result<Self, reqwest::Error> {
         let guard = Arc::new(guard);
         let mut headers = HeaderMap::new();
         headers.insert(ACCEPT, HeaderValue::from_static("application/json"));
@@ -73,53 +72,52 @@ impl Sender {
             .no_proxy()
             .dns_resolver(Arc::new(GuardedResolver(Arc::clone(&guard))))
             .timeout(Duration::from_millis(timeout_ms.into()))
-            .pool_max_idle_per_host(IDLE_CONNECTIONS)
-            .pool_idle_timeout(IDLE_LIMIT)
+            .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
+            .pool_idle_timeout(IDLE_TIMEOUT)
             .build()?;
         Ok(Self { client, guard, timeout_ms })
     }
 
-    /// One attempt, begun at `now`, signed with `secrets`; none where the application is no longer
-    /// there. Repeats send the same id and the same bytes; only the stamp and
-    /// with it the signature are new.
+    /// Makes one attempt at `now`. `secrets` is `None` if the application was deleted. Retries send
+    /// the same ID and body, with a new timestamp and signature.
     pub(crate) async fn send(
         &self,
         delivery: &Delivery,
         secrets: Option<&[WebhookSecret]>,
         now: Micros,
-    ) -> Report {
-        let caused = &delivery.caused;
-        self.send_to(&caused.url, (&caused.id, &caused.body), secrets, now).await
+    ) -> SendReport {
+        let event = &delivery.event;
+        self.send_to(&event.url, (&event.id, &event.body), secrets, now).await
     }
 
-    /// The same for a message that is given as ID and body.
+    /// Like `send`, for a message given as ID and body.
     pub(super) async fn send_to(
         &self,
         url: &str,
         message: (&str, &str),
         secrets: Option<&[WebhookSecret]>,
         now: Micros,
-    ) -> Report {
-        let began = Instant::now();
+    ) -> SendReport {
+        let started_at = Instant::now();
         let sent = match self.target(url, secrets) {
             Ok(url) => self.post(url, message, secrets.unwrap_or_default(), now).await,
             Err(refusal) => Err(refusal),
         };
-        let latency_ms = u32::try_from(began.elapsed().as_millis()).unwrap_or(u32::MAX);
+        let latency_ms = u32::try_from(started_at.elapsed().as_millis()).unwrap_or(u32::MAX);
         let attempt =
-            DeliveryAttempt { at: now, status: None, latency_ms, error: None, answer_head: None };
+            DeliveryAttempt { at: now, status: None, latency_ms, error: None, response_head: None };
         match sent {
-            Ok(response) => read_answer(response, attempt).await,
-            Err((outcome, error)) => Report {
+            Ok(response) => read_response(response, attempt).await,
+            Err((outcome, error)) => SendReport {
                 attempt: DeliveryAttempt { error: Some(error), ..attempt },
                 outcome,
                 retry_after_ms: None,
-                answered: false,
+                responded: false,
             },
         }
     }
 
-    /// Where it goes, if it may go there at all.
+    /// Returns the parsed URL if the callback can be signed and may be sent there.
     pub(super) fn target(
         &self,
         url: &str,
@@ -131,16 +129,16 @@ impl Sender {
                 Outcome::Unsigned,
                 "not sent: the application has no usable signing secret".to_owned(),
             )),
-            Some(_) => self.allowed(url).map_err(|refusal| (Outcome::Failed, refusal)),
+            Some(_) => self.check_url(url).map_err(|refusal| (Outcome::Failed, refusal)),
         }
     }
 
-    fn allowed(&self, url: &str) -> Result<Url, String> {
+    fn check_url(&self, url: &str) -> Result<Url, String> {
         let url = Url::parse(url).map_err(|error| format!("not sent: url: {error}"))?;
         if !matches!(url.scheme(), "http" | "https") {
             return Err(format!("not sent: url: expected http or https, found {}", url.scheme()));
         }
-        // The client asks its resolver for names only.
+        // The client does not pass IP literals to its resolver, so check them here.
         let literal = match url.host() {
             Some(Host::Ipv4(address)) => self.guard.check(address.into()),
             Some(Host::Ipv6(address)) => self.guard.check(address.into()),
@@ -161,7 +159,7 @@ impl Sender {
         self.send_signed(request, message, secrets, now).await
     }
 
-    /// A GET whose signature covers an empty body.
+    /// Sends a GET whose signature covers an empty body.
     pub(super) async fn get(
         &self,
         (url, headers): (Url, HeaderMap),
@@ -188,34 +186,35 @@ impl Sender {
             Some(traceparent) => request.header(trace_context::HEADER, traceparent),
             None => request,
         };
-        request.send().await.map_err(|error| self.judge(&error))
+        request.send().await.map_err(|error| self.classify_error(&error))
     }
 
-    /// Why there was no answer.
-    fn judge(&self, error: &reqwest::Error) -> (Outcome, String) {
+    /// Returns the outcome and error message for a request that got no response.
+    fn classify_error(&self, error: &reqwest::Error) -> (Outcome, String) {
         if error.is_timeout() {
             return (Outcome::Failed, format!("no response within {} ms", self.timeout_ms));
         }
-        let mut deepest: &dyn std::error::Error = error;
-        while let Some(source) = deepest.source() {
-            if let Some(forbidden) = source.downcast_ref::<Forbidden>() {
+        let mut root_cause: &dyn std::error::Error = error;
+        while let Some(source) = root_cause.source() {
+            if let Some(forbidden) = source.downcast_ref::<BlockedAddress>() {
                 return (Outcome::Failed, format!("not sent: {forbidden}"));
             }
-            deepest = source;
+            root_cause = source;
         }
-        let what = if error.is_connect() { NO_CONNECTION } else { BROKEN };
-        let words: String = deepest.to_string().chars().take(ERROR_CHARS).collect();
-        (Outcome::NoConnection, format!("{what}: {words}"))
+        let prefix = if error.is_connect() { NO_CONNECTION } else { CONNECTION_BROKE };
+        let detail: String = root_cause.to_string().chars().take(MAX_ERROR_CHARS).collect();
+        (Outcome::NoConnection, format!("{prefix}: {detail}"))
     }
 }
 
 /// Whether a recorded attempt had [`Outcome::NoConnection`].
 pub(crate) fn had_no_connection(attempt: &DeliveryAttempt) -> bool {
-    let begins = |with| attempt.error.as_deref().is_some_and(|error| error.starts_with(with));
-    attempt.status.is_none() && (begins(NO_CONNECTION) || begins(BROKEN))
+    let has_prefix =
+        |prefix| attempt.error.as_deref().is_some_and(|error| error.starts_with(prefix));
+    attempt.status.is_none() && (has_prefix(NO_CONNECTION) || has_prefix(CONNECTION_BROKE))
 }
 
-async fn read_answer(mut response: Response, attempt: DeliveryAttempt) -> Report {
+async fn read_response(mut response: Response, attempt: DeliveryAttempt) -> SendReport {
     let status = response.status();
     let (outcome, error) = match status.as_u16() {
         200..=299 => (Outcome::Acknowledged, None),
@@ -229,34 +228,34 @@ async fn read_answer(mut response: Response, attempt: DeliveryAttempt) -> Report
     let retry_after_ms =
         retry_after.and_then(|value| yunling_domain::retry_after::parse(value, attempt.at));
     let head = read_head(&mut response).await;
-    Report {
+    SendReport {
         attempt: DeliveryAttempt {
             status: Some(status.as_u16()),
             error,
-            answer_head: head,
+            response_head: head,
             ..attempt
         },
         outcome,
         retry_after_ms,
-        answered: true,
+        responded: true,
     }
 }
 
-/// The first bytes of the answer, as text. Whatever goes wrong with the rest does not matter.
+/// Returns the start of the response body as text. Read errors are ignored.
 async fn read_head(response: &mut Response) -> Option<String> {
     let mut head = Vec::new();
     let reading = async {
         let mut read = 0;
-        while read < READ_BYTES
+        while read < MAX_READ_BYTES
             && let Ok(Some(chunk)) = response.chunk().await
         {
             read += chunk.len();
-            let wanted = KEPT_BYTES - head.len();
+            let wanted = MAX_STORED_BYTES - head.len();
             head.extend_from_slice(&chunk[..chunk.len().min(wanted)]);
         }
     };
-    // Out of time: what has come is kept.
-    let _ = tokio::time::timeout(BODY_LIMIT, reading).await;
-    // PostgreSQL's text holds no NUL.
+    // On timeout, keep the bytes read so far.
+    let _ = tokio::time::timeout(BODY_TIMEOUT, reading).await;
+    // PostgreSQL text cannot contain NUL.
     (!head.is_empty()).then(|| String::from_utf8_lossy(&head).replace('\0', "\u{fffd}"))
 }

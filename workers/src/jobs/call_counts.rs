@@ -1,4 +1,4 @@
-//! Adds calls up by quarters of an hour, for the overview.
+//! Aggregates calls by quarter of an hour for the overview.
 
 use std::time::Duration;
 
@@ -9,14 +9,13 @@ use yunling_store::StoreError;
 use super::context::JobContext;
 use super::worker::Job;
 
-/// Carries nothing.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct CallCounts {}
 
 impl Job for CallCounts {
     const QUEUE: &'static str = "call_counts";
-    const EVERY_S: Option<u32> = Some(60);
-    const POLL: Duration = Duration::from_secs(1);
+    const INTERVAL_S: Option<u32> = Some(60);
+    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let counted = cdrs::count(context.app()).await?;

@@ -1,5 +1,5 @@
-//! Deletes call records and campaigns whose time is over, and ends what deleted accounts have left, so
-//! that its time comes too.
+//! Deletes expired call records and campaigns. Also cancels the unfinished work of deleted
+//! accounts, so that it expires too.
 
 use std::time::Duration;
 
@@ -10,23 +10,22 @@ use yunling_store::StoreError;
 use super::context::JobContext;
 use super::worker::Job;
 
-/// Carries nothing.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct CallRecords {}
 
 impl Job for CallRecords {
     const QUEUE: &'static str = "call_records";
-    const EVERY_S: Option<u32> = Some(600);
-    const POLL: Duration = Duration::from_secs(1);
+    const INTERVAL_S: Option<u32> = Some(600);
+    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
-        let cancelled = system::cancel_leftovers(context.app()).await?;
+        let cancelled = system::cancel_orphans(context.app()).await?;
         if cancelled > 0 {
             tracing::info!(cancelled, "cancelled unfinished work of deleted accounts");
         }
         let calls = cdrs::expire(context.app()).await?;
-        // After their calls' records.
-        let campaigns = campaigns::expire::run(context.app()).await?;
+        // Campaigns are deleted after their call records.
+        let campaigns = campaigns::expire::expire_campaigns(context.app()).await?;
         if calls > 0 || campaigns > 0 {
             tracing::info!(calls, campaigns, "deleted expired call records and campaigns");
         }

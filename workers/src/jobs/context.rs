@@ -1,4 +1,4 @@
-//! What jobs work with, and how they are pushed.
+//! The context that jobs run in, and job enqueueing.
 
 use std::sync::Arc;
 
@@ -9,28 +9,28 @@ use yunling_app::App;
 use yunling_store::JobPool;
 
 use super::worker::Job;
-use super::{on_postgres, on_sqlite};
+use super::{postgres, sqlite};
 
-/// What jobs work with. Cheap to clone.
+/// Shared state for jobs. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct JobContext {
     app: App,
-    poked: Arc<Notify>,
-    /// Tells long jobs to return early.
+    delivery_wake: Arc<Notify>,
+    /// Signals long jobs to return early.
     pub(super) stopping: CancellationToken,
-    /// Lets the concurrent jobs of one queue take turns at the database.
-    pub(super) turn: Arc<Mutex<()>>,
+    /// Serialises database work among the concurrent jobs of one queue.
+    pub(super) db_lock: Arc<Mutex<()>>,
     /// Wakes this queue's worker.
     pub(super) pushed: Arc<Notify>,
 }
 
 impl JobContext {
-    pub(crate) fn new(app: App, poked: Arc<Notify>) -> Self {
+    pub(crate) fn new(app: App, delivery_wake: Arc<Notify>) -> Self {
         Self {
             app,
-            poked,
+            delivery_wake,
             stopping: CancellationToken::new(),
-            turn: Arc::default(),
+            db_lock: Arc::default(),
             pushed: Arc::default(),
         }
     }
@@ -39,41 +39,40 @@ impl JobContext {
         &self.app
     }
 
-    /// Where the library's tables are.
+    /// Returns the pool for the apalis tables.
     pub(crate) fn pool(&self) -> &JobPool {
         self.app.store().job_pool()
     }
 
-    /// Deliveries may have become due.
-    pub(crate) fn poke_deliveries(&self) {
-        self.poked.notify_one();
+    /// Signals that deliveries may have become due.
+    pub(crate) fn wake_deliveries(&self) {
+        self.delivery_wake.notify_one();
     }
 
-    /// Pushes jobs, each with a key: of two with the same key only the first is kept, whichever
-    /// node pushes it.
+    /// Enqueues jobs. Only the first job with a given key is stored, whichever node pushes it.
     ///
     /// # Errors
-    /// The storage's words.
-    pub(crate) async fn push<J: Job>(&self, jobs: Vec<Keyed<J>>) -> Result<(), String> {
+    /// The storage's error message.
+    pub(crate) async fn push<J: Job>(&self, jobs: Vec<KeyedJob<J>>) -> Result<(), String> {
         match self.pool() {
-            JobPool::Sqlite(pool) => on_sqlite::push(pool, jobs).await,
-            JobPool::Postgres(pool) => on_postgres::push(pool, jobs).await,
+            JobPool::Sqlite(pool) => sqlite::push(pool, jobs).await,
+            JobPool::Postgres(pool) => postgres::push(pool, jobs).await,
         }
     }
 }
 
-/// A job to be pushed.
+/// A job with its deduplication key.
 #[derive(Debug)]
-pub(crate) struct Keyed<J> {
+pub(crate) struct KeyedJob<J> {
     pub(crate) job: J,
     pub(crate) key: String,
-    /// Not before this second; none: at once.
+    /// The earliest start, in Unix seconds. `None` runs it at once.
     pub(crate) run_at_s: Option<u64>,
 }
 
-impl<J> Keyed<J> {
+impl<J> KeyedJob<J> {
     pub(super) fn into_task(self) -> Task<J> {
-        // The library's own retries know no back-off.
+        // apalis's own retries have no back-off.
         let task = TaskBuilder::new(self.job).idempotency_key(self.key).max_attempts(1);
         match self.run_at_s {
             Some(second) => task.run_at_timestamp(second).build(),

@@ -1,45 +1,44 @@
-//! Disables endpoints that have been failing for days, with an alarm: an audit row, a warning, a
-//! counter and a mail.
+//! Disables endpoints that have been failing for days, and reports each with an audit row, a
+//! warning, a counter and an email.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use yunling_app::callbacks::{self, DisableCause};
 use yunling_domain::Micros;
-use yunling_store::deliveries::platform_side::Waiting;
+use yunling_store::deliveries::platform_side::PendingFilter;
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState};
 use yunling_store::endpoints::{self, Endpoint};
 use yunling_store::{Lane, PageRequest, StoreError, TimeRange};
 
 use super::context::JobContext;
 use super::worker::Job;
-use crate::delivery::{alarm, hold_back};
+use crate::delivery::{endpoint_status, hold_back};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
-/// So long nothing was acknowledged.
-const DEAD_MS: i64 = 5 * DAY_MS;
-/// An endpoint without a failed callback this recent is not judged. Covers one retry schedule.
-const LATELY_MS: i64 = 4 * DAY_MS;
-/// Failures in a row that make an endpoint worth a look: the first day of one retry schedule.
-const SUSPICIOUS_FAILURES: u32 = 8;
+/// An endpoint is dead after this long without an acknowledgement.
+const DEAD_AFTER_MS: i64 = 5 * DAY_MS;
+/// An endpoint is disabled only if it has a failed callback this recent. Covers one retry schedule.
+const RECENT_FAILURE_MS: i64 = 4 * DAY_MS;
+/// Consecutive failures after which an endpoint is checked: the first day of one retry schedule.
+const MIN_CONSECUTIVE_FAILURES: u32 = 8;
 const REASON: &str = "every attempt in the last 5 days failed";
 
-/// Carries nothing.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct DeadEndpoints {}
 
 impl Job for DeadEndpoints {
     const QUEUE: &'static str = "dead_endpoints";
-    const EVERY_S: Option<u32> = Some(3_600);
-    const POLL: Duration = Duration::from_secs(1);
+    const INTERVAL_S: Option<u32> = Some(3_600);
+    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();
         for account in context.app().directory().accounts() {
             for endpoint in endpoints::list(context.app().store().reader(), &account.id).await? {
                 if endpoint.disabled_at.is_none()
-                    && endpoint.consecutive_failures >= SUSPICIOUS_FAILURES
-                    && Health::of(&context, &endpoint, now).await?.is_dead(now)
+                    && endpoint.consecutive_failures >= MIN_CONSECUTIVE_FAILURES
+                    && Health::load(&context, &endpoint, now).await?.is_dead(now)
                 {
                     disable(&context, endpoint, now).await?;
                 }
@@ -49,49 +48,50 @@ impl Job for DeadEndpoints {
     }
 }
 
-/// What is known of an endpoint that failed many times in a row.
+/// The delivery history of an endpoint with many consecutive failures.
 #[derive(Debug, Default, Clone, Copy)]
 struct Health {
     /// The last acknowledgement.
     delivered_at: Option<Micros>,
-    /// When the oldest callback was caused that was given up since.
+    /// The creation time of the oldest callback given up since the last acknowledgement.
     given_up_since: Option<Micros>,
-    /// When the newest callback was caused that failed.
+    /// The creation time of the newest failed callback.
     failed_at: Option<Micros>,
 }
 
 impl Health {
-    /// Callbacks were given up at both ends of the time, and nothing was acknowledged between.
+    /// Returns true if callbacks failed both before the period and recently, with no
+    /// acknowledgement during it.
     fn is_dead(self, now: Micros) -> bool {
-        let long_ago = now.plus_ms(-DEAD_MS);
-        self.delivered_at.is_none_or(|at| at < long_ago)
-            && self.given_up_since.is_some_and(|at| at <= long_ago)
-            && self.failed_at.is_some_and(|at| at >= now.plus_ms(-LATELY_MS))
+        let cutoff = now.plus_ms(-DEAD_AFTER_MS);
+        self.delivered_at.is_none_or(|at| at < cutoff)
+            && self.given_up_since.is_some_and(|at| at <= cutoff)
+            && self.failed_at.is_some_and(|at| at >= now.plus_ms(-RECENT_FAILURE_MS))
     }
 
-    async fn of(
+    async fn load(
         context: &JobContext,
         endpoint: &Endpoint,
         now: Micros,
     ) -> Result<Self, StoreError> {
         let delivered =
             newest(context, endpoint, DeliveryState::Delivered, TimeRange::default()).await?;
-        let delivered_at = delivered.iter().filter_map(|one| one.delivered_at).max();
-        let before = TimeRange { from: delivered_at, to: Some(now.plus_ms(-DEAD_MS + 1)) };
+        let delivered_at = delivered.iter().filter_map(|delivery| delivery.delivered_at).max();
+        let before = TimeRange { from: delivered_at, to: Some(now.plus_ms(-DEAD_AFTER_MS + 1)) };
         let given_up = newest(context, endpoint, DeliveryState::Failed, before).await?;
-        let lately = TimeRange { from: Some(now.plus_ms(-LATELY_MS)), to: None };
-        let mut failed = newest(context, endpoint, DeliveryState::Failed, lately).await?;
-        failed.extend(newest(context, endpoint, DeliveryState::Pending, lately).await?);
-        let caused_at = |one: &Delivery| one.caused.created_at;
+        let recent = TimeRange { from: Some(now.plus_ms(-RECENT_FAILURE_MS)), to: None };
+        let mut failed = newest(context, endpoint, DeliveryState::Failed, recent).await?;
+        failed.extend(newest(context, endpoint, DeliveryState::Pending, recent).await?);
+        let created_at = |delivery: &Delivery| delivery.event.created_at;
         Ok(Self {
             delivered_at,
-            given_up_since: given_up.iter().map(caused_at).min(),
-            failed_at: failed.iter().filter(|one| one.tries > 0).map(caused_at).max(),
+            given_up_since: given_up.iter().map(created_at).min(),
+            failed_at: failed.iter().filter(|delivery| delivery.tries > 0).map(created_at).max(),
         })
     }
 }
 
-/// A few of an endpoint's deliveries, newest first.
+/// Returns a few of an endpoint's deliveries, newest first.
 async fn newest(
     context: &JobContext,
     endpoint: &Endpoint,
@@ -115,13 +115,16 @@ async fn disable(context: &JobContext, endpoint: Endpoint, now: Micros) -> Resul
         .app()
         .store()
         .writer()
-        .write_patiently(Lane::Live, move |tx| {
-            Box::pin(async move { alarm::disable_receiver(tx, &disabled, REASON, now).await })
+        .write_with_backpressure(Lane::Live, move |tx| {
+            Box::pin(
+                async move { endpoint_status::disable_receiver(tx, &disabled, REASON, now).await },
+            )
         })
         .await?;
-    alarm::tell(&endpoint.account, endpoint.id, "dead", REASON);
+    endpoint_status::report_disabled(&endpoint.account, endpoint.id, "dead", REASON);
     callbacks::mail_disabled(context.app(), &endpoint.account, &endpoint.url, DisableCause::Dead);
-    hold_back::run(context.app(), &Waiting { endpoint_id: endpoint.id, url: None }).await?;
+    hold_back::hold_back_all(context.app(), &PendingFilter { endpoint_id: endpoint.id, url: None })
+        .await?;
     Ok(())
 }
 

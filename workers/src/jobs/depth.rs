@@ -1,4 +1,4 @@
-//! How much waits in each queue, and for how long.
+//! The size and age of each queue's backlog.
 
 use std::collections::BTreeMap;
 
@@ -7,45 +7,44 @@ use yunling_domain::Micros;
 use yunling_store::{JobPool, StoreError, deliveries, exports};
 
 use super::exports::Exports;
-use super::kinds::KINDS;
+use super::kinds::JOB_KINDS;
 use super::retry_deliveries::RetryDeliveries;
 use super::worker::Job as _;
-use super::{on_postgres, on_sqlite, tables};
+use super::{postgres, sqlite, tables};
 
-/// What waits in a queue.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Depth {
-    /// How many are due and not begun.
+pub(crate) struct QueueDepth {
+    /// The number of jobs that are due but not started.
     pub(crate) waiting: u64,
-    /// Since when the first of them is due.
+    /// When the oldest of them became due.
     pub(crate) since: Option<Micros>,
 }
 
-/// Every queue's depth. Where jobs only wake whoever works on rows, the rows count: callbacks that
-/// are due, exports that nobody writes yet.
+/// Returns every queue's depth. Queues whose jobs only trigger work on rows count the rows instead:
+/// due callbacks and unclaimed exports.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn read(app: &App) -> Result<BTreeMap<&'static str, Depth>, StoreError> {
+/// The read failed.
+pub(crate) async fn read(app: &App) -> Result<BTreeMap<&'static str, QueueDepth>, StoreError> {
     let (store, now) = (app.store(), app.clock().now());
-    let mut depths: BTreeMap<&'static str, Depth> =
-        KINDS.iter().map(|kind| (kind.queue, Depth::default())).collect();
-    // A process without workers may be the first one on a database.
+    let mut depths: BTreeMap<&'static str, QueueDepth> =
+        JOB_KINDS.iter().map(|kind| (kind.queue, QueueDepth::default())).collect();
+    // The job tables may not exist yet if a process without workers started first.
     if tables::pending(store).await? == 0 {
         let jobs = match store.job_pool() {
-            JobPool::Sqlite(pool) => on_sqlite::waiting(pool, now).await,
-            JobPool::Postgres(pool) => on_postgres::waiting(pool, now).await,
+            JobPool::Sqlite(pool) => sqlite::waiting(pool, now).await,
+            JobPool::Postgres(pool) => postgres::waiting(pool, now).await,
         };
-        for (queue, waiting, since_s) in jobs.map_err(tables::unreadable)? {
+        for (queue, waiting, since_s) in jobs.map_err(tables::to_store_error)? {
             if let Some(depth) = depths.get_mut(queue.as_str()) {
                 let since = Micros(since_s.saturating_mul(1_000_000));
-                *depth = Depth { waiting: waiting.unsigned_abs(), since: Some(since) };
+                *depth = QueueDepth { waiting: waiting.unsigned_abs(), since: Some(since) };
             }
         }
     }
     let (waiting, since) = deliveries::platform_side::overdue(store.reader(), now).await?;
-    depths.insert(RetryDeliveries::QUEUE, Depth { waiting, since });
-    let (waiting, since) = exports::platform_side::waiting(store.reader(), now).await?;
-    depths.insert(Exports::QUEUE, Depth { waiting, since });
+    depths.insert(RetryDeliveries::QUEUE, QueueDepth { waiting, since });
+    let (waiting, since) = exports::platform_side::backlog(store.reader(), now).await?;
+    depths.insert(Exports::QUEUE, QueueDepth { waiting, since });
     Ok(depths)
 }

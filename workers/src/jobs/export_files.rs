@@ -1,5 +1,4 @@
-//! Deletes exports of call records from this node's disk, and from the object store, when their time is
-//! over.
+//! Deletes expired CDR exports from this node's disk and from the object store.
 
 use std::time::Duration;
 
@@ -9,12 +8,13 @@ use yunling_app::cdrs::exports;
 
 use super::context::JobContext;
 
-/// How often it is looked for such files, which are kept for days.
-const EVERY: Duration = Duration::from_secs(600);
+/// How often to check for expired files. Exports are retained for days.
+const INTERVAL: Duration = Duration::from_secs(600);
 
-/// Does so until `stopping`. Every node does it for itself: another one may not reach its files.
+/// Runs until `stopping` is cancelled. Every node runs it, because other nodes may not reach its
+/// files.
 pub(crate) async fn expire(context: JobContext, stopping: CancellationToken) {
-    let mut tick = tokio::time::interval(EVERY);
+    let mut tick = tokio::time::interval(INTERVAL);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while stopping.run_until_cancelled(tick.tick()).await.is_some() {
         match exports::expire(context.app()).await {

@@ -13,23 +13,23 @@ use yunling_domain::AccountId;
 use yunling_domain::batch::WINDOW;
 use yunling_store::StoreError;
 
-use super::context::{JobContext, Keyed};
+use super::context::{JobContext, KeyedJob};
 use super::worker::Job;
 
 const SLOT_US: i64 = 5_000_000;
 const SWEEP_INTERVAL: Duration = Duration::from_millis(500);
-/// After a turn that queued this many numbers, the dispatcher may run dry during a pause.
-const HURRY_FROM: usize = WINDOW as usize / 2;
-/// Batch results are added up every this many turns.
-const ADD_UP_TURNS: u32 = 5;
+/// After a round that queued this many numbers, the dispatcher may run dry during a full pause.
+const SPEED_UP_THRESHOLD: usize = WINDOW as usize / 2;
+/// Batch results are added up once in this many rounds.
+const ROUNDS_PER_TALLY: u32 = 5;
 
-/// A job that takes turns at one account's work.
+/// A job that feeds one account's work in repeated rounds.
 pub(crate) trait Feed:
     Clone + Default + Serialize + serde::de::DeserializeOwned + Send + Sync + Unpin + 'static
 {
     const NAME: &'static str;
-    /// The time from the start of one turn to the next. Each turn refills [`WINDOW`].
-    const PACE: Duration;
+    /// The time from the start of one round to the next. Each round refills [`WINDOW`].
+    const ROUND_INTERVAL: Duration;
 
     fn new(account: AccountId) -> Self;
     /// `None` in a job started by an operator, which covers all accounts.
@@ -37,8 +37,12 @@ pub(crate) trait Feed:
     fn accounts_due(
         app: &App,
     ) -> impl Future<Output = Result<BTreeSet<AccountId>, StoreError>> + Send;
-    /// Returns how many numbers were queued.
-    fn turn(&self, app: &App, turn: u32) -> impl Future<Output = Result<usize, StoreError>> + Send;
+    /// Runs one round and returns how many numbers were queued.
+    fn feed_round(
+        &self,
+        app: &App,
+        round: u32,
+    ) -> impl Future<Output = Result<usize, StoreError>> + Send;
 }
 
 /// Queues batch notices and adds up their results.
@@ -49,7 +53,7 @@ pub(crate) struct FeedBatches {
 
 impl Feed for FeedBatches {
     const NAME: &'static str = jobs::BATCHES_QUEUE;
-    const PACE: Duration = Duration::from_millis(200);
+    const ROUND_INTERVAL: Duration = Duration::from_millis(200);
 
     fn new(account: AccountId) -> Self {
         Self { account: Some(account) }
@@ -63,9 +67,9 @@ impl Feed for FeedBatches {
         batches::feed::accounts_due(app).await
     }
 
-    async fn turn(&self, app: &App, turn: u32) -> Result<usize, StoreError> {
+    async fn feed_round(&self, app: &App, round: u32) -> Result<usize, StoreError> {
         let fed = batches::feed(app, self.account()).await?;
-        if turn.is_multiple_of(ADD_UP_TURNS) {
+        if round.is_multiple_of(ROUNDS_PER_TALLY) {
             batches::feed::add_up_and_finish(app, &fed.batches).await?;
         }
         Ok(fed.queued)
@@ -80,7 +84,7 @@ pub(crate) struct FeedCampaigns {
 
 impl Feed for FeedCampaigns {
     const NAME: &'static str = jobs::CAMPAIGNS_QUEUE;
-    const PACE: Duration = Duration::from_millis(250);
+    const ROUND_INTERVAL: Duration = Duration::from_millis(250);
 
     fn new(account: AccountId) -> Self {
         Self { account: Some(account) }
@@ -94,16 +98,16 @@ impl Feed for FeedCampaigns {
         campaigns::feed::accounts_due(app).await
     }
 
-    async fn turn(&self, app: &App, _: u32) -> Result<usize, StoreError> {
-        Ok(campaigns::feed::run(app, self.account()).await?.queued)
+    async fn feed_round(&self, app: &App, _: u32) -> Result<usize, StoreError> {
+        Ok(campaigns::feed::feed_campaigns(app, self.account()).await?.queued)
     }
 }
 
 impl<F: Feed> Job for F {
     const QUEUE: &'static str = F::NAME;
-    const POLL: Duration = Duration::from_secs(2);
+    const POLL_INTERVAL: Duration = Duration::from_secs(2);
     /// The jobs of all accounts start together, at the start of a slot.
-    const BATCH: usize = 64;
+    const BATCH_SIZE: usize = 64;
 
     fn subject(&self) -> String {
         self.account().map(ToString::to_string).unwrap_or_default()
@@ -111,17 +115,19 @@ impl<F: Feed> Job for F {
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now_us = context.app().clock().now().0;
-        let left = Duration::from_micros((SLOT_US - now_us % SLOT_US).unsigned_abs());
-        let (until, mut queued, mut outcome) = (Instant::now() + left, 0, Ok(()));
-        for turn in 0.. {
-            let guard = context.turn.lock().await;
-            let began = Instant::now();
-            // No other job can start in this slot, so a failed turn must not end this one.
-            let result = self.turn(context.app(), turn).await;
+        let remaining = Duration::from_micros((SLOT_US - now_us % SLOT_US).unsigned_abs());
+        let (until, mut queued, mut outcome) = (Instant::now() + remaining, 0, Ok(()));
+        for round in 0.. {
+            let guard = context.db_lock.lock().await;
+            let started_at = Instant::now();
+            // No other job can start in this slot, so a failed round must not end this one.
+            let result = self.feed_round(context.app(), round).await;
             drop(guard);
-            let is_hurried = result.as_ref().is_ok_and(|numbers| *numbers >= HURRY_FROM);
+            let should_speed_up =
+                result.as_ref().is_ok_and(|numbers| *numbers >= SPEED_UP_THRESHOLD);
             outcome = outcome.and(result.map(|numbers| queued += numbers));
-            let next = began + if is_hurried { F::PACE / 2 } else { F::PACE };
+            let next = started_at
+                + if should_speed_up { F::ROUND_INTERVAL / 2 } else { F::ROUND_INTERVAL };
             let pause = tokio::time::sleep_until(until.min(next));
             if context.stopping.run_until_cancelled(pause).await.is_none()
                 || Instant::now() >= until
@@ -162,8 +168,11 @@ async fn push<F: Feed>(
     accounts: impl IntoIterator<Item = AccountId>,
     key: &str,
 ) {
-    let keyed =
-        |account| Keyed { key: format!("{key}-{account}"), job: F::new(account), run_at_s: None };
+    let keyed = |account| KeyedJob {
+        key: format!("{key}-{account}"),
+        job: F::new(account),
+        run_at_s: None,
+    };
     let jobs: Vec<_> = accounts.into_iter().map(keyed).collect();
     if jobs.is_empty() {
         return;

@@ -1,4 +1,4 @@
-//! Every kind of job.
+//! The registry of job types.
 
 use futures_util::future::BoxFuture;
 use serde_json::Value;
@@ -6,7 +6,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::call_counts::CallCounts;
 use super::call_records::CallRecords;
-use super::context::{JobContext, Keyed};
+use super::context::{JobContext, KeyedJob};
 use super::dead_endpoints::DeadEndpoints;
 use super::exports::Exports;
 use super::feed::{self, Feed, FeedBatches, FeedCampaigns};
@@ -17,8 +17,8 @@ use super::schedule;
 use super::sweep::Sweep;
 use super::worker::{self, Job};
 
-type Task = fn(JobContext, CancellationToken) -> BoxFuture<'static, ()>;
-type Push = fn(JobContext, String, Value) -> BoxFuture<'static, Result<(), String>>;
+type TaskFn = fn(JobContext, CancellationToken) -> BoxFuture<'static, ()>;
+type PushFn = fn(JobContext, String, Value) -> BoxFuture<'static, Result<(), String>>;
 
 /// The role of the processes that run a queue.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -28,48 +28,47 @@ pub(crate) enum Role {
     Calls,
 }
 
-/// A kind of job, by what can be done with it.
-pub(crate) struct Kind {
-    /// The queue's name.
+/// A job type's queue and type-erased operations.
+pub(crate) struct JobKind {
     pub(crate) queue: &'static str,
     pub(crate) role: Role,
-    /// How often it comes again.
-    pub(crate) every_s: Option<u32>,
-    /// Works until the token is cancelled.
-    pub(crate) work: Task,
-    /// Keeps its schedule until the token is cancelled.
-    pub(crate) keep: Task,
-    /// Pushes one now, with this key and payload. The payload `{}` covers all subjects.
-    pub(crate) push: Push,
+    /// The schedule's interval, or `None` if the job has no schedule.
+    pub(crate) interval_s: Option<u32>,
+    /// Runs the queue's worker until the token is cancelled.
+    pub(crate) worker: TaskFn,
+    /// Enqueues scheduled jobs until the token is cancelled.
+    pub(crate) scheduler: TaskFn,
+    /// Enqueues a job now, with this key and payload. The payload `{}` covers all subjects.
+    pub(crate) push: PushFn,
 }
 
-/// By name.
-pub(crate) const KINDS: [Kind; 10] = [
-    Kind::of::<CallCounts>(),
-    Kind::of::<CallRecords>(),
-    Kind::of::<DeadEndpoints>(),
-    Kind::of::<Exports>(),
-    Kind::feed::<FeedBatches>(),
-    Kind::feed::<FeedCampaigns>(),
-    Kind::of::<Recordings>(),
-    Kind::of::<Retention>(),
-    Kind::of::<Sweep>(),
-    Kind::of::<RetryDeliveries>(),
+/// Sorted by queue name.
+pub(crate) const JOB_KINDS: [JobKind; 10] = [
+    JobKind::new::<CallCounts>(),
+    JobKind::new::<CallRecords>(),
+    JobKind::new::<DeadEndpoints>(),
+    JobKind::new::<Exports>(),
+    JobKind::feed::<FeedBatches>(),
+    JobKind::feed::<FeedCampaigns>(),
+    JobKind::new::<Recordings>(),
+    JobKind::new::<Retention>(),
+    JobKind::new::<Sweep>(),
+    JobKind::new::<RetryDeliveries>(),
 ];
 
-impl Kind {
-    const fn of<J: Job>() -> Self {
+impl JobKind {
+    const fn new<J: Job>() -> Self {
         Self {
             queue: J::QUEUE,
             role: Role::Workers,
-            every_s: J::EVERY_S,
-            work: |context, stopping| Box::pin(worker::work::<J>(context, stopping)),
-            keep: |context, stopping| Box::pin(schedule::keep::<J>(context, stopping)),
+            interval_s: J::INTERVAL_S,
+            worker: |context, stopping| Box::pin(worker::run_worker::<J>(context, stopping)),
+            scheduler: |context, stopping| Box::pin(schedule::run::<J>(context, stopping)),
             push: |context, key, payload| {
                 Box::pin(async move {
                     let job: J =
                         serde_json::from_value(payload).map_err(|error| error.to_string())?;
-                    context.push(vec![Keyed { job, key, run_at_s: None }]).await
+                    context.push(vec![KeyedJob { job, key, run_at_s: None }]).await
                 })
             },
         }
@@ -78,12 +77,12 @@ impl Kind {
     const fn feed<J: Feed>() -> Self {
         Self {
             role: Role::Calls,
-            keep: |context, _| Box::pin(feed::sweep::<J>(context)),
-            ..Self::of::<J>()
+            scheduler: |context, _| Box::pin(feed::sweep::<J>(context)),
+            ..Self::new::<J>()
         }
     }
 
-    pub(crate) fn named(queue: &str) -> Option<&'static Self> {
-        const { &KINDS }.iter().find(|kind| kind.queue == queue)
+    pub(crate) fn find(queue: &str) -> Option<&'static Self> {
+        const { &JOB_KINDS }.iter().find(|kind| kind.queue == queue)
     }
 }

@@ -1,4 +1,4 @@
-//! How often a worker asks for jobs.
+//! The polling strategy of the job workers.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -10,20 +10,20 @@ use tokio::sync::Notify;
 use tokio::sync::futures::OwnedNotified;
 use tokio::time::{Interval, MissedTickBehavior};
 
-/// Asks at a steady tick. The library's own interval does not register its next wake-up when it
-/// fires, so that a worker may sleep on until its heartbeat, half a minute later.
+/// Polls at a steady interval. apalis's own interval does not register its next wake-up when it
+/// fires, so a worker could sleep until its heartbeat, half a minute later.
 #[derive(Debug)]
 pub(crate) struct PollTick {
     interval: Interval,
-    /// Fetches at once when this process has pushed a job.
+    /// Triggers a fetch at once when this process has pushed a job.
     pushed: Arc<Notify>,
     next_push: Pin<Box<OwnedNotified>>,
 }
 
 impl PollTick {
     /// Must be called within a tokio runtime.
-    pub(crate) fn new(every: Duration, pushed: Arc<Notify>) -> Self {
-        let mut interval = tokio::time::interval(every);
+    pub(crate) fn new(period: Duration, pushed: Arc<Notify>) -> Self {
+        let mut interval = tokio::time::interval(period);
         interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
         Self { interval, next_push: Box::pin(Arc::clone(&pushed).notified_owned()), pushed }
     }
@@ -32,7 +32,7 @@ impl PollTick {
 impl PollStrategy for PollTick {
     fn poll_drive(&mut self, cx: &mut Context<'_>, _: &PollSnapshot) -> Poll<Option<()>> {
         let mut fired = Poll::Pending;
-        // Polled until it is pending: only then is the waker kept.
+        // Poll until pending, because only then is the waker registered.
         while self.interval.poll_tick(cx).is_ready() {
             fired = Poll::Ready(Some(()));
         }

@@ -10,13 +10,13 @@ use tokio_util::sync::CancellationToken;
 use yunling_store::StoreError;
 use yunling_store::deliveries::{self, Delivery, DeliveryState};
 
-use super::context::{JobContext, Keyed};
+use super::context::{JobContext, KeyedJob};
 use super::worker::Job;
-use crate::delivery::FarWake;
+use crate::delivery::StoredWake;
 
 /// Jobs pushed in one transaction.
 const PUSH_LIMIT: usize = 256;
-/// Deliveries whose outcome one job reports. The lane sends all that are due.
+/// The maximum number of deliveries whose outcome one job reports. The lane sends all that are due.
 const REPORT_LIMIT: u64 = 32;
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -30,8 +30,8 @@ pub(crate) struct RetryDeliveries {
 
 impl Job for RetryDeliveries {
     const QUEUE: &'static str = "wake_delivery";
-    const POLL: Duration = Duration::from_secs(1);
-    const BATCH: usize = 64;
+    const POLL_INTERVAL: Duration = Duration::from_secs(1);
+    const BATCH_SIZE: usize = 64;
 
     fn subject(&self) -> String {
         self.endpoint.map(|id| id.to_string()).unwrap_or_default()
@@ -39,7 +39,7 @@ impl Job for RetryDeliveries {
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let Some(endpoint) = self.endpoint else {
-            context.poke_deliveries();
+            context.wake_deliveries();
             return Ok(());
         };
         let (app, reader) = (context.app(), context.app().store().reader());
@@ -50,7 +50,7 @@ impl Job for RetryDeliveries {
             REPORT_LIMIT,
         )
         .await?;
-        context.poke_deliveries();
+        context.wake_deliveries();
         let timeout = Duration::from_millis(app.settings().callbacks.timeout_ms.into());
         let until = Instant::now() + timeout + CHECK_INTERVAL;
         let (mut delivered, mut failed, mut waiting) = (0, 0, 0);
@@ -68,7 +68,8 @@ impl Job for RetryDeliveries {
     }
 }
 
-/// The state after the next attempt, if that ends in time.
+/// Waits for the delivery's next attempt and returns the resulting state, or `None` on timeout or
+/// shutdown.
 async fn outcome(
     context: &JobContext,
     before: &Delivery,
@@ -76,7 +77,7 @@ async fn outcome(
 ) -> Result<Option<DeliveryState>, StoreError> {
     loop {
         let found =
-            deliveries::get(context.app().store().reader(), &before.account, &before.caused.id)
+            deliveries::get(context.app().store().reader(), &before.account, &before.event.id)
                 .await?;
         let tried = found.filter(|(now, _)| now.tries != before.tries || now.state != before.state);
         if tried.is_some() || Instant::now() >= until || context.stopping.is_cancelled() {
@@ -86,16 +87,18 @@ async fn outcome(
     }
 }
 
-/// Pushes one job per endpoint and second for the retries that `far` announces.
+/// Enqueues one job per endpoint and second for the retries received on `stored_wakes`.
 pub(crate) async fn schedule(
     context: JobContext,
-    mut far: mpsc::Receiver<FarWake>,
+    mut stored_wakes: mpsc::Receiver<StoredWake>,
     stopping: CancellationToken,
 ) {
     let mut wakes = Vec::new();
-    while stopping.run_until_cancelled(far.recv_many(&mut wakes, PUSH_LIMIT)).await > Some(0) {
-        let distinct: BTreeSet<FarWake> = wakes.drain(..).collect();
-        let jobs = distinct.into_iter().map(|FarWake { endpoint, second }| Keyed {
+    while stopping.run_until_cancelled(stored_wakes.recv_many(&mut wakes, PUSH_LIMIT)).await
+        > Some(0)
+    {
+        let distinct: BTreeSet<StoredWake> = wakes.drain(..).collect();
+        let jobs = distinct.into_iter().map(|StoredWake { endpoint, second }| KeyedJob {
             job: RetryDeliveries { endpoint: Some(endpoint) },
             key: format!("{second}-{endpoint}"),
             run_at_s: u64::try_from(second).ok(),

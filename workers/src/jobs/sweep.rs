@@ -1,6 +1,5 @@
-//! Finds deliveries that are due without a wake-up (another process wrote them, a claim ran out, a
-//! wake-up was lost), and shows how late the latest is. Takes note of what processes that died have
-//! left.
+//! Finds due deliveries that had no wake-up (another process wrote them, a claim expired or a
+//! wake-up was lost) and reports how overdue the oldest is. Also cleans up after dead processes.
 
 use std::time::Duration;
 
@@ -12,14 +11,13 @@ use yunling_store::deliveries::platform_side::next_due_at;
 use super::context::JobContext;
 use super::worker::Job;
 
-/// Carries nothing.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Sweep {}
 
 impl Job for Sweep {
     const QUEUE: &'static str = "sweep";
-    const EVERY_S: Option<u32> = Some(10);
-    const POLL: Duration = Duration::from_secs(1);
+    const INTERVAL_S: Option<u32> = Some(10);
+    const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let now = context.app().clock().now();
@@ -27,10 +25,10 @@ impl Job for Sweep {
         let late_ms = next.map_or(0, |at| now.ms_since(at).max(0));
         metrics::gauge!("yunling_delivery_oldest_due_seconds").set(late_ms as f64 / 1_000.0);
         if next.is_some_and(|at| at <= now) {
-            context.poke_deliveries();
+            context.wake_deliveries();
         }
-        jobs::settle_lost(context.app()).await?;
-        batches::submit::discard_lost(context.app()).await?;
+        jobs::recover_lost_runs(context.app()).await?;
+        batches::submit::discard_orphaned(context.app()).await?;
         campaigns::reset_lost_lists(context.app()).await?;
         Ok(())
     }

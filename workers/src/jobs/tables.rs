@@ -1,17 +1,17 @@
-//! The job library's own tables, beside ours.
+//! Migration of the apalis tables, which share our database.
 
 use yunling_store::{JobPool, Store, StoreError, Unavailability, prerequisites};
 
-use super::{on_postgres, on_sqlite};
+use super::{postgres, sqlite};
 
-/// Brings them up to date, under the library's own lock.
+/// Applies pending migrations under apalis's own lock.
 ///
 /// # Errors
-/// [`StoreError::Schema`] where they cannot be made.
+/// [`StoreError::Schema`] if a migration fails.
 pub async fn migrate(store: &Store) -> Result<(), StoreError> {
     let migrated = match store.job_pool() {
-        JobPool::Sqlite(pool) => on_sqlite::migrate(pool).await,
-        JobPool::Postgres(pool) => on_postgres::migrate(pool).await,
+        JobPool::Sqlite(pool) => sqlite::migrate(pool).await,
+        JobPool::Postgres(pool) => postgres::migrate(pool).await,
     };
     let Err(error) = migrated else { return Ok(()) };
     let advice = prerequisites::advice(store.reader()).await;
@@ -19,20 +19,19 @@ pub async fn migrate(store: &Store) -> Result<(), StoreError> {
     Err(StoreError::Schema(format!("job tables: {error}{advice}")))
 }
 
-/// How many changes of them are still to be applied.
+/// Returns the number of pending migrations.
 ///
 /// # Errors
 /// [`StoreError::Unavailable`].
 pub async fn pending(store: &Store) -> Result<usize, StoreError> {
     let pending = match store.job_pool() {
-        JobPool::Sqlite(pool) => on_sqlite::pending(pool).await,
-        JobPool::Postgres(pool) => on_postgres::pending(pool).await,
+        JobPool::Sqlite(pool) => sqlite::pending(pool).await,
+        JobPool::Postgres(pool) => postgres::pending(pool).await,
     };
-    pending.map_err(unreadable)
+    pending.map_err(to_store_error)
 }
 
-/// As an error of ours.
-pub(super) fn unreadable(error: sqlx::Error) -> StoreError {
+pub(super) fn to_store_error(error: sqlx::Error) -> StoreError {
     StoreError::Unavailable {
         reason: Unavailability::NoConnection,
         detail: format!("job tables: {error}"),

@@ -1,4 +1,4 @@
-//! One worker a kind of job: started again whenever it ends, whatever the reason.
+//! One worker per job type, restarted whenever it stops.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,50 +7,50 @@ use apalis::prelude::{BackendExt, BoxDynError, Data, WorkerBuilder, WorkerError}
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio_util::sync::CancellationToken;
-use yunling_app::jobs::{self, Unfinished};
-use yunling_store::jobs::Work;
+use yunling_app::jobs::{self, AttemptError};
+use yunling_store::jobs::JobInfo;
 use yunling_store::{JobPool, StoreError};
 
-use super::context::{JobContext, Keyed};
+use super::context::{JobContext, KeyedJob};
 use super::poll_tick::PollTick;
-use super::{on_postgres, on_sqlite};
+use super::{postgres, sqlite};
 
-/// How long running jobs may go on at the stop.
-pub(crate) const FINISH: Duration = Duration::from_secs(5);
-/// A worker ends at any failure of the database. It is started again after this time, and not at
-/// once as the library's monitor would: that spins while the disk is full.
-const START_AGAIN: Duration = Duration::from_secs(1);
+/// How long running jobs may continue at shutdown.
+pub(crate) const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+/// A worker stops on any database error. apalis's monitor would restart it at once, which spins
+/// while the disk is full.
+const RESTART_DELAY: Duration = Duration::from_secs(1);
 
-/// After how long a job that failed is tried again, for each failure in a row.
-const AGAIN_S: [u32; 3] = [60, 300, 900];
+/// The retry delay after each consecutive failure of a job.
+const RETRY_DELAYS_S: [u32; 3] = [60, 300, 900];
 
-/// A kind of job.
+/// A background job type.
 pub(crate) trait Job:
     Clone + Default + Serialize + DeserializeOwned + Send + Sync + Unpin + 'static
 {
     /// The queue's name, as stored.
     const QUEUE: &'static str;
-    /// The length of a slot of its schedule, seconds; none: it comes when it is pushed.
-    const EVERY_S: Option<u32> = None;
-    /// How often its worker asks for jobs.
-    const POLL: Duration;
+    /// The schedule's interval. `None` if the job runs only when it is pushed.
+    const INTERVAL_S: Option<u32> = None;
+    /// How often the worker polls for jobs.
+    const POLL_INTERVAL: Duration;
     /// How many jobs a worker fetches at once.
-    const BATCH: usize = 1;
+    const BATCH_SIZE: usize = 1;
 
-    /// What the job works on. Failures are counted per subject.
+    /// Identifies the object that the job works on. Failures are counted per subject.
     fn subject(&self) -> String {
         String::new()
     }
 
-    /// Does it. It may be done twice.
+    /// Runs the job. Must be idempotent, because it may run twice.
     fn run(self, context: JobContext) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
-/// Works until `stopping`.
-pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToken) {
+/// Runs the queue's worker until `stopping` is cancelled.
+pub(crate) async fn run_worker<J: Job>(context: JobContext, stopping: CancellationToken) {
     while !stopping.is_cancelled() {
         let builder = WorkerBuilder::new(worker_name(&context, J::QUEUE));
-        let tick = PollTick::new(J::POLL, Arc::clone(&context.pushed));
+        let tick = PollTick::new(J::POLL_INTERVAL, Arc::clone(&context.pushed));
         let stop = stopping.clone();
         let stopped = async move {
             stop.cancelled().await;
@@ -58,13 +58,13 @@ pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToke
         };
         let ended = match context.pool() {
             JobPool::Sqlite(pool) => {
-                let storage = on_sqlite::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run::<J>);
+                let storage = sqlite::storage::<J>(pool).poll_with_strategy(tick);
+                let worker = builder.backend(storage).data(context.clone()).build(run_job::<J>);
                 worker.run_until(stopped).await
             }
             JobPool::Postgres(pool) => {
-                let storage = on_postgres::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(context.clone()).build(run::<J>);
+                let storage = postgres::storage::<J>(pool).poll_with_strategy(tick);
+                let worker = builder.backend(storage).data(context.clone()).build(run_job::<J>);
                 worker.run_until(stopped).await
             }
         };
@@ -73,44 +73,46 @@ pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToke
             metrics::counter!("yunling_job_workers_restarted_total", "queue" => J::QUEUE)
                 .increment(1);
         }
-        // Stopped meanwhile: no need to wait.
-        let _ = stopping.run_until_cancelled(tokio::time::sleep(START_AGAIN)).await;
+        // Shutdown cuts the delay short.
+        let _ = stopping.run_until_cancelled(tokio::time::sleep(RESTART_DELAY)).await;
     }
 }
 
-/// Under one name a second start would be taken for the first, and its jobs for orphans.
+/// Returns a unique name. With a reused name, apalis would mistake a restarted worker for the old
+/// one, and its jobs for orphans.
 fn worker_name(context: &JobContext, queue: &str) -> String {
     let mut bytes = [0; 8];
     context.app().random().fill(&mut bytes);
     format!("{queue}-{:016x}", u64::from_le_bytes(bytes))
 }
 
-/// A panic that reached the library would leave the job "Running" for ever.
-async fn run<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynError> {
+/// Runs a job and records the attempt. Catches panics, because one that reached apalis would leave
+/// the job "Running" for ever.
+async fn run_job<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynError> {
     let context = context.0.clone();
-    let work = Work {
+    let work = JobInfo {
         queue: J::QUEUE.to_owned(),
         subject: job.subject(),
         payload: serde_json::to_value(&job)?,
-        mark: String::new(),
+        checkpoint: String::new(),
     };
-    let (app, at_it) = (context.app().clone(), context.clone());
+    let (app, job_context) = (context.app().clone(), context.clone());
     let retry = job.clone();
-    let doing = async move { Ok(job.run(at_it).await?) };
-    let (told, unfinished) = match jobs::attempt(&app, work, doing).await {
+    let running = async move { Ok(job.run(job_context).await?) };
+    let (outcome, unfinished) = match jobs::attempt(&app, work, running).await {
         Ok(()) => ("done", None),
-        Err(unfinished @ Unfinished::Held) => ("held", Some(unfinished)),
-        Err(unfinished @ Unfinished::NotBegun(_)) => ("not_begun", Some(unfinished)),
-        Err(unfinished @ Unfinished::Failed { attempts, .. }) => {
-            again(&context, retry, attempts).await;
+        Err(unfinished @ AttemptError::Held) => ("held", Some(unfinished)),
+        Err(unfinished @ AttemptError::NotStarted(_)) => ("not_begun", Some(unfinished)),
+        Err(unfinished @ AttemptError::Failed { attempts, .. }) => {
+            schedule_retry(&context, retry, attempts).await;
             ("failed", Some(unfinished))
         }
-        Err(unfinished @ Unfinished::Panicked { attempts }) => {
-            again(&context, retry, attempts).await;
+        Err(unfinished @ AttemptError::Panicked { attempts }) => {
+            schedule_retry(&context, retry, attempts).await;
             ("panicked", Some(unfinished))
         }
     };
-    metrics::counter!("yunling_jobs_total", "queue" => J::QUEUE, "outcome" => told).increment(1);
+    metrics::counter!("yunling_jobs_total", "queue" => J::QUEUE, "outcome" => outcome).increment(1);
     match unfinished {
         None => Ok(()),
         Some(unfinished) => {
@@ -120,15 +122,17 @@ async fn run<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynErro
     }
 }
 
-/// A job whose next slot is far is tried again before that, a few times.
-async fn again<J: Job>(context: &JobContext, job: J, attempts: u32) {
-    let wait_s = attempts.checked_sub(1).and_then(|index| AGAIN_S.get(index as usize));
-    let Some(wait_s) = wait_s.filter(|wait_s| J::EVERY_S.is_none_or(|every_s| **wait_s < every_s))
+/// Schedules one of a few retries of a failed job, unless the schedule's interval is no longer than
+/// the delay.
+async fn schedule_retry<J: Job>(context: &JobContext, job: J, attempts: u32) {
+    let wait_s = attempts.checked_sub(1).and_then(|index| RETRY_DELAYS_S.get(index as usize));
+    let Some(wait_s) =
+        wait_s.filter(|wait_s| J::INTERVAL_S.is_none_or(|interval_s| **wait_s < interval_s))
     else {
         return;
     };
     let at_s = context.app().clock().now().second() + i64::from(*wait_s);
-    let job = Keyed {
+    let job = KeyedJob {
         key: format!("again-{at_s}-{}", job.subject()),
         job,
         run_at_s: u64::try_from(at_s).ok(),

@@ -4,30 +4,30 @@ use yunling_domain::AccountId;
 use yunling_store::BULK_ROWS;
 use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
 
-use crate::receiver::{Answer, OK, Receiver};
+use crate::receiver::{Behaviour, OK, Receiver};
 use crate::world::{ACCOUNT, Mailbox, World, until};
 
 #[tokio::test]
-async fn gone_disables_and_an_acknowledged_re_send_enables() {
+async fn a_410_disables_a_url_and_a_successful_resend_enables_it() {
     let (world, receiver) =
-        (World::open().await, Receiver::start(Answer::Status(410, "", "")).await);
+        (World::open().await, Receiver::start(Behaviour::Status(410, "", "")).await);
     let deliveries = world.start();
-    world.cause(vec![world.event("1", &receiver.url())]).await;
-    let (delivery, _) = world.attempts("1", 1).await;
+    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    let (delivery, _) = world.wait_for_attempts("1", 1).await;
     assert_eq!(delivery.state, DeliveryState::Disabled);
     let endpoint = world.endpoint(&receiver.url()).await;
     assert!(endpoint.disabled_at.is_some());
     assert!(endpoint.reason.unwrap_or_default().contains("410"));
 
-    // What comes now is held back, not lost.
-    world.cause(vec![world.event("2", &receiver.url())]).await;
+    // New events are held back, not lost.
+    world.enqueue(vec![world.event("2", &receiver.url())]).await;
     assert_eq!(world.delivery("2").await.0.state, DeliveryState::Disabled);
 
-    receiver.answer(OK);
-    let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
+    receiver.set_behaviour(OK);
+    let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
     callbacks::resend(&world.app, &caller, one, None).await.unwrap();
-    world.delivered(&["1".to_owned()]).await;
+    world.wait_delivered(&["1".to_owned()]).await;
     let endpoint = world.endpoint(&receiver.url()).await;
     assert_eq!(endpoint.disabled_at, None);
     assert_eq!(world.receiver(&receiver.url()).await.consecutive_failures, 0);
@@ -37,19 +37,19 @@ async fn gone_disables_and_an_acknowledged_re_send_enables() {
     let rest = Resend::Matching(DeliveryFilter::default());
     let resent = callbacks::resend(&world.app, &caller, rest, None).await.unwrap();
     assert_eq!(resent.outcome, 1);
-    world.delivered(&["2".to_owned()]).await;
+    world.wait_delivered(&["2".to_owned()]).await;
     assert_eq!(receiver.count(), 3);
     deliveries.stop().await;
 }
 
 #[tokio::test]
-async fn a_backlog_is_held_back_in_turns_and_re_sent_in_turns() {
+async fn a_backlog_is_held_back_and_resent_in_batches() {
     const BACKLOG: usize = 2 * BULK_ROWS + 200;
     let (world, receiver) =
-        (World::open().await, Receiver::start(Answer::Status(410, "", "")).await);
+        (World::open().await, Receiver::start(Behaviour::Status(410, "", "")).await);
     let ids: Vec<String> = (0..BACKLOG).map(|n| n.to_string()).collect();
-    for some in ids.chunks(300) {
-        world.cause(some.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    for chunk in ids.chunks(300) {
+        world.enqueue(chunk.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
     }
     let deliveries = world.start();
     let in_state =
@@ -58,8 +58,8 @@ async fn a_backlog_is_held_back_in_turns_and_re_sent_in_turns() {
     assert!(receiver.count() < BACKLOG / 2, "{} were sent", receiver.count());
     assert_eq!(world.audit().await.len(), 1, "it was disabled once");
 
-    receiver.answer(OK);
-    let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
+    receiver.set_behaviour(OK);
+    let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let all = Resend::Matching(DeliveryFilter::default());
     let resent = callbacks::resend(&world.app, &caller, all, None).await.unwrap();
     assert_eq!(resent.outcome, BACKLOG as u64);
@@ -71,17 +71,17 @@ async fn a_backlog_is_held_back_in_turns_and_re_sent_in_turns() {
 #[tokio::test]
 async fn administrators_get_one_mail_when_a_receivers_urls_are_disabled() {
     let (world, receiver) =
-        (World::open().await, Receiver::start(Answer::Status(410, "", "")).await);
-    let mailbox = Mailbox::of(&world);
+        (World::open().await, Receiver::start(Behaviour::Status(410, "", "")).await);
+    let mailbox = Mailbox::install(&world);
     let deliveries = world.start();
     for id in ["1", "2", "3"] {
-        world.cause(vec![world.event(id, &format!("{}&order={id}", receiver.url()))]).await;
-        world.attempts(id, 1).await;
+        world.enqueue(vec![world.event(id, &format!("{}&order={id}", receiver.url()))]).await;
+        world.wait_for_attempts(id, 1).await;
     }
-    let letters = mailbox.letters().await;
-    let recipients: Vec<&str> = letters.iter().map(|letter| letter.to.as_str()).collect();
+    let emails = mailbox.emails().await;
+    let recipients: Vec<&str> = emails.iter().map(|email| email.to.as_str()).collect();
     assert_eq!(recipients, ["admin@example.com"]);
-    let text = letters[0].text.expose();
+    let text = emails[0].text.expose();
     assert!(
         text.contains(&receiver.address.to_string()) && text.contains("returned 410"),
         "{text}"

@@ -4,25 +4,25 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::CdrFilter;
 use yunling_store::deliveries::DeliveryState;
 use yunling_store::exports::{self, ExportFormat, NewExport};
-use yunling_store::idempotency::{self, IdempotencyKey, Known};
+use yunling_store::idempotency::{self, IdempotencyKey, KeyState};
 use yunling_store::{JobPool, Lane};
 use yunling_workers::Workers;
 
-use crate::receiver::{Answer, BROKEN, OK, Receiver};
+use crate::receiver::{Behaviour, OK, Receiver, SERVER_ERROR};
 use crate::world::{ACCOUNT, World, until};
 
-/// Long ago, so that stored wake-ups are due at once by the job library's own clock.
+/// Far in the past, so that stored wake-ups are due at once by apalis's real clock.
 const LONG_AGO: Micros = Micros(1_000_000_000_000_000);
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 
-async fn done(world: &World, queue: &str) -> i64 {
+async fn count_done(world: &World, queue: &str) -> i64 {
     let condition = format!("job_type = '{queue}' AND status = 'Done'");
     world.count(world.jobs_table(), &condition).await
 }
 
 #[tokio::test]
-async fn the_whole_role_delivers_and_its_jobs_run() {
-    let receiver = Receiver::start(Answer::Status(503, "retry-after: 600\r\n", "")).await;
+async fn workers_deliver_callbacks_and_run_jobs() {
+    let receiver = Receiver::start(Behaviour::Status(503, "retry-after: 600\r\n", "")).await;
     let world = World::open().await;
     world.clock.set(LONG_AGO);
     let key = IdempotencyKey {
@@ -33,43 +33,44 @@ async fn the_whole_role_delivers_and_its_jobs_run() {
     let reserved = key.clone();
     let writer = world.app.store().writer();
     let old = LONG_AGO.plus_ms(-DAY_MS - 1);
-    let take = writer.write(Lane::Live, move |tx| {
+    let reserving = writer.write(Lane::Live, move |tx| {
         Box::pin(async move { idempotency::reserve(tx, &reserved, "sha", old).await })
     });
-    assert_eq!(take.await.unwrap(), Known::New);
+    assert_eq!(reserving.await.unwrap(), KeyState::New);
 
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    world.cause(vec![world.event("1", &receiver.url())]).await;
-    world.attempts("1", 1).await;
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.wait_for_attempts("1", 1).await;
     for queue in ["wake_delivery", "sweep", "retention", "dead_endpoints"] {
-        until(&format!("a job of {queue} is done"), async || done(&world, queue).await > 0).await;
+        until(&format!("a job of {queue} is done"), async || count_done(&world, queue).await > 0)
+            .await;
     }
     let payloads = match world.app.store().job_pool() {
         JobPool::Sqlite(_) => "SELECT CAST(job AS TEXT) FROM Jobs",
         JobPool::Postgres(_) => "SELECT convert_from(job, 'UTF8') FROM apalis.jobs",
     };
     let endpoint = world.delivery("1").await.0.endpoint_id;
-    assert!(world.texts(payloads).await.contains(&format!(r#"{{"endpoint":{endpoint}}}"#)));
+    assert!(world.query_strings(payloads).await.contains(&format!(r#"{{"endpoint":{endpoint}}}"#)));
     let known = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
-    assert_eq!(known, Known::New, "kept for 24 h and no longer");
+    assert_eq!(known, KeyState::New, "kept for 24 h and no longer");
 
-    receiver.answer(OK);
+    receiver.set_behaviour(OK);
     world.clock.set(world.delivery("1").await.0.next_at);
-    world.delivered(&["1".to_owned()]).await;
+    world.wait_delivered(&["1".to_owned()]).await;
     workers.stop().await;
 
     // A second start on the same database.
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    world.cause(vec![world.event("2", &receiver.url())]).await;
-    world.delivered(&["2".to_owned()]).await;
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    world.enqueue(vec![world.event("2", &receiver.url())]).await;
+    world.wait_delivered(&["2".to_owned()]).await;
     workers.stop().await;
 }
 
 #[tokio::test]
-async fn what_ended_a_week_ago_and_idle_endpoints_are_removed() {
+async fn week_old_attempts_and_idle_endpoints_are_deleted() {
     let (world, receiver) = (World::open().await, Receiver::start(OK).await);
     world.clock.set(LONG_AGO);
-    world.cause(vec![world.event("kept", &receiver.url())]).await;
+    world.enqueue(vec![world.event("kept", &receiver.url())]).await;
     let (old, young) = (LONG_AGO.0, LONG_AGO.plus_ms(DAY_MS).0);
     for (id, at) in [("old", old), ("young", young)] {
         for sql in [
@@ -93,37 +94,37 @@ async fn what_ended_a_week_ago_and_idle_endpoints_are_removed() {
         }
     }
     world.clock.set(LONG_AGO.plus_ms(7 * DAY_MS + 1));
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    until("retention is done", async || done(&world, "retention").await > 0).await;
-    assert_eq!(world.texts("SELECT call_id FROM attempt").await, ["young"]);
-    let endpoints = world.texts("SELECT url FROM endpoint ORDER BY id").await;
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    until("retention is done", async || count_done(&world, "retention").await > 0).await;
+    assert_eq!(world.query_strings("SELECT call_id FROM attempt").await, ["young"]);
+    let endpoints = world.query_strings("SELECT url FROM endpoint ORDER BY id").await;
     assert_eq!(endpoints, [format!("http://{}", receiver.address), "young".to_owned()]);
     workers.stop().await;
 }
 
 #[tokio::test]
-async fn the_database_keeps_syncing_beside_the_job_library() {
+async fn apalis_leaves_database_syncing_on() {
     let world = World::open().await;
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
     let (setting, full) = match world.app.store().job_pool() {
         JobPool::Sqlite(_) => ("SELECT CAST(synchronous AS TEXT) FROM pragma_synchronous", "2"),
         JobPool::Postgres(_) => ("SHOW synchronous_commit", "on"),
     };
-    assert_eq!(world.texts(setting).await, [full]);
+    assert_eq!(world.query_strings(setting).await, [full]);
     workers.stop().await;
 }
 
 #[tokio::test]
 async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
-    let receiver = Receiver::start(BROKEN).await;
+    let receiver = Receiver::start(SERVER_ERROR).await;
     let world = World::open().await;
     world.clock.set(LONG_AGO);
     let deliveries = world.start();
     for (id, later_ms) in [("old", 0), ("new", 6 * DAY_MS)] {
         world.clock.set(LONG_AGO.plus_ms(later_ms));
-        world.cause(vec![world.event(id, &receiver.url())]).await;
+        world.enqueue(vec![world.event(id, &receiver.url())]).await;
         for count in 1..=10 {
-            let (delivery, _) = world.attempts(id, count).await;
+            let (delivery, _) = world.wait_for_attempts(id, count).await;
             if delivery.state == DeliveryState::Pending {
                 world.clock.set(delivery.next_at);
             }
@@ -132,7 +133,7 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
     }
     deliveries.stop().await;
 
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
     until("it is disabled", async || world.receiver(&receiver.url()).await.disabled_at.is_some())
         .await;
     let audit = world.audit().await;
@@ -141,16 +142,16 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
     workers.stop().await;
 }
 
-/// Two nodes keep one schedule, and both store wake-ups: of two with one key the first is kept, and
-/// the others of its batch are not lost with it.
+/// Two nodes share one schedule and both store wake-ups. Only the first job with a key is stored,
+/// and a duplicate does not discard the rest of its batch.
 #[tokio::test]
-async fn of_two_jobs_with_one_key_one_is_kept() {
+async fn jobs_with_the_same_key_are_deduplicated() {
     let world = World::open().await;
     world.clock.set(LONG_AGO);
-    let one = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    let another = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    until("retention is done", async || done(&world, "retention").await > 0).await;
-    until("a sweep is done", async || done(&world, "sweep").await > 0).await;
+    let one = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    let another = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    until("retention is done", async || count_done(&world, "retention").await > 0).await;
+    until("a sweep is done", async || count_done(&world, "sweep").await > 0).await;
     for queue in ["retention", "sweep", "dead_endpoints"] {
         let jobs = world.count(world.jobs_table(), &format!("job_type = '{queue}'")).await;
         assert_eq!(jobs, 1, "{queue}: one for a slot of the standing clock");
@@ -159,27 +160,27 @@ async fn of_two_jobs_with_one_key_one_is_kept() {
     another.stop().await;
 }
 
-/// Of two nodes one gets each job, and it may always be the same.
+/// Each job runs on one of the two nodes, which may always be the same one.
 #[tokio::test]
 async fn a_node_deletes_its_exports_though_another_one_gets_the_jobs() {
     let world = World::open().await;
     world.clock.set(LONG_AGO);
-    let another = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
-    until("it has had the job", async || done(&world, "call_records").await > 0).await;
+    let another = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
+    until("it has had the job", async || count_done(&world, "call_records").await > 0).await;
     let export = NewExport {
         id: "EX1".to_owned(),
         account: AccountId::new(ACCOUNT),
-        who: "test".to_owned(),
+        actor: "test".to_owned(),
         format: ExportFormat::Csv,
         filter: CdrFilter::default(),
         sees_numbers: true,
         sees_recordings: true,
         schedule: None,
-        tells: None,
+        notify_application: None,
         created_at: LONG_AGO,
         due_at: LONG_AGO,
     };
-    // Nobody wants it any more: its time is over.
+    // Cancel the export so that it expires.
     let writer = world.app.store().writer();
     let cancelled = writer.write(Lane::Live, move |tx| {
         Box::pin(async move {
@@ -189,7 +190,7 @@ async fn a_node_deletes_its_exports_though_another_one_gets_the_jobs() {
     });
     assert!(cancelled.await.unwrap());
     assert_eq!(world.execute("UPDATE cdr_export SET node = '10000'").await, 1);
-    let workers = Workers::start(world.app.clone(), Arc::clone(&world.poked)).await.unwrap();
+    let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
     until("it is deleted", async || world.count("cdr_export", "expires_at IS NULL").await == 1)
         .await;
     workers.stop().await;

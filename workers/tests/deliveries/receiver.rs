@@ -1,4 +1,4 @@
-//! A customer's callback receiver whose answers can be changed in mid-test.
+//! A customer's callback receiver whose behaviour can be changed during a test.
 
 use std::collections::HashMap;
 use std::io;
@@ -9,36 +9,34 @@ use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-/// What the receiver does with a request.
+/// The receiver's reaction to a request.
 #[derive(Debug, Clone)]
-pub(crate) enum Answer {
-    /// This status, further header lines and body.
+pub(crate) enum Behaviour {
+    /// Responds with this status, extra header lines and body.
     Status(u16, &'static str, &'static str),
-    /// Reads and never answers.
+    /// Reads the request and never responds.
     Hang,
-    /// Closes the connection without an answer.
+    /// Closes the connection without a response.
     Reset,
-    /// 200, then a byte of body now and then, without end.
+    /// Responds with 200, then sends the body a byte at a time, without end.
     SlowDrip,
-    /// 200 and 8 MiB of body.
+    /// Responds with 200 and an 8 MiB body.
     Huge,
-    /// Redirects there.
     RedirectTo(String),
 }
 
-pub(crate) const OK: Answer = Answer::Status(200, "", "thanks");
-pub(crate) const BROKEN: Answer = Answer::Status(500, "", "we are broken");
+pub(crate) const OK: Behaviour = Behaviour::Status(200, "", "thanks");
+pub(crate) const SERVER_ERROR: Behaviour = Behaviour::Status(500, "", "we are broken");
 
-/// What came in.
 #[derive(Debug, Clone)]
-pub(crate) struct Received {
+pub(crate) struct ReceivedRequest {
     pub(crate) path: String,
-    /// Names in lower case.
+    /// Names are in lower case.
     pub(crate) headers: HashMap<String, String>,
     pub(crate) body: Vec<u8>,
 }
 
-impl Received {
+impl ReceivedRequest {
     pub(crate) fn id(&self) -> &str {
         &self.headers["webhook-id"]
     }
@@ -47,41 +45,41 @@ impl Received {
 /// Listens until it is dropped.
 pub(crate) struct Receiver {
     pub(crate) address: SocketAddr,
-    answer: Arc<Mutex<Answer>>,
-    received: Arc<Mutex<Vec<Received>>>,
+    behaviour: Arc<Mutex<Behaviour>>,
+    received: Arc<Mutex<Vec<ReceivedRequest>>>,
     task: tokio::task::JoinHandle<()>,
 }
 
 impl Receiver {
-    pub(crate) async fn start(answer: Answer) -> Self {
+    pub(crate) async fn start(behaviour: Behaviour) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let answer = Arc::new(Mutex::new(answer));
+        let behaviour = Arc::new(Mutex::new(behaviour));
         let received = Arc::new(Mutex::new(Vec::new()));
-        let (its_answer, its_received) = (Arc::clone(&answer), Arc::clone(&received));
+        let (task_behaviour, task_received) = (Arc::clone(&behaviour), Arc::clone(&received));
         let task = tokio::spawn(async move {
             loop {
                 let (stream, _) = listener.accept().await.unwrap();
-                let (answer, received) = (Arc::clone(&its_answer), Arc::clone(&its_received));
+                let (behaviour, received) =
+                    (Arc::clone(&task_behaviour), Arc::clone(&task_received));
                 tokio::spawn(async move {
-                    // A client that has gone away ends the conversation, not the receiver.
-                    let _ = serve(stream, &answer, &received).await;
+                    // A client that disconnects ends only its own connection.
+                    let _ = serve(stream, &behaviour, &received).await;
                 });
             }
         });
-        Self { address, answer, received, task }
+        Self { address, behaviour, received, task }
     }
 
     pub(crate) fn url(&self) -> String {
         format!("http://{}/cdr?key=1", self.address)
     }
 
-    /// Answers so from now on.
-    pub(crate) fn answer(&self, answer: Answer) {
-        *self.answer.lock().unwrap() = answer;
+    pub(crate) fn set_behaviour(&self, behaviour: Behaviour) {
+        *self.behaviour.lock().unwrap() = behaviour;
     }
 
-    pub(crate) fn received(&self) -> Vec<Received> {
+    pub(crate) fn received(&self) -> Vec<ReceivedRequest> {
         self.received.lock().unwrap().clone()
     }
 
@@ -98,36 +96,36 @@ impl Drop for Receiver {
 
 async fn serve(
     mut stream: TcpStream,
-    answer: &Mutex<Answer>,
-    received: &Mutex<Vec<Received>>,
+    behaviour: &Mutex<Behaviour>,
+    received: &Mutex<Vec<ReceivedRequest>>,
 ) -> io::Result<()> {
     let request = read_request(&mut stream).await?;
     received.lock().unwrap().push(request);
-    let answer = answer.lock().unwrap().clone();
-    match answer {
-        Answer::Status(code, headers, body) => {
+    let behaviour = behaviour.lock().unwrap().clone();
+    match behaviour {
+        Behaviour::Status(code, headers, body) => {
             let head = format!(
                 "HTTP/1.1 {code} X\r\nconnection: close\r\n{headers}content-length: {}\r\n\r\n{body}",
                 body.len()
             );
             stream.write_all(head.as_bytes()).await?;
         }
-        Answer::RedirectTo(location) => {
+        Behaviour::RedirectTo(location) => {
             let head = format!(
                 "HTTP/1.1 302 X\r\nconnection: close\r\nlocation: {location}\r\ncontent-length: 0\r\n\r\n"
             );
             stream.write_all(head.as_bytes()).await?;
         }
-        Answer::Hang => std::future::pending::<()>().await,
-        Answer::Reset => stream.set_zero_linger()?,
-        Answer::SlowDrip => {
+        Behaviour::Hang => std::future::pending::<()>().await,
+        Behaviour::Reset => stream.set_zero_linger()?,
+        Behaviour::SlowDrip => {
             stream.write_all(b"HTTP/1.1 200 X\r\ncontent-length: 100000\r\n\r\n").await?;
             loop {
                 stream.write_all(b".").await?;
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         }
-        Answer::Huge => {
+        Behaviour::Huge => {
             let head = "HTTP/1.1 200 X\r\ncontent-length: 8388608\r\n\r\n";
             stream.write_all(head.as_bytes()).await?;
             for _ in 0..8_192 {
@@ -138,7 +136,7 @@ async fn serve(
     Ok(())
 }
 
-async fn read_request(stream: &mut TcpStream) -> io::Result<Received> {
+async fn read_request(stream: &mut TcpStream) -> io::Result<ReceivedRequest> {
     let mut bytes = Vec::new();
     let head_end = loop {
         if let Some(at) = bytes.windows(4).position(|window| window == b"\r\n\r\n") {
@@ -161,5 +159,5 @@ async fn read_request(stream: &mut TcpStream) -> io::Result<Received> {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
     }
-    Ok(Received { path, headers, body: bytes[head_end..].to_vec() })
+    Ok(ReceivedRequest { path, headers, body: bytes[head_end..].to_vec() })
 }

@@ -2,27 +2,28 @@ use std::collections::HashSet;
 
 use yunling_store::deliveries::DeliveryState;
 
-use crate::receiver::{Answer, OK, Receiver};
+use crate::receiver::{Behaviour, OK, Receiver};
 use crate::world::{World, until};
 
 #[tokio::test]
-async fn what_was_in_flight_at_a_crash_is_sent_again() {
-    let (world, receiver) = (World::open().await, Receiver::start(Answer::Hang).await);
+async fn a_delivery_in_flight_at_a_crash_is_sent_again() {
+    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::Hang).await);
     let mut settings = World::settings();
     settings.callbacks.timeout_ms = 60_000;
     let deliveries = world.start_with(&settings);
-    world.cause(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.url())]).await;
     until("it is in flight", async || receiver.count() == 1).await;
-    // Dropped at once, as `finish_ms` is 0: the row is left claimed, as after a kill.
+    // `stop_timeout_ms` is 0, so the attempt is dropped at once and the row stays claimed, as after
+    // a kill.
     deliveries.stop().await;
-    let (left, attempts) = world.delivery("1").await;
-    assert_eq!((left.state, attempts.len()), (DeliveryState::Pending, 0));
-    assert!(left.next_at > world.app.clock().now(), "claimed");
+    let (delivery, attempts) = world.delivery("1").await;
+    assert_eq!((delivery.state, attempts.len()), (DeliveryState::Pending, 0));
+    assert!(delivery.next_at > world.app.clock().now(), "claimed");
 
-    receiver.answer(OK);
+    receiver.set_behaviour(OK);
     let deliveries = world.start();
-    world.clock.set(left.next_at);
-    world.delivered(&["1".to_owned()]).await;
+    world.clock.set(delivery.next_at);
+    world.wait_delivered(&["1".to_owned()]).await;
     let received = receiver.received();
     assert_eq!(received.len(), 2);
     assert_eq!(received[0].id(), received[1].id());
@@ -31,12 +32,12 @@ async fn what_was_in_flight_at_a_crash_is_sent_again() {
 }
 
 #[tokio::test]
-async fn what_came_while_nobody_delivered_is_found_at_the_start() {
+async fn events_queued_before_start_are_delivered() {
     let (world, receiver) = (World::open().await, Receiver::start(OK).await);
     let ids: Vec<String> = (0..5).map(|n| n.to_string()).collect();
-    world.cause(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
     let deliveries = world.start();
-    world.delivered(&ids).await;
+    world.wait_delivered(&ids).await;
     assert_eq!(receiver.count(), 5);
     deliveries.stop().await;
 }
@@ -46,10 +47,10 @@ async fn two_deliverers_never_send_the_same_twice() {
     let (world, receiver) = (World::open().await, Receiver::start(OK).await);
     let (one, other) = (world.start(), world.start());
     let ids: Vec<String> = (0..120).map(|n| n.to_string()).collect();
-    for some in ids.chunks(10) {
-        world.cause(some.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    for chunk in ids.chunks(10) {
+        world.enqueue(chunk.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
     }
-    world.delivered(&ids).await;
+    world.wait_delivered(&ids).await;
     let received = receiver.received();
     let distinct: HashSet<&str> = received.iter().map(|post| post.id()).collect();
     assert_eq!((received.len(), distinct.len()), (120, 120));
@@ -58,11 +59,12 @@ async fn two_deliverers_never_send_the_same_twice() {
 }
 
 #[tokio::test]
-async fn attempts_in_flight_may_end_at_the_stop() {
-    let (world, receiver) = (World::open().await, Receiver::start(Answer::SlowDrip).await);
-    let settings = yunling_workers::DeliverySettings { finish_ms: 30_000, ..World::settings() };
+async fn attempts_in_flight_may_finish_at_shutdown() {
+    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::SlowDrip).await);
+    let settings =
+        yunling_workers::DeliverySettings { stop_timeout_ms: 30_000, ..World::settings() };
     let deliveries = world.start_with(&settings);
-    world.cause(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.url())]).await;
     until("it is in flight", async || receiver.count() == 1).await;
     deliveries.stop().await;
     assert_eq!(world.delivery("1").await.0.state, DeliveryState::Delivered);

@@ -1,5 +1,4 @@
-//! An application over a real database, a clock that stands until it is moved, and the delivery of
-//! callbacks.
+//! A test application with a real database, a fake clock and callback delivery.
 
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock, Mutex};
@@ -11,11 +10,11 @@ use tokio::sync::Notify;
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::config::settings::{Callbacks, Settings};
-use yunling_app::ports::{Clock, Events, Ids, Letter, Mailer, Poke, Random, Sending};
+use yunling_app::ports::{Clock, Events, Ids, Mailer, OutgoingEmail, Random, SendMailFuture, Wake};
 use yunling_app::provisioning::apply;
-use yunling_app::provisioning::apply::Options;
+use yunling_app::provisioning::apply::PlanOptions;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts};
+use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros};
@@ -43,30 +42,30 @@ accounts:
         webhook_secret: "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"
 "#;
 
-/// A clock that stands until it is moved.
-pub(crate) struct StandingClock(AtomicI64);
+/// A clock that moves only when it is set.
+pub(crate) struct FakeClock(AtomicI64);
 
-impl StandingClock {
+impl FakeClock {
     pub(crate) fn set(&self, now: Micros) {
         self.0.store(now.0, Ordering::Relaxed);
     }
 }
 
-impl Clock for StandingClock {
+impl Clock for FakeClock {
     fn now(&self) -> Micros {
         Micros(self.0.load(Ordering::Relaxed))
     }
 }
 
-/// Different bytes every time.
+/// Returns different bytes on every call.
 #[derive(Default)]
 struct CountingRandom(AtomicU32);
 
 impl Random for CountingRandom {
     fn fill(&self, bytes: &mut [u8]) {
         let count = self.0.fetch_add(1, Ordering::Relaxed).wrapping_mul(0x9E37_79B9).to_le_bytes();
-        for (byte, of_count) in bytes.iter_mut().zip(count.iter().cycle()) {
-            *byte = *of_count;
+        for (byte, count_byte) in bytes.iter_mut().zip(count.iter().cycle()) {
+            *byte = *count_byte;
         }
     }
 }
@@ -85,68 +84,68 @@ impl Events for NoEvents {
     fn publish(&self, _: &ConversationId, _: &ConversationEvent) {}
 }
 
-struct Pokes(Arc<Notify>);
+struct DeliveryWaker(Arc<Notify>);
 
-impl Poke for Pokes {
+impl Wake for DeliveryWaker {
     fn dispatcher(&self) {}
     fn deliveries(&self) {
         self.0.notify_one();
     }
 }
 
-/// A mail server that keeps what it is given.
+/// A fake mail server that stores the emails it receives.
 #[derive(Default)]
-pub(crate) struct Mailbox(Mutex<Vec<Letter>>);
+pub(crate) struct Mailbox(Mutex<Vec<OutgoingEmail>>);
 
 impl Mailbox {
     /// Configures mail for this world.
-    pub(crate) fn of(world: &World) -> Arc<Self> {
+    pub(crate) fn install(world: &World) -> Arc<Self> {
         let mailbox = Arc::new(Self::default());
-        world.app.send_mail_by(Arc::<Self>::clone(&mailbox));
-        tokio::spawn(yunling_app::mail::keep(world.app.clone()));
+        world.app.set_mailer(Arc::<Self>::clone(&mailbox));
+        tokio::spawn(yunling_app::mail::run_sender(world.app.clone()));
         mailbox
     }
 
     /// Waits for mail, and returns all of it.
-    pub(crate) async fn letters(&self) -> Vec<Letter> {
+    pub(crate) async fn emails(&self) -> Vec<OutgoingEmail> {
         until("a mail is sent", async || !self.0.lock().unwrap().is_empty()).await;
         self.0.lock().unwrap().clone()
     }
 }
 
 impl Mailer for Mailbox {
-    fn send<'a>(&'a self, letter: &'a Letter) -> Sending<'a> {
-        self.0.lock().unwrap().push(letter.clone());
+    fn send<'a>(&'a self, email: &'a OutgoingEmail) -> SendMailFuture<'a> {
+        self.0.lock().unwrap().push(email.clone());
         Box::pin(async { Ok(()) })
     }
 }
 
-/// The application and what a test needs of it.
+/// The application and its test doubles.
 pub(crate) struct World {
     pub(crate) app: App,
-    pub(crate) clock: Arc<StandingClock>,
-    pub(crate) poked: Arc<Notify>,
-    _folder: TempDir,
+    pub(crate) clock: Arc<FakeClock>,
+    pub(crate) wake: Arc<Notify>,
+    _dir: TempDir,
 }
 
 impl World {
     pub(crate) async fn open() -> Self {
         static PACKS: LazyLock<Packs> = LazyLock::new(|| Packs::load(None).unwrap());
-        let folder = tempfile::tempdir().unwrap();
-        let url = test_database::fresh(folder.path()).await;
+        let dir = tempfile::tempdir().unwrap();
+        let url = test_database::fresh(dir.path()).await;
         let settings = format!(
             "node: \"10000\"\ndata_dir: ./data\ndatabase: {{ url: \"{url}\" }}\n\
              http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
              rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n\
              callbacks: {{ allow: [\"127.0.0.0/8\"] }}\n"
         );
-        let settings = Settings::from_text("yunling.yaml", &settings, folder.path()).unwrap();
+        let settings = Settings::from_text("yunling.yaml", &settings, dir.path()).unwrap();
         let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
         let random = Arc::new(CountingRandom::default());
-        let keyring = Keyring::open(folder.path(), &*random).unwrap();
-        let clock = Arc::new(StandingClock(AtomicI64::new(1_795_500_000_000_000)));
-        let poked = Arc::new(Notify::new());
-        let parts = Parts {
+        let keyring = Keyring::open(dir.path(), &*random).unwrap();
+        let clock = Arc::new(FakeClock(AtomicI64::new(1_795_500_000_000_000)));
+        let wake = Arc::new(Notify::new());
+        let parts = AppParts {
             store,
             packs: PACKS.clone(),
             settings,
@@ -154,24 +153,24 @@ impl World {
             clock: Arc::clone(&clock) as _,
             ids: Arc::new(NoIds),
             random,
-            poke: Arc::new(Pokes(Arc::clone(&poked))),
+            wake: Arc::new(DeliveryWaker(Arc::clone(&wake))),
             events: Arc::new(NoEvents),
         };
         let app = App::assemble(parts).await.unwrap();
-        let document = documents::read("tenant.yaml", TENANT, folder.path(), &|_| None).unwrap();
-        let operator = Operator::proven("test");
-        apply::apply(&app, &operator, &[document], Options::default()).await.unwrap();
-        Self { app, clock, poked, _folder: folder }
+        let document = documents::read("tenant.yaml", TENANT, dir.path(), &|_| None).unwrap();
+        let operator = Operator::authenticated("test");
+        apply::apply(&app, &operator, &[document], PlanOptions::default()).await.unwrap();
+        Self { app, clock, wake, _dir: dir }
     }
 
-    /// Loopback is open, and the outbox is looked at all the time. The timeout stays long: it runs
-    /// in real time, and the standing clock would never bring the retry.
+    /// Allows loopback and polls the outbox constantly. The timeout stays long because it runs in
+    /// real time, and the fake clock would never reach the retry.
     pub(crate) fn settings() -> DeliverySettings {
         let callbacks = Callbacks {
             allow: vec![yunling_app::config::yaml::Parsed("127.0.0.0/8".parse().unwrap())],
             ..Callbacks::default()
         };
-        DeliverySettings { callbacks, sweep_ms: 20, finish_ms: 0 }
+        DeliverySettings { callbacks, sweep_ms: 20, stop_timeout_ms: 0 }
     }
 
     pub(crate) fn start(&self) -> Deliveries {
@@ -179,10 +178,10 @@ impl World {
     }
 
     pub(crate) fn start_with(&self, settings: &DeliverySettings) -> Deliveries {
-        Deliveries::start(self.app.clone(), Arc::clone(&self.poked), settings).unwrap()
+        Deliveries::start(self.app.clone(), Arc::clone(&self.wake), settings).unwrap()
     }
 
-    /// An event as the end of a call causes it.
+    /// Builds an event like the one sent at the end of a call.
     pub(crate) fn event(&self, id: &str, url: &str) -> NewDelivery {
         NewDelivery {
             id: format!("msg_{id}"),
@@ -197,7 +196,7 @@ impl World {
         }
     }
 
-    pub(crate) async fn cause(&self, events: Vec<NewDelivery>) {
+    pub(crate) async fn enqueue(&self, events: Vec<NewDelivery>) {
         self.app
             .store()
             .writer()
@@ -211,7 +210,7 @@ impl World {
             })
             .await
             .unwrap();
-        self.poked.notify_one();
+        self.wake.notify_one();
     }
 
     pub(crate) async fn delivery(&self, id: &str) -> (Delivery, Vec<DeliveryAttempt>) {
@@ -222,8 +221,8 @@ impl World {
             .expect("the delivery is there")
     }
 
-    /// Waits until so many attempts at it are on record.
-    pub(crate) async fn attempts(
+    /// Waits until `count` attempts of the delivery are stored.
+    pub(crate) async fn wait_for_attempts(
         &self,
         id: &str,
         count: usize,
@@ -232,13 +231,13 @@ impl World {
             self.delivery(id).await.1.len() >= count
         })
         .await;
-        // The row was read before its attempts: read both again, now that they are written.
+        // The row was read before its attempts, so read both again now that they are written.
         let found = self.delivery(id).await;
         assert_eq!(found.1.len(), count, "{found:?}");
         found
     }
 
-    pub(crate) async fn delivered(&self, ids: &[String]) {
+    pub(crate) async fn wait_delivered(&self, ids: &[String]) {
         for id in ids {
             until(&format!("{id} is delivered"), async || {
                 self.delivery(id).await.0.state == DeliveryState::Delivered
@@ -253,17 +252,18 @@ impl World {
         all.into_iter().find(|endpoint| endpoint.url == url).expect("the endpoint is there")
     }
 
-    /// Makes every application's secret unreadable, as under another key. Gives the documents as
-    /// they were.
+    /// Makes every application's secret unreadable, as if sealed with another key. Returns the
+    /// original documents.
     pub(crate) async fn damage_secrets(&self) -> Vec<(String, String)> {
-        let keys = self.texts("SELECT key FROM resource WHERE kind = 'application'").await;
+        let keys = self.query_strings("SELECT key FROM resource WHERE kind = 'application'").await;
         let mut docs = Vec::new();
         let mut damaged = Vec::new();
         for key in keys {
             let sql = format!(
                 "SELECT CAST(doc AS TEXT) FROM resource WHERE kind = 'application' AND key = '{key}'"
             );
-            let doc: serde_json::Value = serde_json::from_str(&self.texts(&sql).await[0]).unwrap();
+            let doc: serde_json::Value =
+                serde_json::from_str(&self.query_strings(&sql).await[0]).unwrap();
             let doc = doc.to_string();
             let (head, sealed) = doc.split_once("\"sealed\":\"").expect("it has a secret");
             let (sealed, tail) = sealed.split_once('"').expect("it ends");
@@ -286,7 +286,7 @@ impl World {
         self.app.reload().await.unwrap();
     }
 
-    /// Carries out a statement behind the product's back. Gives how many rows it changed.
+    /// Executes SQL directly and returns the number of rows changed.
     pub(crate) async fn execute(&self, sql: &str) -> u64 {
         let sql = AssertSqlSafe(sql.to_owned());
         match self.app.store().job_pool() {
@@ -297,8 +297,8 @@ impl World {
         }
     }
 
-    /// The texts in a query's only column.
-    pub(crate) async fn texts(&self, sql: &str) -> Vec<String> {
+    /// Runs a single-column query and returns its values.
+    pub(crate) async fn query_strings(&self, sql: &str) -> Vec<String> {
         let sql = AssertSqlSafe(sql.to_owned());
         match self.app.store().job_pool() {
             JobPool::Sqlite(pool) => sqlx::query_scalar(sql).fetch_all(pool).await.unwrap(),
@@ -306,13 +306,12 @@ impl World {
         }
     }
 
-    /// How many rows of a table there are with this condition.
+    /// Counts the rows of `table` that match `condition`.
     pub(crate) async fn count(&self, table: &str, condition: &str) -> i64 {
         let sql = format!("SELECT CAST(COUNT(*) AS TEXT) FROM {table} WHERE {condition}");
-        self.texts(&sql).await[0].parse().unwrap()
+        self.query_strings(&sql).await[0].parse().unwrap()
     }
 
-    /// The job library's table.
     pub(crate) fn jobs_table(&self) -> &'static str {
         match self.app.store().job_pool() {
             JobPool::Sqlite(_) => "Jobs",
@@ -320,31 +319,31 @@ impl World {
         }
     }
 
-    /// The row of an address's receiver.
+    /// Returns the endpoint row of a URL's origin.
     pub(crate) async fn receiver(&self, url: &str) -> Endpoint {
         let origin = url.split('/').take(3).collect::<Vec<_>>().join("/");
         self.endpoint(&origin).await
     }
 
-    /// The actions of the deliverer in the audit, newest first.
+    /// Returns the deliverer's audit entries, newest first.
     pub(crate) async fn audit(&self) -> Vec<AuditEntry> {
         let page = PageRequest { limit: 100, after: None };
         let account = AccountId::new(ACCOUNT);
         let page = audit::list(self.app.store().reader(), &account, TimeRange::default(), &page);
         let mut rows = page.await.unwrap().rows;
-        rows.retain(|row| row.who == "deliveries");
+        rows.retain(|row| row.actor == "deliveries");
         rows
     }
 }
 
-/// Waits on a state.
-pub(crate) async fn until(what: &str, mut reached: impl AsyncFnMut() -> bool) {
-    let watch = async {
-        while !reached().await {
+/// Polls until `condition` holds. Panics after 60 s.
+pub(crate) async fn until(description: &str, mut condition: impl AsyncFnMut() -> bool) {
+    let polling = async {
+        while !condition().await {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(60), watch)
+    tokio::time::timeout(Duration::from_secs(60), polling)
         .await
-        .unwrap_or_else(|_| panic!("waited in vain until {what}"));
+        .unwrap_or_else(|_| panic!("waited in vain until {description}"));
 }

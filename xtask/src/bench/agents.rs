@@ -6,10 +6,10 @@ use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
 use super::centre::{Centre, Options, TIMEOUT};
-use super::child::Program;
-use super::node::{APPID, CUSTOMER};
-use super::table::{Aim, Row};
-use super::{Tools, ask, say};
+use super::child::ChildProcess;
+use super::node::{APPID, CUSTOMER_IP};
+use super::table::{Row, Target};
+use super::{Tools, api_client, log_progress};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phone {
@@ -19,55 +19,65 @@ enum Phone {
 
 pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
     if options.has('a') {
-        let plain = legs(tools, options, Phone::Sip, rows)?;
-        let ratio = legs(tools, options, Phone::Web, rows)? / plain;
-        rows.push(Row::new('a', "WebRTC ÷ plain RTP", ratio, Value::Null).aim(Aim::AtMost(2.0)));
+        let plain = measure_legs(tools, options, Phone::Sip, rows)?;
+        let ratio = measure_legs(tools, options, Phone::Web, rows)? / plain;
+        rows.push(
+            Row::new('a', "WebRTC ÷ plain RTP", ratio, Value::Null).target(Target::AtMost(2.0)),
+        );
     }
     if options.has('b') || options.has('c') {
-        connected(tools, options, rows)?;
+        measure_connected(tools, options, rows)?;
     }
     Ok(())
 }
 
 /// Agents call each other, so that every leg on the node is of the same kind.
-fn legs(tools: &Tools, options: &Options, phone: Phone, rows: &mut Vec<Row>) -> Result<f64> {
-    let count = options.length().of(100, 20);
-    let what = format!("{count} {} legs", if phone == Phone::Web { "WebRTC" } else { "plain RTP" });
-    say(&what);
+fn measure_legs(
+    tools: &Tools,
+    options: &Options,
+    phone: Phone,
+    rows: &mut Vec<Row>,
+) -> Result<f64> {
+    let count = options.length().choose(100, 20);
+    let label =
+        format!("{count} {} legs", if phone == Phone::Web { "WebRTC" } else { "plain RTP" });
+    log_progress(&label);
     let centre = Centre::start(tools, count)?;
     let mut agents = Agents::start(tools, &centre, phone)?;
     agents.sign_in(count)?;
-    agents.program.tell("call")?;
+    agents.program.send_line("call")?;
     agents.program.wait_for("talking", TIMEOUT)?;
     // Keeps the writes of call setup out of the window.
     std::thread::sleep(Duration::from_secs(1));
     let (percent, detail) = centre.cpu_percent(&mut agents.program, options.window())?;
-    rows.push(Row::new('a', format!("{what}: % of a core"), percent, detail));
+    rows.push(Row::new('a', format!("{label}: % of a core"), percent, detail));
     Ok(percent)
 }
 
-fn connected(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
-    let count = options.length().of(1_000, 100);
-    say(&format!("{count} connected agents"));
+fn measure_connected(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
+    let count = options.length().choose(1_000, 100);
+    log_progress(&format!("{count} connected agents"));
     let centre = Centre::start(tools, count)?;
     let mut agents = Agents::start(tools, &centre, Phone::Web)?;
     let (kb, detail) = centre.marginal_kb(count, |count| agents.sign_in(count))?;
     if options.has('c') {
-        rows.push(Row::new('c', "memory per idle agent: KB", kb, detail).aim(Aim::AtMost(100.0)));
+        rows.push(
+            Row::new('c', "memory per idle agent: KB", kb, detail).target(Target::AtMost(100.0)),
+        );
     }
     if options.has('b') {
-        agents.program.tell(&format!("events {}", 2 * count))?;
+        agents.program.send_line(&format!("events {}", 2 * count))?;
         let latency = agents.program.wait_for("timed", TIMEOUT)?["latency"].take();
         let p99 = latency["p99_ms"].as_f64().context("p99_ms is missing")?;
-        let what = format!("request to event, {count} agents: p99 ms");
-        rows.push(Row::new('b', what, p99, latency).aim(Aim::AtMost(50.0)));
+        let label = format!("request to event, {count} agents: p99 ms");
+        rows.push(Row::new('b', label, p99, latency).target(Target::AtMost(50.0)));
     }
     Ok(())
 }
 
 /// The process that acts as the agents' pages and phones.
 struct Agents {
-    program: Program,
+    program: ChildProcess,
     logins: Vec<String>,
     signed_in: usize,
 }
@@ -78,23 +88,29 @@ impl Agents {
         let path = format!("/api/v1/applications/{APPID}/browser-tokens");
         let mut logins = Vec::new();
         for number in &centre.agents {
-            let minted = ask::post(http, &path, &json!({ "agentNo": number, "ttlS": 3_600 }))?;
-            let token = minted["token"].as_str().context("no token was minted")?;
+            let response =
+                api_client::post(http, &path, &json!({ "agentNo": number, "ttlS": 3_600 }))?;
+            let token = response["token"].as_str().context("no token was minted")?;
             logins.push(format!("login {number} {token}"));
         }
-        let mut command = format!("agents --api {http} --appid {APPID} --address {CUSTOMER}");
+        let mut command = format!("agents --api {http} --appid {APPID} --address {CUSTOMER_IP}");
         if phone == Phone::Sip {
             command += &format!(" --sip {}", centre.node.sip);
         }
-        let log = tools.out.join("agents.log");
-        let program = Program::ready("the agent client", &tools.bench, command.split(' '), &log)?;
+        let log = tools.out_dir.join("agents.log");
+        let program = ChildProcess::start_and_wait(
+            "the agent client",
+            &tools.bench,
+            command.split(' '),
+            &log,
+        )?;
         Ok(Self { program, logins, signed_in: 0 })
     }
 
     /// Signs in more agents, up to a total of `count`.
     fn sign_in(&mut self, count: usize) -> Result<()> {
         for login in &self.logins[self.signed_in..count] {
-            self.program.tell(login)?;
+            self.program.send_line(login)?;
             self.program.wait_for("signed_in", TIMEOUT)?;
         }
         self.signed_in = count;

@@ -1,5 +1,5 @@
-//! `bench bridge`: conversations of two and three parties, their cost, the way of a packet through
-//! the engine and back through it, and what gets lost.
+//! `bench bridge`: the CPU cost, round-trip latency and packet loss of two- and three-party
+//! conversations.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -8,23 +8,23 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 
-use super::callees::{Callees, Codec, Media, free_udp};
-use super::child::Program;
-use super::peer::{Bridged, Peer, Recorded};
-use super::table::{Aim, Row};
-use super::{Length, Tools, finish, say};
+use super::child::ChildProcess;
+use super::far_end::{Codec, FarEnd, MediaMode, free_udp};
+use super::peer::{Peer, PeerBridgeStats, Recorded};
+use super::table::{Row, Target};
+use super::{RunLength, Tools, finish, log_progress};
 use crate::provision;
 use crate::workspace::Workspace;
 
 /// The parts, in the order in which they run.
 const PARTS: &[char] = &['a', 'b', 'c', 'd', 'e', 'f'];
 
-/// How long what is steady is watched.
+/// How long a steady load is measured.
 const WINDOW: Duration = Duration::from_secs(8);
-/// How long the last packets may be on their way.
-const UNDER_WAY: Duration = Duration::from_millis(500);
-/// Conversations begun a second.
-const PER_S: f64 = 50.0;
+/// The time allowed for packets still in flight.
+const DRAIN_TIME: Duration = Duration::from_millis(500);
+/// The rate at which conversations are started.
+const CONVERSATIONS_PER_S: f64 = 50.0;
 
 /// Options of `bench bridge`.
 #[derive(clap::Args)]
@@ -32,34 +32,33 @@ pub(super) struct Bridges {
     /// A folder with another engine's scripts, measured in the same run
     #[arg(long, value_name = "DIR")]
     peer: Option<PathBuf>,
-    /// Without the peer's crowd of 300
+    /// Skip the peer's run with 300 conversations
     #[arg(long)]
     quick: bool,
     /// Only these parts: a, b, c, d, e, f
     #[arg(long, value_delimiter = ',', value_name = "PART,…")]
     only: Vec<char>,
-    /// Measure what was built before
+    /// Use the existing build
     #[arg(long)]
     no_build: bool,
 }
 
-/// Conversations to be measured.
+/// The conversations of one run.
 #[derive(Debug, Clone, Copy)]
 struct Load {
     conversations: u32,
     parties: u32,
     recorded: Recorded,
-    /// What the second and the third party speak.
+    /// The codec of the second and third parties.
     codec: Codec,
 }
 
-/// What was seen of them.
-struct Seen {
-    /// Share of a core for 100 conversations.
+struct Measurement {
+    /// Percent of a core per 100 conversations.
     percent_per_100: f64,
     round_trip_p50_ms: f64,
     round_trip_p99_ms: f64,
-    /// Said by the first parties, and not come back to them.
+    /// Packets that the first parties sent and did not get back.
     lost: f64,
     detail: Value,
 }
@@ -87,90 +86,98 @@ impl Bridges {
         outcome
     }
 
-    /// Rows that were measured before a part failed are kept.
+    /// Keeps the rows measured so far if a part fails.
     fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
-        let length = if self.quick { Length::Quick } else { Length::Full };
+        let length = if self.quick { RunLength::Quick } else { RunLength::Full };
         let has = |part: char| parts.contains(&part);
         let peer =
-            self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out)).transpose()?;
+            self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out_dir)).transpose()?;
         // Each of the peer's runs comes just before ours with the same load.
-        let on_peer =
-            |count, recorded| peer.as_ref().map(|peer| peer.bridged(count, recorded)).transpose();
+        let on_peer = |count, recorded| {
+            peer.as_ref().map(|peer| peer.measure_bridges(count, recorded)).transpose()
+        };
         let mut sides = Sides {
             tools,
-            callers: Callees::side(tools, "caller", Media::Talker)?,
-            callees: Callees::side(tools, "callee", Media::Echo)?,
+            callers: FarEnd::start_named(tools, "caller", MediaMode::Talker)?,
+            callees: FarEnd::start_named(tools, "callee", MediaMode::Echo)?,
         };
         if has('a') || has('e') {
-            say("(a) bridges");
+            log_progress("(a) bridges");
             let plain = on_peer(100, Recorded::No)?;
-            let seen = sides.run(Load::plain(100))?;
+            let measurement = sides.run(Load::plain(100))?;
             if has('a') {
-                let what = "100 conversations, undecoded: % of a core";
-                rows.push(seen.cost('a', what, plain));
-                rows.extend(seen.advantage('a', plain, 6.0));
+                let label = "100 conversations, undecoded: % of a core";
+                rows.push(measurement.cost('a', label, plain));
+                rows.extend(measurement.peer_ratio('a', plain, 6.0));
             }
             if has('e') {
-                rows.push(seen.round_trip(100, plain));
+                rows.push(measurement.round_trip(100, plain));
             }
         }
         if has('b') {
-            say("(b) recordings");
+            log_progress("(b) recordings");
             let recorded = on_peer(100, Recorded::Yes)?;
-            let seen = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
-            let what = "100 conversations, recorded: % of a core";
-            rows.push(seen.cost('b', what, recorded));
-            rows.extend(seen.advantage('b', recorded, 7.5));
+            let measurement = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
+            let label = "100 conversations, recorded: % of a core";
+            rows.push(measurement.cost('b', label, recorded));
+            rows.extend(measurement.peer_ratio('b', recorded, 7.5));
         }
         if has('c') {
-            say("(c) A-law and µ-law");
-            let seen = sides.run(Load { codec: Codec::Pcmu, ..Load::plain(100) })?;
-            let what = "100 conversations, one law into the other: % of a core";
-            rows.push(seen.cost('c', what, None));
+            log_progress("(c) A-law and µ-law");
+            let measurement = sides.run(Load { codec: Codec::Pcmu, ..Load::plain(100) })?;
+            let label = "100 conversations, one law into the other: % of a core";
+            rows.push(measurement.cost('c', label, None));
         }
         if has('d') {
-            say("(d) three parties");
-            let seen = sides.run(Load { parties: 3, ..Load::plain(100) })?;
-            let what = "100 conversations of three, mixed: % of a core";
-            rows.push(seen.cost('d', what, None));
+            log_progress("(d) three parties");
+            let measurement = sides.run(Load { parties: 3, ..Load::plain(100) })?;
+            let label = "100 conversations of three, mixed: % of a core";
+            rows.push(measurement.cost('d', label, None));
         }
         if has('e') {
-            say("(e) the way through");
-            let crowded = if length == Length::Full { on_peer(300, Recorded::No)? } else { None };
-            rows.push(sides.run(Load::plain(300))?.round_trip(300, crowded));
+            log_progress("(e) the way through");
+            let peer_at_300 =
+                if length == RunLength::Full { on_peer(300, Recorded::No)? } else { None };
+            rows.push(sides.run(Load::plain(300))?.round_trip(300, peer_at_300));
         }
         if has('f') {
-            say("(f) a thousand legs");
-            let seen = sides.run(Load::plain(500))?;
-            let what = format!(
+            log_progress("(f) a thousand legs");
+            let measurement = sides.run(Load::plain(500))?;
+            let label = format!(
                 "1,000 legs: packets lost ({:.0} % of a core per 100 conversations)",
-                seen.percent_per_100
+                measurement.percent_per_100
             );
-            // More come back than were said if some came twice.
-            rows.push(Row::new('f', what, seen.lost.abs(), seen.detail).aim(Aim::AtMost(0.0)));
+            // Duplicates can make the loss negative.
+            rows.push(
+                Row::new('f', label, measurement.lost.abs(), measurement.detail)
+                    .target(Target::AtMost(0.0)),
+            );
         }
         Ok(())
     }
 }
 
-impl Seen {
-    fn cost(&self, part: char, what: &str, peer: Option<Bridged>) -> Row {
-        Row::new(part, what, self.percent_per_100, self.detail.clone())
+impl Measurement {
+    fn cost(&self, part: char, label: &str, peer: Option<PeerBridgeStats>) -> Row {
+        Row::new(part, label, self.percent_per_100, self.detail.clone())
             .peer(peer.map(|peer| peer.percent_per_100))
     }
 
-    fn advantage(&self, part: char, peer: Option<Bridged>, least: f64) -> Option<Row> {
+    fn peer_ratio(&self, part: char, peer: Option<PeerBridgeStats>, min_ratio: f64) -> Option<Row> {
         let ratio = peer?.percent_per_100 / self.percent_per_100;
-        Some(Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null).aim(Aim::AtLeast(least)))
+        Some(
+            Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null)
+                .target(Target::AtLeast(min_ratio)),
+        )
     }
 
-    fn round_trip(&self, conversations: u32, peer: Option<Bridged>) -> Row {
-        let what = format!(
+    fn round_trip(&self, conversations: u32, peer: Option<PeerBridgeStats>) -> Row {
+        let label = format!(
             "{conversations} conversations: through the engine twice, ms, p99 (p50 {:.2})",
             self.round_trip_p50_ms
         );
-        Row::new('e', what, self.round_trip_p99_ms, self.detail.clone())
-            .aim(Aim::AtMost(1.0))
+        Row::new('e', label, self.round_trip_p99_ms, self.detail.clone())
+            .target(Target::AtMost(1.0))
             .peer(peer.map(|peer| peer.round_trip_p99_ms))
     }
 }
@@ -178,54 +185,61 @@ impl Seen {
 /// Both sides of the conversations.
 struct Sides<'a> {
     tools: &'a Tools,
-    /// They speak, and hear what comes back.
-    callers: Callees<'a>,
-    /// They send back what they hear.
-    callees: Callees<'a>,
+    /// The side that sends audio and times its return.
+    callers: FarEnd<'a>,
+    /// The side that echoes what it receives.
+    callees: FarEnd<'a>,
 }
 
 impl Sides<'_> {
-    fn run(&mut self, load: Load) -> Result<Seen> {
-        self.callees.speaks(load.codec);
+    fn run(&mut self, load: Load) -> Result<Measurement> {
+        self.callees.set_codec(load.codec);
         let callers = self.callers.answer(load.conversations)?;
         let callees = self.callees.answer(load.conversations * (load.parties - 1))?;
-        let folder = self.tools.out.join("recordings");
+        let folder = self.tools.out_dir.join("recordings");
         let conversations = Conversations::start(
             self.tools,
-            (&callers.at.to_string(), &callees.at.to_string()),
+            (&callers.address.to_string(), &callees.address.to_string()),
             load.conversations,
             load.parties,
             (load.recorded == Recorded::Yes).then_some(&folder),
         )?;
-        // Each first party hears silence from its leg, and so learns where to speak to.
-        self.callers.tell("talk")?;
+        // Each first party receives silence from its leg, and so learns where to send.
+        self.callers.send_command("talk")?;
         std::thread::sleep(Duration::from_secs(2));
         self.callers.reset()?;
         self.callees.reset()?;
         let before = conversations.engine.usage()?;
         std::thread::sleep(WINDOW);
         let after = conversations.engine.usage()?;
-        self.callers.tell("hush")?;
-        std::thread::sleep(UNDER_WAY);
-        let (said, heard) = (self.callers.heard()?, self.callees.heard()?);
+        self.callers.send_command("hush")?;
+        std::thread::sleep(DRAIN_TIME);
+        let (caller_stats, callee_stats) =
+            (self.callers.media_stats()?, self.callees.media_stats()?);
         let ended = conversations.end()?;
         let signalling = (callers.end()?.to_json(), callees.end()?.to_json());
         let _ = std::fs::remove_dir_all(&folder);
-        ensure!(said["streams"] == load.conversations, "not all were spoken to: {said}");
-        // Of what is mixed or translated nothing comes back as it was said.
+        ensure!(
+            caller_stats["streams"] == load.conversations,
+            "not all were spoken to: {caller_stats}"
+        );
+        // Mixed or transcoded packets do not return unchanged.
         if load.parties == 2 && load.codec == Codec::Pcma {
-            ensure!(said["returned"].as_u64() > Some(0), "nothing came back: {said}");
+            ensure!(
+                caller_stats["returned"].as_u64() > Some(0),
+                "nothing came back: {caller_stats}"
+            );
         }
-        let figure = |value: &Value| value.as_f64().context("the media tool names no figure");
-        let spent = after - before;
-        Ok(Seen {
-            percent_per_100: 1e4 * spent.share() / f64::from(load.conversations),
-            round_trip_p50_ms: figure(&said["round_trip_p50_ms"])?,
-            round_trip_p99_ms: figure(&said["round_trip_p99_ms"])?,
-            lost: figure(&said["sent"])? - figure(&said["returned"])?,
+        let number = |value: &Value| value.as_f64().context("the media tool names no figure");
+        let cpu = after - before;
+        Ok(Measurement {
+            percent_per_100: 1e4 * cpu.core_share() / f64::from(load.conversations),
+            round_trip_p50_ms: number(&caller_stats["round_trip_p50_ms"])?,
+            round_trip_p99_ms: number(&caller_stats["round_trip_p99_ms"])?,
+            lost: number(&caller_stats["sent"])? - number(&caller_stats["returned"])?,
             detail: json!({
-                "callers": said,
-                "callees": heard,
+                "callers": caller_stats,
+                "callees": callee_stats,
                 "engine": ended,
                 "sipp": [signalling.0, signalling.1],
             }),
@@ -235,7 +249,7 @@ impl Sides<'_> {
 
 /// The engine in its own process, with connected conversations.
 pub(super) struct Conversations {
-    engine: Program,
+    engine: ChildProcess,
     recordings: u32,
     timeout: Duration,
 }
@@ -253,7 +267,7 @@ impl Conversations {
         let mut arguments = vec![
             "bridge".to_owned(),
             "--address".into(),
-            free_udp(super::alone::ENGINE)?.to_string(),
+            free_udp(super::engine_only::ENGINE_IP)?.to_string(),
             "--callers".into(),
             callers.into(),
             "--callees".into(),
@@ -261,7 +275,7 @@ impl Conversations {
             "--conversations".into(),
             count.to_string(),
             "--per-s".into(),
-            PER_S.to_string(),
+            CONVERSATIONS_PER_S.to_string(),
             "--parties".into(),
             parties.to_string(),
         ];
@@ -270,24 +284,24 @@ impl Conversations {
             let _ = std::fs::remove_dir_all(folder);
             arguments.extend(["--record".into(), folder.to_string_lossy().into_owned()]);
         }
-        let log = tools.out.join("bridge.log");
-        let mut engine = Program::ready("the engine", &tools.bench, arguments, &log)?;
-        let timeout = Duration::from_secs_f64(f64::from(count) / PER_S + 60.0);
-        engine.tell("go")?;
+        let log = tools.out_dir.join("bridge.log");
+        let mut engine = ChildProcess::start_and_wait("the engine", &tools.bench, arguments, &log)?;
+        let timeout = Duration::from_secs_f64(f64::from(count) / CONVERSATIONS_PER_S + 60.0);
+        engine.send_line("go")?;
         let up = engine.wait_for("up", timeout)?;
         ensure!(up["conversations"] == count, "not all were answered: {up}");
         Ok(Self { engine, recordings: record.map_or(0, |_| count), timeout })
     }
 
-    /// Hangs up and returns the engine's figures. Fails if a call or a recording failed.
+    /// Hangs up and returns the engine's stats. Fails if a call or a recording failed.
     pub(super) fn end(mut self) -> Result<Value> {
-        self.engine.tell("end")?;
+        self.engine.send_line("end")?;
         let ended = self.engine.wait_for("ended", self.timeout)?;
-        self.engine.end(Duration::from_secs(5));
+        self.engine.stop(Duration::from_secs(5));
         let none_failed = ended["failures"].as_object().is_some_and(serde_json::Map::is_empty);
         ensure!(none_failed, "something failed: {ended}");
-        let is_all_there = ended["recorded"] == self.recordings;
-        ensure!(is_all_there && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
+        let is_all_recorded = ended["recorded"] == self.recordings;
+        ensure!(is_all_recorded && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
         Ok(ended)
     }
 }

@@ -1,4 +1,4 @@
-//! What `bench queue` and `bench agents` share: options, the node and two measurements.
+//! Code shared by `bench queue` and `bench agents`: options, the node and two measurements.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -6,20 +6,20 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 
-use super::callees::free_udp;
-use super::child::Program;
-use super::node::{APPID, CONTENT, CUSTOMER, Platform, SetUp, free_tcp};
+use super::child::ChildProcess;
+use super::far_end::free_udp;
+use super::node::{APPID, CONTENT, CUSTOMER_IP, NodeProcess, NodeSetup, free_tcp};
 use super::table::Row;
-use super::{Length, NODE_AND_TOOLS, Profile, Tools, finish};
+use super::{NODE_AND_TOOLS, Profile, RunLength, Tools, finish};
 use crate::provision;
 use crate::workspace::Workspace;
 
 pub(super) const HOTLINE: &str = "01080001001";
 pub(super) const TIMEOUT: Duration = Duration::from_secs(120);
-const CARRIER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
+const CARRIER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
 /// Lets pending writes finish and the allocator release freed pages.
-const SETTLE: Duration = Duration::from_secs(2);
-/// With less audio than this, the node did not do the work that its CPU time stands for.
+const SETTLE_TIME: Duration = Duration::from_secs(2);
+/// With less audio than this, the node's CPU time would not represent the intended load.
 const MIN_AUDIO_SHARE: f64 = 0.9;
 
 /// Options of `bench queue`, `bench agents` and `bench cluster`.
@@ -34,7 +34,7 @@ pub(super) struct Options {
     /// The Cargo profile of the measured binaries
     #[arg(long, value_enum, default_value_t = Profile::Release)]
     profile: Profile,
-    /// Measure what was built before
+    /// Use the existing build
     #[arg(long)]
     no_build: bool,
 }
@@ -53,26 +53,26 @@ impl Options {
         let mut rows = Vec::new();
         let outcome = measure(&tools, self, &mut rows);
         finish(&tools, subject, rows)?;
-        outcome.with_context(|| format!("the benchmark failed (logs: {})", tools.out.display()))
+        outcome.with_context(|| format!("the benchmark failed (logs: {})", tools.out_dir.display()))
     }
 
     pub(super) fn has(&self, part: char) -> bool {
         self.only.is_empty() || self.only.contains(&part.to_string())
     }
 
-    pub(super) fn length(&self) -> Length {
-        if self.quick { Length::Quick } else { Length::Full }
+    pub(super) fn length(&self) -> RunLength {
+        if self.quick { RunLength::Quick } else { RunLength::Full }
     }
 
     /// How long a steady load is measured.
     pub(super) fn window(&self) -> Duration {
-        Duration::from_secs(self.length().of(10, 3))
+        Duration::from_secs(self.length().choose(10, 3))
     }
 }
 
 /// A node whose hotline leads to one queue with music.
 pub(super) struct Centre {
-    pub(super) node: Platform,
+    pub(super) node: NodeProcess,
     pub(super) trunk: SocketAddr,
     /// The numbers of the queue's agents, who start signed off.
     pub(super) agents: Vec<String>,
@@ -90,9 +90,9 @@ impl Centre {
             ("queues", json!([{ "name": "support", "application": APPID, "music": CONTENT }])),
             ("agents", members.collect()),
         ];
-        let trunk = free_udp(CARRIER)?;
-        let set_up = SetUp { database: None, trunk, trunk_calls: None, prompt_s: 30.0 };
-        let node = Platform::start_with(tools, &set_up, free_tcp(CUSTOMER)?, &resources)?;
+        let trunk = free_udp(CARRIER_IP)?;
+        let setup = NodeSetup { database: None, trunk, trunk_calls: None, prompt_s: 30.0 };
+        let node = NodeProcess::start_with(tools, &setup, free_tcp(CUSTOMER_IP)?, &resources)?;
         Ok(Self { node, trunk, agents })
     }
 
@@ -105,7 +105,7 @@ impl Centre {
     ) -> Result<(f64, Value)> {
         let mut rss_kb_at = |count| {
             grow_to(count)?;
-            std::thread::sleep(SETTLE);
+            std::thread::sleep(SETTLE_TIME);
             anyhow::Ok(self.node.usage()?.rss_kb as f64)
         };
         let warm_up = count / 5;
@@ -117,22 +117,27 @@ impl Centre {
     /// The node's percentage of a core while every one of `peers` receives audio.
     pub(super) fn cpu_percent(
         &self,
-        peers: &mut Program,
+        peers: &mut ChildProcess,
         window: Duration,
     ) -> Result<(f64, Value)> {
         let mut report = || -> Result<Vec<[f64; 2]>> {
-            peers.tell("report")?;
+            peers.send_line("report")?;
             Ok(serde_json::from_value(peers.wait_for("report", TIMEOUT)?["legs"].take())?)
         };
         let (first, before) = (report()?, self.node.usage()?);
         std::thread::sleep(window);
-        let spent = self.node.usage()? - before;
-        let shares =
-            first.into_iter().zip(report()?).map(|([began, heard_before], [ended, heard])| {
-                (heard - heard_before) / (ended - began)
-            });
-        let least = shares.reduce(f64::min).unwrap_or(0.0);
-        ensure!(least >= MIN_AUDIO_SHARE, "a leg received only {:.0}% of its audio", 100.0 * least);
-        Ok((100.0 * spent.share(), json!({ "least_audio_share": least })))
+        let cpu = self.node.usage()? - before;
+        let shares = first.into_iter().zip(report()?).map(
+            |([start_ms, audio_before_ms], [end_ms, audio_ms])| {
+                (audio_ms - audio_before_ms) / (end_ms - start_ms)
+            },
+        );
+        let min_share = shares.reduce(f64::min).unwrap_or(0.0);
+        ensure!(
+            min_share >= MIN_AUDIO_SHARE,
+            "a leg received only {:.0}% of its audio",
+            100.0 * min_share
+        );
+        Ok((100.0 * cpu.core_share(), json!({ "least_audio_share": min_share })))
     }
 }

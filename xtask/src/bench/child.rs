@@ -1,4 +1,4 @@
-//! A program of the bench as a process of its own, spoken to in lines.
+//! A benchmark's child process, controlled by lines on its standard input.
 
 use std::ffi::OsStr;
 use std::io::{BufRead as _, BufReader, Write as _};
@@ -13,17 +13,17 @@ use serde_json::Value;
 use super::usage::Usage;
 use crate::process_tree;
 
-/// Killed, with whatever it started, when dropped.
-pub(super) struct Program {
+/// A child process. Dropping it kills the process and its descendants.
+pub(super) struct ChildProcess {
     name: String,
     child: Child,
     input: Option<ChildStdin>,
-    lines: Receiver<Value>,
+    messages: Receiver<Value>,
 }
 
-impl Program {
-    /// Starts it. What it prints that is JSON is for [`Program::wait_for`]; its standard error goes
-    /// to `log`.
+impl ChildProcess {
+    /// Starts the program. Its JSON output lines go to [`ChildProcess::wait_for`], and its standard
+    /// error to `log`.
     pub(super) fn start<A: AsRef<OsStr>>(
         name: &str,
         program: &Path,
@@ -51,65 +51,63 @@ impl Program {
                 }
             }
         });
-        Ok(Self { name: name.to_owned(), child, input, lines })
+        Ok(Self { name: name.to_owned(), child, input, messages: lines })
     }
 
-    /// Starts it and waits for its first line.
-    pub(super) fn ready<A: AsRef<OsStr>>(
+    /// Starts the program and waits for its first message.
+    pub(super) fn start_and_wait<A: AsRef<OsStr>>(
         name: &str,
         program: &Path,
         arguments: impl IntoIterator<Item = A>,
         log: &Path,
     ) -> Result<Self> {
         let started = Self::start(name, program, arguments, log)?;
-        started.next(Duration::from_secs(30)).with_context(|| {
+        started.next_message(Duration::from_secs(30)).with_context(|| {
             format!("{name} did not begin; what it said is in {}", log.display())
         })?;
         Ok(started)
     }
 
-    /// Gives it a line.
-    pub(super) fn tell(&mut self, line: &str) -> Result<()> {
+    pub(super) fn send_line(&mut self, line: &str) -> Result<()> {
         let input = self.input.as_mut().context("its standard input is closed")?;
         writeln!(input, "{line}").with_context(|| format!("{} does not listen", self.name))
     }
 
-    /// Its next line.
-    pub(super) fn next(&self, patience: Duration) -> Result<Value> {
-        match self.lines.recv_timeout(patience) {
+    /// Waits for the next JSON line.
+    pub(super) fn next_message(&self, timeout: Duration) -> Result<Value> {
+        match self.messages.recv_timeout(timeout) {
             Ok(value) => Ok(value),
             Err(RecvTimeoutError::Timeout) => {
-                bail!("{} said nothing for {} s", self.name, patience.as_secs())
+                bail!("{} said nothing for {} s", self.name, timeout.as_secs())
             }
             Err(RecvTimeoutError::Disconnected) => bail!("{} has ended", self.name),
         }
     }
 
-    /// Its next line whose `at` is this; others are passed over.
-    pub(super) fn wait_for(&self, at: &str, patience: Duration) -> Result<Value> {
-        let deadline = Instant::now() + patience;
+    /// Waits for the next JSON line with this `at` value, skipping others.
+    pub(super) fn wait_for(&self, at: &str, timeout: Duration) -> Result<Value> {
+        let deadline = Instant::now() + timeout;
         loop {
-            let line = self.next(deadline.saturating_duration_since(Instant::now()))?;
+            let line = self.next_message(deadline.saturating_duration_since(Instant::now()))?;
             if line["at"] == at {
                 return Ok(line);
             }
         }
     }
 
-    /// What it has used so far.
+    /// Returns the process's resource usage so far.
     pub(super) fn usage(&self) -> Result<Usage> {
-        Usage::of(self.child.id())
+        Usage::from_pid(self.child.id())
     }
 
-    /// Whether it still runs.
-    pub(super) fn runs(&mut self) -> bool {
+    pub(super) fn is_running(&mut self) -> bool {
         matches!(self.child.try_wait(), Ok(None))
     }
 
-    /// Waits for its end; true if it ended by itself in time.
-    pub(super) fn ends_within(&mut self, patience: Duration) -> bool {
-        let deadline = Instant::now() + patience;
-        while self.runs() {
+    /// Returns whether the process exited within `timeout`.
+    pub(super) fn wait_for_exit(&mut self, timeout: Duration) -> bool {
+        let deadline = Instant::now() + timeout;
+        while self.is_running() {
             if Instant::now() >= deadline {
                 return false;
             }
@@ -118,21 +116,21 @@ impl Program {
         true
     }
 
-    /// Ends it at once.
+    /// Kills the process and its descendants.
     pub(super) fn kill(&mut self) {
-        if self.runs() {
+        if self.is_running() {
             process_tree::kill(self.child.id());
         }
     }
 
-    /// Closes its standard input and waits for its end.
-    pub(super) fn end(mut self, patience: Duration) {
+    /// Closes standard input and waits for the process to exit.
+    pub(super) fn stop(mut self, timeout: Duration) {
         self.input = None;
-        self.ends_within(patience);
+        self.wait_for_exit(timeout);
     }
 }
 
-impl Drop for Program {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
         self.kill();
         let _ = self.child.wait();

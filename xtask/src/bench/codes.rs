@@ -12,7 +12,7 @@ use crate::{packages, provision, script};
 /// Options of `bench codes`.
 #[derive(clap::Args)]
 pub(super) struct Codes {
-    /// Measure what was built before
+    /// Use the existing build
     #[arg(long)]
     no_build: bool,
     /// Options of the script, such as `-- --lang zh`. `-- --help` lists them
@@ -36,7 +36,7 @@ impl Codes {
             .arg("--yunling")
             .arg(&tools.yunling)
             .arg("--out")
-            .arg(tools.out.join("codes.json"))
+            .arg(tools.out_dir.join("codes.json"))
             .args(&self.options))
     }
 }

@@ -1,11 +1,9 @@
-//! `cargo xtask bench`: measures the product, beside another engine where one is given. What is
-//! measured and how is told in docs/development/benchmarks.md.
+//! `cargo xtask bench`: measures Yunling, and optionally another engine for comparison.
+//! docs/development/benchmarks.md describes the method.
 
 mod agents;
-mod alone;
-mod ask;
+mod api_client;
 mod bridge;
-mod callees;
 mod captcha;
 mod cdr;
 mod centre;
@@ -14,6 +12,9 @@ mod cluster;
 mod codes;
 mod database;
 mod deliveries;
+mod end_to_end;
+mod engine_only;
+mod far_end;
 mod network;
 mod node;
 mod notices;
@@ -26,7 +27,6 @@ mod search;
 mod streams;
 mod table;
 mod usage;
-mod whole;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -37,7 +37,7 @@ use serde_json::{Value, json};
 use crate::workspace::{Workspace, run};
 use table::Row;
 
-/// Measure.
+/// Run a benchmark.
 #[derive(clap::Args)]
 pub(crate) struct Bench {
     #[command(subcommand)]
@@ -50,21 +50,21 @@ pub(crate) struct Bench {
 
 #[derive(clap::Subcommand)]
 enum Subject {
-    /// Notices: their cost, their rate, the evenness of their packets
+    /// Notices: CPU cost, call rate and packet spacing
     Notices(notices::Notices),
-    /// Conversations: the cost of bridges, recordings and mixes, the way of a packet through them
+    /// Conversations: the CPU cost of bridging, recording and mixing, and packet latency
     Bridge(bridge::Bridges),
     /// Speech quality: PESQ of mixed and recorded calls with jitter, stalls and packet loss
     Quality(quality::Quality),
-    /// Captchas: from request to INVITE, alone and beside a batch at full speed
+    /// Captchas: the time from request to INVITE, alone and during a batch at full speed
     Captcha(captcha::Captchas),
     /// Verification codes: how many a speech recogniser transcribes exactly after G.711
     Codes(codes::Codes),
-    /// Call records: searches, deep pages and exports among many
+    /// Call records: searches, deep pages and exports on a large table
     Cdr(cdr::Cdrs),
     /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
     Database(centre::Options),
-    /// Callbacks: how many a second are signed and delivered, beside a bare HTTP client
+    /// Callbacks: signed deliveries per second, compared with a bare HTTP client
     Deliveries(deliveries::Callbacks),
     /// Queues: the CPU and memory of waiting callers, and the time to route a call
     Queue(centre::Options),
@@ -76,15 +76,15 @@ enum Subject {
     Cluster(centre::Options),
 }
 
-/// How much is measured.
+/// The size of a benchmark run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Length {
+enum RunLength {
     Quick,
     Full,
 }
 
-impl Length {
-    fn of<T>(self, full: T, quick: T) -> T {
+impl RunLength {
+    fn choose<T>(self, full: T, quick: T) -> T {
         match self {
             Self::Full => full,
             Self::Quick => quick,
@@ -99,43 +99,45 @@ enum Profile {
     Dev,
 }
 
-/// What a subject needs that measures a whole node.
+/// The build targets for a benchmark of a whole node.
 const NODE_AND_TOOLS: &[&str] = &["--bin", "yunling", "--bin", "yunling-bench"];
 
-/// The programs, and where they may write.
+/// The executables, and the directory for their output.
 struct Tools {
     bench: PathBuf,
     yunling: PathBuf,
-    out: PathBuf,
+    out_dir: PathBuf,
 }
 
 impl Tools {
-    /// Builds these targets (`--bin NAME`, `--example NAME`); what was built before serves for the
-    /// others.
+    /// Builds `targets` (`--bin NAME`, `--example NAME`). Other executables come from earlier
+    /// builds.
     fn build(workspace: &Workspace, targets: &[&str]) -> Result<Self> {
         Self::build_in(workspace, Profile::Release, targets)
     }
 
     fn build_in(workspace: &Workspace, profile: Profile, targets: &[&str]) -> Result<Self> {
-        let (name, folder) = match profile {
+        let (name, profile_dir) = match profile {
             Profile::Release => ("release", "release"),
             Profile::Dev => ("dev", "debug"),
         };
         if !targets.is_empty() && workspace.given_binary().is_none() {
             workspace.claim_target_dir()?;
-            // With `--package` each subject would select other features, and build all anew.
+            // With `--package`, each benchmark would select other features and rebuild everything.
             run(workspace.cargo("build").args(["--profile", name, "--workspace"]).args(targets))?;
         }
-        let yunling = workspace.given_binary().map_or(workspace.binary(folder), Path::to_owned);
-        let beside = |binary: &Path| binary.with_file_name("yunling-bench");
-        let mut bench = beside(&yunling);
+        let yunling =
+            workspace.given_binary().map_or(workspace.binary(profile_dir), Path::to_owned);
+        let bench_next_to = |binary: &Path| binary.with_file_name("yunling-bench");
+        let mut bench = bench_next_to(&yunling);
         if workspace.given_binary().is_some() && !bench.exists() {
-            let built = ["release", "debug"].map(|folder| beside(&workspace.binary(folder)));
+            let built = ["release", "debug"]
+                .map(|profile_dir| bench_next_to(&workspace.binary(profile_dir)));
             bench = built.into_iter().find(|file| file.exists()).unwrap_or(bench);
         }
-        let tools = Self { bench, yunling, out: workspace.target_dir().join("bench") };
-        std::fs::create_dir_all(&tools.out)
-            .with_context(|| format!("cannot make {}", tools.out.display()))?;
+        let tools = Self { bench, yunling, out_dir: workspace.target_dir().join("bench") };
+        std::fs::create_dir_all(&tools.out_dir)
+            .with_context(|| format!("cannot make {}", tools.out_dir.display()))?;
         Ok(tools)
     }
 }
@@ -160,23 +162,23 @@ impl Bench {
     }
 }
 
-/// Writes down what was seen, and prints the table.
+/// Saves the results as JSON and prints the table.
 fn finish(tools: &Tools, subject: &str, mut rows: Vec<Row>) -> Result<()> {
     rows.sort_by_key(Row::part);
-    let file = tools.out.join(format!("{subject}.json"));
-    let text = serde_json::to_string_pretty(&table::document(&rows, &machine()))?;
+    let file = tools.out_dir.join(format!("{subject}.json"));
+    let text = serde_json::to_string_pretty(&table::document(&rows, &machine_info()))?;
     std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))?;
     print!("\n{}", table::render(&rows));
     println!("\nall that was seen: {}", file.display());
     Ok(())
 }
 
-fn say(what: &str) {
-    eprintln!("xtask: {what}");
+fn log_progress(message: &str) {
+    eprintln!("xtask: {message}");
 }
 
-/// On what it was measured.
-fn machine() -> Value {
+/// Describes the machine that ran the benchmark.
+fn machine_info() -> Value {
     let model = std::fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model = model.lines().find_map(|line| line.strip_prefix("model name")).unwrap_or_default();
     let kernel = Command::new("uname").arg("-r").output().map(|output| output.stdout);

@@ -8,9 +8,9 @@ pub(super) const FRAME_MS: f64 = 20.0;
 const JITTER_MS: f64 = 80.0;
 const STALL_MS: f64 = 150.0;
 const STALL_PERIOD_MS: f64 = 2_000.0;
-const LOSS: f64 = 0.03;
+const LOSS_RATE: f64 = 0.03;
 
-/// What a network does to packets.
+/// A network impairment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Network {
     Clean,
@@ -34,7 +34,7 @@ impl Network {
                 let into_period = (phase_ms + f64::from(index) * FRAME_MS) % STALL_PERIOD_MS;
                 Some((STALL_MS - into_period).max(0.0))
             }
-            Self::Loss => (rng.f64() >= LOSS).then_some(0.0),
+            Self::Loss => (rng.f64() >= LOSS_RATE).then_some(0.0),
         };
         (0..packets).map(delay).collect()
     }
@@ -70,8 +70,8 @@ mod tests {
     #[test]
     fn jitter_and_loss_have_the_stated_size() {
         let jitter = Network::Jitter.delays_ms(1, 10_000);
-        let longest = jitter.iter().map(|delay| delay.expect("not lost")).fold(0.0, f64::max);
-        assert!((79.0..=80.0).contains(&longest), "{longest}");
+        let max_delay = jitter.iter().map(|delay| delay.expect("not lost")).fold(0.0, f64::max);
+        assert!((79.0..=80.0).contains(&max_delay), "{max_delay}");
         let lost = Network::Loss.delays_ms(1, 10_000).into_iter().filter(Option::is_none).count();
         assert!((250..=350).contains(&lost), "{lost}");
     }

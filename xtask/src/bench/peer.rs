@@ -1,5 +1,5 @@
-//! Another engine under the same load, in the same run. Its folder brings the scripts: see
-//! docs/development/benchmarks.md for what they have to be.
+//! Runs another engine under the same load for comparison. Its directory supplies the scripts that
+//! docs/development/benchmarks.md specifies.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -8,17 +8,17 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
-use super::alone::{Alone, Load};
+use super::engine_only::{EngineBench, Load};
 use crate::workspace::run;
 
-/// The peer, running. Stopped when dropped.
+/// The running comparison engine. Stopped when dropped.
 pub(super) struct Peer {
     folder: PathBuf,
     pid: String,
 }
 
 impl Peer {
-    /// Copies the folder, because its scripts write beside themselves, and starts the engine.
+    /// Starts the engine from a copy of `from`, because the scripts write to their own directory.
     pub(super) fn start(from: &Path, out: &Path) -> Result<Self> {
         let folder = out.join("peer");
         // Left by the last run.
@@ -27,7 +27,7 @@ impl Peer {
         run(Command::new("chmod").args(["-R", "u+w"]).arg(&folder))?;
         for tool in ["rtpsink", "rtpgen"] {
             let source = format!("{tool}.c");
-            // A folder for notices alone needs no generator.
+            // Scripts that only measure notices need no generator.
             if folder.join(&source).exists() {
                 let arguments = ["-O2", "-w", "-o", tool, &source];
                 run(Command::new("cc").current_dir(&folder).args(arguments))?;
@@ -47,27 +47,35 @@ impl Peer {
         Ok(Self { folder, pid })
     }
 
-    /// Its CPU seconds per 1,000 notices.
+    /// Measures CPU seconds per 1,000 notices.
     pub(super) fn cost(&self, load: Load) -> Result<(f64, Value)> {
-        let seen = self.notices("cost", load)?;
+        let result = self.run_notices("cost", load)?;
         let cost =
-            seen["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
-        Ok((cost, seen))
+            result["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
+        Ok((cost, result))
     }
 
-    /// Whether a load is clean, by the same rules as ours.
-    pub(super) fn attempt(&self, load: Load, alone: &mut Alone<'_, '_>) -> Result<(bool, Value)> {
-        let mut seen = self.notices("rate", load)?;
-        let on_time = seen["rtp"]["pct_20+-2ms"].as_f64().unwrap_or(0.0) / 100.0;
-        let is_clean = seen["uas_ok"] == load.calls
-            && seen["retrans"] == 0
-            && seen["rtp"]["lost_by_seq"] == 0
-            && alone.is_on_time(on_time, load, &mut seen)?;
-        Ok((is_clean, seen))
+    /// Runs a load and returns whether it was clean, by the same rules as for Yunling.
+    pub(super) fn attempt(
+        &self,
+        load: Load,
+        engine_bench: &mut EngineBench<'_, '_>,
+    ) -> Result<(bool, Value)> {
+        let mut result = self.run_notices("rate", load)?;
+        let on_time = result["rtp"]["pct_20+-2ms"].as_f64().unwrap_or(0.0) / 100.0;
+        let is_clean = result["uas_ok"] == load.calls
+            && result["retrans"] == 0
+            && result["rtp"]["lost_by_seq"] == 0
+            && engine_bench.is_on_time(on_time, load, &mut result)?;
+        Ok((is_clean, result))
     }
 
-    /// What conversations cost it, and how long a packet takes through it twice.
-    pub(super) fn bridged(&self, conversations: u32, recorded: Recorded) -> Result<Bridged> {
+    /// Measures the CPU cost and round-trip latency of bridged conversations.
+    pub(super) fn measure_bridges(
+        &self,
+        conversations: u32,
+        recorded: Recorded,
+    ) -> Result<PeerBridgeStats> {
         let (name, extension) = match recorded {
             Recorded::No => ("bridge", "plain"),
             Recorded::Yes => ("record", "rec"),
@@ -79,17 +87,17 @@ impl Peer {
             .stderr(Stdio::null())
             .output()
             .context("cannot start the peer's script")?;
-        let seen = report(&output.stdout)?;
-        eprintln!("  the peer: {seen}");
-        let figure = |value: &Value| value.as_f64().context("the peer's report lacks a figure");
-        Ok(Bridged {
-            percent_per_100: figure(&seen["cpu_pct_per_100_calls"])?,
-            round_trip_p99_ms: figure(&seen["gen"]["p99"])?,
+        let result = parse_report(&output.stdout)?;
+        eprintln!("  the peer: {result}");
+        let number = |value: &Value| value.as_f64().context("the peer's report lacks a figure");
+        Ok(PeerBridgeStats {
+            percent_per_100: number(&result["cpu_pct_per_100_calls"])?,
+            round_trip_p99_ms: number(&result["gen"]["p99"])?,
         })
     }
 
     /// Starts recorded three-party conferences. Returns the folder of the recordings.
-    pub(super) fn conferences(
+    pub(super) fn start_conferences(
         &self,
         (callers, callees): (&str, &str),
         count: u32,
@@ -124,7 +132,7 @@ impl Peer {
         bail!("the peer's calls did not end")
     }
 
-    fn notices(&self, name: &str, load: Load) -> Result<Value> {
+    fn run_notices(&self, name: &str, load: Load) -> Result<Value> {
         let prompt = format!("{:.0}", load.prompt_s);
         let (per_s, calls) = (load.per_s.to_string(), load.calls.to_string());
         let output = Command::new("bash")
@@ -137,31 +145,28 @@ impl Peer {
             .stderr(Stdio::null())
             .output()
             .context("cannot start the peer's script")?;
-        report(&output.stdout)
+        parse_report(&output.stdout)
     }
 }
 
-/// The last line of JSON that a script printed.
-fn report(output: &[u8]) -> Result<Value> {
+/// Parses the last JSON line that a script printed.
+fn parse_report(output: &[u8]) -> Result<Value> {
     let text = String::from_utf8_lossy(output);
     let line = text.lines().rev().find(|line| line.starts_with('{'));
     serde_json::from_str(line.unwrap_or_default())
         .with_context(|| format!("the peer's script printed no report, but {text:?}"))
 }
 
-/// Whether conversations are recorded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Recorded {
     No,
     Yes,
 }
 
-/// A peer's bridges.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Bridged {
-    /// Share of a core for 100 conversations.
+pub(super) struct PeerBridgeStats {
+    /// Percent of a core per 100 conversations.
     pub(super) percent_per_100: f64,
-    /// 99 % of the packets were not longer on their way.
     pub(super) round_trip_p99_ms: f64,
 }
 
@@ -173,13 +178,14 @@ impl Drop for Peer {
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .status();
-        // The script's own outcome says less: it also puts away what the engine ran in.
-        let runs = || Path::new("/proc").join(&self.pid).exists();
-        let patience = Instant::now() + Duration::from_secs(10);
-        while runs() && Instant::now() < patience {
+        // Check the process itself, because the script's exit status also covers cleaning up the
+        // engine's environment.
+        let is_running = || Path::new("/proc").join(&self.pid).exists();
+        let deadline = Instant::now() + Duration::from_secs(10);
+        while is_running() && Instant::now() < deadline {
             std::thread::sleep(Duration::from_millis(100));
         }
-        if stopped.is_err() || runs() {
+        if stopped.is_err() || is_running() {
             eprintln!("xtask: the peer has not stopped: process {}", self.pid);
         }
     }

@@ -7,12 +7,12 @@ use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
 use super::bridge::Conversations;
-use super::child::Program;
+use super::child::ChildProcess;
 use super::network::{FRAME_MS, Network};
 use super::peer::Peer;
 use super::rounds::Series;
-use super::table::{Aim, Row};
-use super::{Tools, callees, finish, say};
+use super::table::{Row, Target};
+use super::{Tools, far_end, finish, log_progress};
 use crate::workspace::Workspace;
 use crate::{packages, provision};
 
@@ -22,12 +22,12 @@ const LEAD_FRAMES: u32 = 150;
 const SPEECH_FRAMES: u32 = 700;
 /// 1 s of silence, in which the end of the speech arrives.
 const TAIL_FRAMES: u32 = 50;
-/// The most that the mixer may add on a clean network.
-const MIXER_DELAY_MS: f64 = 60.0;
-/// A sender that is later than one frame has impaired the network itself.
-const SENDER_LATENESS_MS: f64 = FRAME_MS;
-/// Calls at once on the peer. With more, its scores would reflect a shortage of CPU.
-const PEER_CALLS: usize = 8;
+/// The limit on a clean network.
+const MAX_MIXER_DELAY_MS: f64 = 60.0;
+/// A sender that is more than one frame late adds an impairment of its own.
+const MAX_SENDER_LATENESS_MS: f64 = FRAME_MS;
+/// With more concurrent calls, the peer's scores would reflect a shortage of CPU.
+const MAX_PEER_CALLS: usize = 8;
 const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// A network with its lowest acceptable PESQ scores.
@@ -35,15 +35,39 @@ struct Case {
     part: char,
     name: &'static str,
     network: Network,
-    heard: f64,
-    recorded: f64,
+    min_listener_pesq: f64,
+    min_recording_pesq: f64,
 }
 
 const CASES: [Case; 4] = [
-    Case { part: 'a', name: "clean", network: Network::Clean, heard: 4.42, recorded: 4.44 },
-    Case { part: 'b', name: "jitter", network: Network::Jitter, heard: 4.42, recorded: 4.44 },
-    Case { part: 'c', name: "Wi-Fi stalls", network: Network::Stalls, heard: 3.8, recorded: 4.35 },
-    Case { part: 'd', name: "3 % loss", network: Network::Loss, heard: 3.5, recorded: 3.5 },
+    Case {
+        part: 'a',
+        name: "clean",
+        network: Network::Clean,
+        min_listener_pesq: 4.42,
+        min_recording_pesq: 4.44,
+    },
+    Case {
+        part: 'b',
+        name: "jitter",
+        network: Network::Jitter,
+        min_listener_pesq: 4.42,
+        min_recording_pesq: 4.44,
+    },
+    Case {
+        part: 'c',
+        name: "Wi-Fi stalls",
+        network: Network::Stalls,
+        min_listener_pesq: 3.8,
+        min_recording_pesq: 4.35,
+    },
+    Case {
+        part: 'd',
+        name: "3 % loss",
+        network: Network::Loss,
+        min_listener_pesq: 3.5,
+        min_recording_pesq: 3.5,
+    },
 ];
 
 /// Options of `bench quality`.
@@ -55,7 +79,7 @@ pub(super) struct Quality {
     /// Calls per network, each with its own speech and impairment
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=25))]
     seeds: u32,
-    /// Measure what was built before
+    /// Use the existing build
     #[arg(long)]
     no_build: bool,
 }
@@ -69,23 +93,27 @@ impl Quality {
         let targets: &[&str] = if self.no_build { &[] } else { &["--bin", "yunling-bench"] };
         let tools = Tools::build(workspace, targets)?;
         let parties = |calls: &[Value]| {
-            let plan = tools.out.join("quality_plan.json");
-            std::fs::write(&plan, plan_of(workspace.root(), calls).to_string())
+            let plan = tools.out_dir.join("quality_plan.json");
+            std::fs::write(&plan, build_plan(workspace.root(), calls).to_string())
                 .with_context(|| format!("cannot write {}", plan.display()))?;
             let arguments = [Path::new("-B"), &folder.join("main.py"), &plan];
-            Parties::start(&python.join("bin/python"), &arguments, tools.out.join("quality.log"))
+            Parties::start(
+                &python.join("bin/python"),
+                &arguments,
+                tools.out_dir.join("quality.log"),
+            )
         };
         let calls = self.calls();
-        let mut theirs = None;
+        let mut peer_scores = None;
         if let Some(from) = &self.peer {
-            let peer = Peer::start(from, &tools.out)?;
-            let scores: &mut Scores = theirs.get_or_insert_default();
-            for calls in calls.chunks(PEER_CALLS) {
+            let peer = Peer::start(from, &tools.out_dir)?;
+            let scores: &mut Scores = peer_scores.get_or_insert_default();
+            for calls in calls.chunks(MAX_PEER_CALLS) {
                 scores.append(on_peer(&peer, parties(calls)?, calls.len() as u32)?);
             }
         }
         let ours = on_engine(&tools, parties(&calls)?, calls.len() as u32)?;
-        finish(&tools, "quality", rows(&ours, theirs.as_ref())?)
+        finish(&tools, "quality", rows(&ours, peer_scores.as_ref())?)
     }
 
     /// Ordered by seed, then by case.
@@ -106,9 +134,9 @@ impl Quality {
 }
 
 /// The input of `main.py`.
-fn plan_of(root: &Path, calls: &[Value]) -> Value {
+fn build_plan(root: &Path, calls: &[Value]) -> Value {
     json!({
-        "ip": callees::MEDIA,
+        "ip": far_end::MEDIA_IP,
         "phrases": root.join("platform/assets/packs/zh/phrases"),
         "lead_frames": LEAD_FRAMES,
         "speech_frames": SPEECH_FRAMES,
@@ -117,26 +145,26 @@ fn plan_of(root: &Path, calls: &[Value]) -> Value {
 }
 
 fn on_engine(tools: &Tools, mut parties: Parties, calls: u32) -> Result<Scores> {
-    say(&format!("{calls} calls on the engine"));
-    let folder = tools.out.join("recordings");
+    log_progress(&format!("{calls} calls on the engine"));
+    let folder = tools.out_dir.join("recordings");
     let sides = (parties.speakers.as_str(), parties.listeners.as_str());
     let conversations = Conversations::start(tools, sides, calls, 3, Some(&folder))?;
-    let lateness_ms = parties.talk()?;
+    let lateness_ms = parties.send_speech()?;
     conversations.end()?;
     parties.score(&folder, lateness_ms)
 }
 
 fn on_peer(peer: &Peer, mut parties: Parties, calls: u32) -> Result<Scores> {
-    say(&format!("{calls} calls on the peer"));
-    let folder = peer.conferences((&parties.speakers, &parties.listeners), calls)?;
-    let lateness_ms = parties.talk()?;
+    log_progress(&format!("{calls} calls on the peer"));
+    let folder = peer.start_conferences((&parties.speakers, &parties.listeners), calls)?;
+    let lateness_ms = parties.send_speech()?;
     peer.hang_up()?;
     parties.score(&folder, lateness_ms)
 }
 
 /// The process that answers the calls, speaks, and computes the scores.
 struct Parties {
-    program: Program,
+    program: ChildProcess,
     log: PathBuf,
     speakers: String,
     listeners: String,
@@ -144,7 +172,7 @@ struct Parties {
 
 impl Parties {
     fn start(python: &Path, arguments: &[&Path], log: PathBuf) -> Result<Self> {
-        let program = Program::start("main.py", python, arguments, &log)?;
+        let program = ChildProcess::start("main.py", python, arguments, &log)?;
         let mut parties = Self { program, log, speakers: String::new(), listeners: String::new() };
         let ready = parties.wait_for("ready")?;
         let address = |side: &str| ready[side].as_str().context("main.py named no address");
@@ -158,14 +186,14 @@ impl Parties {
         line.with_context(|| format!("the parties failed; see {}", self.log.display()))
     }
 
-    /// Sends the speech. Returns how late the latest packet was sent.
-    fn talk(&mut self) -> Result<f64> {
-        self.program.tell("talk")?;
+    /// Sends the speech. Returns the worst lateness of a sent packet, in milliseconds.
+    fn send_speech(&mut self) -> Result<f64> {
+        self.program.send_line("talk")?;
         self.wait_for("spoken")?["lateness_ms"].as_f64().context("main.py named no lateness")
     }
 
     fn score(mut self, recordings: &Path, lateness_ms: f64) -> Result<Scores> {
-        self.program.tell(&recordings.to_string_lossy())?;
+        self.program.send_line(&recordings.to_string_lossy())?;
         let calls = serde_json::from_value(self.wait_for("scored")?["calls"].take())?;
         Ok(Scores { calls, lateness_ms })
     }
@@ -185,11 +213,11 @@ impl Scores {
         self.lateness_ms = self.lateness_ms.max(other.lateness_ms);
     }
 
-    /// One figure of a case, for each seed.
-    fn series(&self, case: usize, figure: &str) -> Result<Series> {
+    /// Returns one metric of a case, with a value for each seed.
+    fn series(&self, case: usize, metric: &str) -> Result<Series> {
         let mut series = Series::default();
         for call in self.calls.iter().skip(case).step_by(CASES.len()) {
-            let value = call[figure].as_f64().with_context(|| format!("no {figure} in {call}"))?;
+            let value = call[metric].as_f64().with_context(|| format!("no {metric} in {call}"))?;
             series.add((value, call.clone()));
         }
         Ok(series)
@@ -199,22 +227,30 @@ impl Scores {
 fn rows(ours: &Scores, peer: Option<&Scores>) -> Result<Vec<Row>> {
     let mut rows = Vec::new();
     for (index, case) in CASES.iter().enumerate() {
-        let row = |figure: &str, what: &str| {
-            let series = ours.series(index, figure)?;
+        let row = |metric: &str, label: &str| {
+            let series = ours.series(index, metric)?;
             let (low, high) = series.range();
-            let what = format!("{}: {what} ({low:.2} to {high:.2})", case.name);
-            let peer = peer.map(|peer| peer.series(index, figure)).transpose()?;
-            let row = series.row(case.part, &what).context("no call was scored")?;
+            let label = format!("{}: {label} ({low:.2} to {high:.2})", case.name);
+            let peer = peer.map(|peer| peer.series(index, metric)).transpose()?;
+            let row = series.row(case.part, &label).context("no call was scored")?;
             anyhow::Ok(row.peer(peer.and_then(|peer| peer.median())))
         };
-        rows.push(row("heard", "PESQ, third party")?.aim(Aim::AtLeast(case.heard)));
-        rows.push(row("recorded", "PESQ, recording")?.aim(Aim::AtLeast(case.recorded)));
+        rows.push(
+            row("heard", "PESQ, third party")?.target(Target::AtLeast(case.min_listener_pesq)),
+        );
+        rows.push(
+            row("recorded", "PESQ, recording")?.target(Target::AtLeast(case.min_recording_pesq)),
+        );
         let delay = row("delay_ms", "delay, ms")?;
         let is_clean = case.network == Network::Clean;
-        rows.push(if is_clean { delay.aim(Aim::AtMost(MIXER_DELAY_MS)) } else { delay });
+        rows.push(if is_clean { delay.target(Target::AtMost(MAX_MIXER_DELAY_MS)) } else { delay });
     }
     rows.extend(ours.series(0, "g711")?.row('e', "PESQ of G.711 alone"));
     let lateness = Row::new('e', "the sender's worst lateness, ms", ours.lateness_ms, Value::Null);
-    rows.push(lateness.aim(Aim::AtMost(SENDER_LATENESS_MS)).peer(peer.map(|it| it.lateness_ms)));
+    rows.push(
+        lateness
+            .target(Target::AtMost(MAX_SENDER_LATENESS_MS))
+            .peer(peer.map(|scores| scores.lateness_ms)),
+    );
     Ok(rows)
 }

@@ -1,4 +1,4 @@
-//! A TCP relay before PostgreSQL that delays and counts round trips.
+//! A TCP relay in front of PostgreSQL that delays and counts round trips.
 
 use std::collections::HashMap;
 use std::io::{self, BufReader, Read, Write as _};
@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use anyhow::Result;
 
-/// Statements that begin with the same characters, this many, are counted together.
+/// Statements that share a prefix of this length are counted together.
 const LABEL_CHARS: usize = 48;
-/// The driver's check of a connection, which has no statement.
+/// The label of the driver's connection check, which has no statement.
 const PING: &str = "(ping)";
 
 /// Relays until the process ends.
@@ -30,7 +30,7 @@ fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
 }
 
 impl Relay {
-    /// Clients must not ask for TLS.
+    /// Starts the relay. Clients must not request TLS.
     pub(super) fn start(server: SocketAddr) -> Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0")?;
         let relay = Self { address: listener.local_addr()?, state: Arc::default() };
@@ -45,7 +45,7 @@ impl Relay {
         Ok(relay)
     }
 
-    /// Begins to count anew, and adds `delay` to each round trip.
+    /// Clears the counts, and adds `delay` to each later round trip.
     pub(super) fn reset(&self, delay: Duration) {
         *lock(&self.state) = State { delay, counts: HashMap::new() };
     }
@@ -71,11 +71,11 @@ fn serve(client: TcpStream, server: SocketAddr, state: &Mutex<State>) -> io::Res
     server.shutdown(Shutdown::Both).and(forwarded)
 }
 
-/// Holds a client's messages back until it waits for the answer (PostgreSQL manual, Message Formats).
+/// Buffers a client's messages until it waits for a response (PostgreSQL manual, Message Formats).
 fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
     // The startup message has no type.
     server.write_all(&read_sized(&mut client)?)?;
-    let (mut held, mut prepared, mut statement) = (Vec::new(), HashMap::new(), PING.to_owned());
+    let (mut buffered, mut prepared, mut statement) = (Vec::new(), HashMap::new(), PING.to_owned());
     loop {
         let mut kind = [0];
         client.read_exact(&mut kind)?;
@@ -91,8 +91,8 @@ fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) 
             b'Q' => statement = label(&first),
             _ => {}
         }
-        held.extend(kind);
-        held.extend(&message);
+        buffered.extend(kind);
+        buffered.extend(&message);
         // Sync, query, password and terminate.
         if matches!(kind[0], b'S' | b'Q' | b'p' | b'X') {
             let delay = {
@@ -102,13 +102,13 @@ fn forward(mut client: impl Read, mut server: &TcpStream, state: &Mutex<State>) 
                 state.delay
             };
             std::thread::sleep(delay);
-            server.write_all(&held)?;
-            held.clear();
+            server.write_all(&buffered)?;
+            buffered.clear();
         }
     }
 }
 
-/// A length, which counts itself, and the bytes after it.
+/// Reads a length-prefixed message. The length includes its own four bytes.
 fn read_sized(from: &mut impl Read) -> io::Result<Vec<u8>> {
     let mut length = [0; 4];
     from.read_exact(&mut length)?;

@@ -3,13 +3,13 @@
 use anyhow::Result;
 use serde_json::{Value, json};
 
-/// Each step down is this share of the rate before it.
-const DOWN: f64 = 2.0 / 3.0;
+const STEP_DOWN_FACTOR: f64 = 2.0 / 3.0;
 /// Enough to reach 4% of the first rate.
-const STEPS_DOWN: usize = 8;
+const MAX_STEPS_DOWN: usize = 8;
 
-/// One search. The caller runs its attempts, so that several searches can take turns.
-pub(super) struct Search {
+/// A search for the highest clean rate. The caller runs each attempt, so that several searches can
+/// alternate.
+pub(super) struct RateSearch {
     name: String,
     /// The rates left to try, the next one last.
     rates: Vec<f64>,
@@ -19,7 +19,7 @@ pub(super) struct Search {
     attempts: Vec<Value>,
 }
 
-impl Search {
+impl RateSearch {
     /// `steps` are rates per second, in ascending order.
     pub(super) fn new(name: &str, steps: &[f64]) -> Self {
         Self {
@@ -32,7 +32,7 @@ impl Search {
         }
     }
 
-    pub(super) fn is_over(&self) -> bool {
+    pub(super) fn is_finished(&self) -> bool {
         self.rates.is_empty()
     }
 
@@ -42,9 +42,9 @@ impl Search {
         attempt: impl FnOnce(f64) -> Result<(bool, Value)>,
     ) -> Result<()> {
         let Some(&per_s) = self.rates.last() else { return Ok(()) };
-        let (is_clean, seen) = attempt(per_s)?;
+        let (is_clean, detail) = attempt(per_s)?;
         eprintln!("  {}, {per_s}/s: {}", self.name, if is_clean { "clean" } else { "not clean" });
-        self.attempts.push(json!({ "per_s": per_s, "clean": is_clean, "seen": seen }));
+        self.attempts.push(json!({ "per_s": per_s, "clean": is_clean, "seen": detail }));
         self.is_retry = !is_clean && !self.is_retry;
         if self.is_retry {
             return Ok(());
@@ -59,8 +59,9 @@ impl Search {
             self.rates.clear();
         } else if !self.is_descending {
             self.is_descending = true;
-            let lower = std::iter::successors(Some(per_s), |rate| Some((rate * DOWN).floor()));
-            self.rates = lower.skip(1).take(STEPS_DOWN).filter(|rate| *rate > 0.0).collect();
+            let lower =
+                std::iter::successors(Some(per_s), |rate| Some((rate * STEP_DOWN_FACTOR).floor()));
+            self.rates = lower.skip(1).take(MAX_STEPS_DOWN).filter(|rate| *rate > 0.0).collect();
             self.rates.reverse();
         }
         Ok(())
@@ -73,13 +74,13 @@ impl Search {
 }
 
 /// Runs one search to its end.
-pub(super) fn climb(
+pub(super) fn find_highest_rate(
     name: &str,
     steps: &[f64],
     mut attempt: impl FnMut(f64) -> Result<(bool, Value)>,
 ) -> Result<(f64, Value)> {
-    let mut search = Search::new(name, steps);
-    while !search.is_over() {
+    let mut search = RateSearch::new(name, steps);
+    while !search.is_finished() {
         search.step(&mut attempt)?;
     }
     Ok(search.finish())
@@ -87,21 +88,21 @@ pub(super) fn climb(
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
     #[test]
-    fn a_climb_ends_at_the_first_rate_that_fails_twice() {
-        let mut asked = Vec::new();
-        let (highest, _) = climb("test", &[1.0, 2.0, 3.0, 4.0], |per_s| {
-            asked.push(per_s);
-            let again = asked.iter().filter(|one| **one == per_s).count() == 2;
-            Ok((per_s < 2.0 || per_s == 2.0 && again, Value::Null))
+    fn search_ends_at_the_first_rate_that_fails_twice() {
+        let mut tried = Vec::new();
+        let (highest, _) = find_highest_rate("test", &[1.0, 2.0, 3.0, 4.0], |per_s| {
+            tried.push(per_s);
+            let is_second_try = tried.iter().filter(|rate| **rate == per_s).count() == 2;
+            Ok((per_s < 2.0 || per_s == 2.0 && is_second_try, Value::Null))
         })
         .unwrap();
         assert_eq!(highest, 2.0);
-        assert_eq!(asked, [1.0, 2.0, 2.0, 3.0, 3.0]);
+        assert_eq!(tried, [1.0, 2.0, 2.0, 3.0, 3.0]);
     }
 
     #[test]
@@ -112,13 +113,13 @@ mod tests {
             (0.0, 0.0, &[9.0, 9.0, 6.0, 6.0, 4.0, 4.0, 2.0, 2.0, 1.0, 1.0]),
         ];
         for (capacity, expected, rates) in cases {
-            let mut asked = Vec::new();
-            let (highest, _) = climb("test", &[9.0, 20.0], |per_s| {
-                asked.push(per_s);
+            let mut tried = Vec::new();
+            let (highest, _) = find_highest_rate("test", &[9.0, 20.0], |per_s| {
+                tried.push(per_s);
                 Ok((per_s <= capacity, Value::Null))
             })
             .unwrap();
-            assert_eq!((highest, &asked[..]), (expected, rates), "capacity {capacity}");
+            assert_eq!((highest, &tried[..]), (expected, rates), "capacity {capacity}");
         }
     }
 }

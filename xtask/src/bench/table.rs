@@ -1,41 +1,41 @@
-//! What was measured, as a table for people and as JSON for programs.
+//! Benchmark results as a text table and as JSON.
 
 use serde_json::{Value, json};
 
 use super::usage::load_average;
 
-/// One figure.
+/// One result.
 #[derive(Debug, Clone)]
 pub(super) struct Row {
-    /// The letter of its part.
+    /// The letter of the benchmark part.
     part: char,
-    /// What, with its unit.
-    what: String,
+    /// The metric's name and unit.
+    label: String,
     ours: f64,
     peer: Option<f64>,
-    aim: Option<Aim>,
-    /// Of the machine, right after the measurement.
-    load: f64,
-    /// Whatever else was seen.
+    target: Option<Target>,
+    /// The machine's load average just after the measurement.
+    load_average: f64,
+    /// Supporting data for the JSON output.
     detail: Value,
 }
 
-/// What a figure ought to be.
+/// The bound that a result should meet.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Aim {
+pub(super) enum Target {
     AtMost(f64),
     AtLeast(f64),
 }
 
-impl Aim {
-    fn is_met(self, by: f64) -> bool {
+impl Target {
+    fn is_met(self, value: f64) -> bool {
         match self {
-            Self::AtMost(most) => by <= most,
-            Self::AtLeast(least) => by >= least,
+            Self::AtMost(max) => value <= max,
+            Self::AtLeast(min) => value >= min,
         }
     }
 
-    /// How many times better a figure is than another.
+    /// Returns how many times better `ours` is than `other`.
     fn times_better(self, ours: f64, other: f64) -> f64 {
         match self {
             Self::AtMost(_) => other / ours,
@@ -43,10 +43,10 @@ impl Aim {
         }
     }
 
-    fn shown(self) -> String {
+    fn describe(self) -> String {
         match self {
-            Self::AtMost(most) => format!("≤ {most}"),
-            Self::AtLeast(least) => format!("≥ {least}"),
+            Self::AtMost(max) => format!("≤ {max}"),
+            Self::AtLeast(min) => format!("≥ {min}"),
         }
     }
 
@@ -58,16 +58,24 @@ impl Aim {
 }
 
 impl Row {
-    pub(super) fn new(part: char, what: impl Into<String>, ours: f64, detail: Value) -> Self {
-        Self { part, what: what.into(), ours, peer: None, aim: None, load: load_average(), detail }
+    pub(super) fn new(part: char, label: impl Into<String>, ours: f64, detail: Value) -> Self {
+        Self {
+            part,
+            label: label.into(),
+            ours,
+            peer: None,
+            target: None,
+            load_average: load_average(),
+            detail,
+        }
     }
 
     pub(super) fn part(&self) -> char {
         self.part
     }
 
-    pub(super) fn aim(mut self, aim: Aim) -> Self {
-        self.aim = Some(aim);
+    pub(super) fn target(mut self, target: Target) -> Self {
+        self.target = Some(target);
         self
     }
 
@@ -76,51 +84,51 @@ impl Row {
         self
     }
 
-    /// How many times better we are than the peer.
+    /// Returns how many times better our result is than the peer's.
     fn ratio(&self) -> Option<f64> {
-        Some(self.aim.unwrap_or(Aim::AtMost(0.0)).times_better(self.ours, self.peer?))
+        Some(self.target.unwrap_or(Target::AtMost(0.0)).times_better(self.ours, self.peer?))
     }
 
     fn cells(&self) -> [String; 7] {
         [
             self.part.to_string(),
-            self.what.clone(),
-            shown(self.ours),
-            self.peer.map_or_else(String::new, shown),
-            self.ratio().map_or_else(String::new, |ratio| format!("{}×", shown(ratio))),
-            self.aim.map_or_else(String::new, |aim| {
-                let verdict = if aim.is_met(self.ours) { "met" } else { "MISSED" };
-                format!("{} {verdict}", aim.shown())
+            self.label.clone(),
+            format_value(self.ours),
+            self.peer.map_or_else(String::new, format_value),
+            self.ratio().map_or_else(String::new, |ratio| format!("{}×", format_value(ratio))),
+            self.target.map_or_else(String::new, |target| {
+                let verdict = if target.is_met(self.ours) { "met" } else { "MISSED" };
+                format!("{} {verdict}", target.describe())
             }),
-            format!("{:.1}", self.load),
+            format!("{:.1}", self.load_average),
         ]
     }
 
     fn to_json(&self) -> Value {
         json!({
             "part": self.part.to_string(),
-            "what": self.what,
+            "what": self.label,
             "ours": self.ours,
             "peer": self.peer,
             "times_better_than_peer": self.ratio(),
-            "aim": self.aim.map(Aim::value),
-            "aim_met": self.aim.map(|aim| aim.is_met(self.ours)),
-            "load_average": self.load,
+            "aim": self.target.map(Target::value),
+            "aim_met": self.target.map(|target| target.is_met(self.ours)),
+            "load_average": self.load_average,
             "detail": self.detail,
         })
     }
 }
 
-/// The JSON document of a run.
+/// Builds the JSON document of a run.
 pub(super) fn document(rows: &[Row], machine: &Value) -> Value {
     json!({ "machine": machine, "rows": rows.iter().map(Row::to_json).collect::<Vec<_>>() })
 }
 
-/// The table.
+/// Formats the rows as a text table.
 pub(super) fn render(rows: &[Row]) -> String {
-    let head = ["", "what", "ours", "peer", "better", "aim", "load"].map(str::to_owned);
+    let header = ["", "what", "ours", "peer", "better", "aim", "load"].map(str::to_owned);
     let lines: Vec<[String; 7]> =
-        std::iter::once(head).chain(rows.iter().map(Row::cells)).collect();
+        std::iter::once(header).chain(rows.iter().map(Row::cells)).collect();
     let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max();
     let widths: [usize; 7] = std::array::from_fn(|column| width(column).unwrap_or(0));
     lines
@@ -129,7 +137,7 @@ pub(super) fn render(rows: &[Row]) -> String {
             let mut text = String::new();
             for (column, (cell, width)) in line.iter().zip(widths).enumerate() {
                 let padding = " ".repeat(width - cell.chars().count());
-                // Figures stand under one another at their right ends.
+                // Right-align the numeric columns.
                 if (2..5).contains(&column) {
                     text.push_str(&padding);
                     text.push_str(cell);
@@ -146,12 +154,12 @@ pub(super) fn render(rows: &[Row]) -> String {
         .collect()
 }
 
-/// Three digits that count.
-fn shown(figure: f64) -> String {
-    match figure.abs() {
-        large if large >= 100.0 => format!("{figure:.0}"),
-        medium if medium >= 10.0 => format!("{figure:.1}"),
-        _ => format!("{figure:.2}"),
+/// Formats a value with about three significant digits.
+fn format_value(value: f64) -> String {
+    match value.abs() {
+        large if large >= 100.0 => format!("{value:.0}"),
+        medium if medium >= 10.0 => format!("{value:.1}"),
+        _ => format!("{value:.2}"),
     }
 }
 
@@ -160,10 +168,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_says_how_it_stands_to_peer_and_aim() {
-        let cost = Row::new('a', "CPU", 2.5, Value::Null).aim(Aim::AtMost(2.7)).peer(Some(25.0));
-        let rate =
-            Row::new('c', "rate", 600.0, Value::Null).aim(Aim::AtLeast(750.0)).peer(Some(150.0));
+    fn row_compares_result_with_peer_and_target() {
+        let cost =
+            Row::new('a', "CPU", 2.5, Value::Null).target(Target::AtMost(2.7)).peer(Some(25.0));
+        let rate = Row::new('c', "rate", 600.0, Value::Null)
+            .target(Target::AtLeast(750.0))
+            .peer(Some(150.0));
         assert_eq!((cost.ratio(), rate.ratio()), (Some(10.0), Some(4.0)));
         let text = render(&[cost, rate]);
         let lines: Vec<&str> = text.lines().collect();

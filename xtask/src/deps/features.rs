@@ -1,4 +1,4 @@
-//! The feature folders of the app crate import one another in one direction.
+//! Checks that the app crate's feature modules import each other in one direction only.
 
 use super::sources::Source;
 
@@ -13,7 +13,7 @@ const ORDER: &[&str] = &[
     "request_log", "system",
 ];
 
-pub(super) fn breaches(source: &Source) -> Vec<String> {
+pub(super) fn violations(source: &Source) -> Vec<String> {
     let Source { path, text } = source;
     let Some((feature, file)) = path.strip_prefix(ROOT).and_then(|path| path.split_once('/'))
     else {
@@ -32,7 +32,7 @@ pub(super) fn breaches(source: &Source) -> Vec<String> {
     upward.map(|later| format!("{path}: `{feature}` may not import `{later}`")).collect()
 }
 
-/// `a` of `a::b…`; `a` and `d` of `{a::{b, c}, d}…`.
+/// Returns the first segments of a `use` path: `a` for `a::b…`; `a` and `d` for `{a::{b, c}, d}…`.
 fn first_segments(path: &str) -> Vec<&str> {
     let (mut starts, mut depth) = (vec![path], 0);
     for (index, c) in path.char_indices() {
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_imports_of_later_features_are_breaches() {
+    fn only_imports_of_later_features_are_violations() {
         for (file, text, expected) in [
             ("media/a.rs", "use crate::config::{a, campaigns};", 0),
             ("media/a.rs", "use crate::{\n App, cdrs::{a, system},\n batches};", 2),
@@ -63,7 +63,7 @@ mod tests {
             ("unknown/a.rs", "", 1),
         ] {
             let source = Source { path: format!("{ROOT}{file}"), text: text.to_owned() };
-            assert_eq!(breaches(&source).len(), expected, "{text}");
+            assert_eq!(violations(&source).len(), expected, "{text}");
         }
     }
 }

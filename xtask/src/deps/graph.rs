@@ -1,18 +1,18 @@
-//! The crates' edges, from the output of `cargo metadata`.
+//! The crate dependency graph, from the output of `cargo metadata`.
 
 use anyhow::{Context, Result};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What a crate of the workspace names in its manifest, and what it reaches.
+/// A workspace crate's direct and transitive dependencies.
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Crate {
     /// Direct dependencies of the library or binary itself, build scripts included.
-    pub(crate) uses: BTreeSet<String>,
-    /// Direct dependencies of its tests alone.
-    pub(crate) tests_use: BTreeSet<String>,
-    /// Everything that is linked into it, directly or not.
-    pub(crate) links: BTreeSet<String>,
+    pub(crate) dependencies: BTreeSet<String>,
+    /// Direct dependencies of its tests only.
+    pub(crate) dev_dependencies: BTreeSet<String>,
+    /// Every crate linked into it, directly or transitively.
+    pub(crate) linked: BTreeSet<String>,
 }
 
 /// The workspace's crates by name.
@@ -23,30 +23,30 @@ pub(crate) struct Graph {
 
 impl Graph {
     /// Reads the resolved graph (`cargo metadata --format-version 1`).
-    pub(crate) fn read(metadata: &Value) -> Result<Self> {
+    pub(crate) fn from_metadata(metadata: &Value) -> Result<Self> {
         let names = names_by_id(metadata)?;
         let nodes = nodes_by_id(metadata)?;
         let mut members = BTreeMap::new();
         for id in list(&metadata["workspace_members"]).filter_map(Value::as_str) {
             let node = nodes.get(id).with_context(|| format!("{id} is not in cargo's graph"))?;
-            let mut one = Crate::default();
+            let mut member = Crate::default();
             for dependency in list(&node["deps"]) {
                 let name = name_of(dependency, &names)?;
                 if is_linked(dependency) || has_kind(dependency, "build") {
-                    one.uses.insert(name);
+                    member.dependencies.insert(name);
                 } else {
-                    one.tests_use.insert(name);
+                    member.dev_dependencies.insert(name);
                 }
             }
             let mut unvisited = vec![id];
             while let Some(node) = unvisited.pop().and_then(|id| nodes.get(id)) {
                 for dependency in list(&node["deps"]).filter(|dependency| is_linked(dependency)) {
-                    if one.links.insert(name_of(dependency, &names)?) {
+                    if member.linked.insert(name_of(dependency, &names)?) {
                         unvisited.extend(dependency["pkg"].as_str());
                     }
                 }
             }
-            members.insert(names.get(id).copied().unwrap_or(id).to_owned(), one);
+            members.insert(names.get(id).copied().unwrap_or(id).to_owned(), member);
         }
         Ok(Self { members })
     }
@@ -87,13 +87,13 @@ fn has_kind(dependency: &Value, wanted: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
     use serde_json::json;
 
     #[test]
-    fn test_dependencies_are_kept_apart_and_links_reach_through_others() {
+    fn dev_dependencies_are_separate_and_linking_is_transitive() {
         let dep = |pkg: &str, kind: Value| json!({ "pkg": pkg, "dep_kinds": [{ "kind": kind }] });
         let metadata = json!({
             "packages": [
@@ -107,10 +107,10 @@ mod tests {
                 { "id": "c", "deps": [] }, { "id": "d", "deps": [] },
             ]},
         });
-        let graph = Graph::read(&metadata).unwrap();
+        let graph = Graph::from_metadata(&metadata).unwrap();
         let domain = &graph.members["yunling-domain"];
-        assert_eq!(domain.uses, BTreeSet::from(["chrono".into()]));
-        assert_eq!(domain.tests_use, BTreeSet::from(["proptest".into()]));
-        assert_eq!(domain.links, BTreeSet::from(["chrono".into(), "libm".into()]));
+        assert_eq!(domain.dependencies, BTreeSet::from(["chrono".into()]));
+        assert_eq!(domain.dev_dependencies, BTreeSet::from(["proptest".into()]));
+        assert_eq!(domain.linked, BTreeSet::from(["chrono".into(), "libm".into()]));
     }
 }

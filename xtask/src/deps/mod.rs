@@ -1,32 +1,32 @@
-//! `cargo xtask deps`: the rules of who may import whom, checked against what is there.
+//! `cargo xtask deps`: checks the import rules of ARCHITECTURE.md.
 
+mod crate_rules;
 mod features;
 mod graph;
-mod rooms;
 mod sources;
 
 use crate::dist::host_triple;
 use crate::workspace::Workspace;
 use anyhow::{Result, bail};
 
-/// Checks the crates' edges and the source files; tells every breach, not only the first.
+/// Checks the crate graph and the source files, and reports every violation.
 pub(crate) fn run(workspace: &Workspace) -> Result<()> {
     let host = host_triple()?;
     let metadata = workspace.metadata(&["--filter-platform", &host])?;
-    let graph = graph::Graph::read(&metadata)?;
-    let mut breaches = rooms::breaches(&graph);
+    let graph = graph::Graph::from_metadata(&metadata)?;
+    let mut violations = crate_rules::violations(&graph);
     let files = sources::read(workspace.root())?;
-    breaches.extend(sources::breaches(&files));
-    breaches.extend(files.iter().flat_map(features::breaches));
-    if breaches.is_empty() {
-        println!("{} crates and {} source files keep the rules", rooms::count(), files.len());
+    violations.extend(sources::violations(&files));
+    violations.extend(files.iter().flat_map(features::violations));
+    if violations.is_empty() {
+        println!("{} crates and {} source files keep the rules", crate_rules::count(), files.len());
         return Ok(());
     }
-    for breach in &breaches {
-        println!("{breach}");
+    for violation in &violations {
+        println!("{violation}");
     }
     bail!(
         "{} breach(es) of the rules in ARCHITECTURE.md: move the code to the room that may do it, or change the table in xtask/src/deps/ together with ARCHITECTURE.md",
-        breaches.len()
+        violations.len()
     )
 }

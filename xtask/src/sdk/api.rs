@@ -1,58 +1,53 @@
-//! What openapi.json says, as an SDK sees it.
+//! The model of openapi.json that the SDK generators use.
 
 use anyhow::{Context, Result};
 use serde_json::{Map, Value};
 use std::sync::LazyLock;
 
-/// Where schemas stand.
-const SCHEMAS: &str = "#/components/schemas/";
-/// The client fills in the account of the published surface's paths.
+const SCHEMA_REF_PREFIX: &str = "#/components/schemas/";
+/// The path prefix and parameter in the published API that the client fills with its own account.
 const OWN_ACCOUNT: (&str, &str) = ("/Accounts/", "accountSid");
-/// Repeats with this header do nothing twice; the client sets it by itself.
+/// The client sets this header automatically, so that a retry has no second effect.
 const IDEMPOTENCY_KEY: &str = "Idempotency-Key";
-/// For clients that count pages; ours go on by the cursor, and the two exclude each other.
-const COUNTED: &[&str] = &["pageNo", "pageSize"];
-/// The security scheme of what browsers keep.
-const COOKIE: &str = "refreshCookie";
+/// Left out: the SDKs page by cursor, which cannot be combined with page numbers.
+const PAGE_NUMBER_PARAMETERS: &[&str] = &["pageNo", "pageSize"];
+/// The security scheme of the browser's refresh cookie.
+const COOKIE_SCHEME: &str = "refreshCookie";
 
-static NONE: LazyLock<Map<String, Value>> = LazyLock::new(Map::new);
+static EMPTY_MAP: LazyLock<Map<String, Value>> = LazyLock::new(Map::new);
 
-/// The whole of it.
 pub(super) struct Api<'a> {
-    /// Types by name: those of requests and answers, then those of callbacks.
+    /// Types by name: requests and responses first, then callbacks.
     pub(super) schemas: Vec<(String, &'a Value)>,
     pub(super) operations: Vec<Operation<'a>>,
     pub(super) error_codes: Vec<&'a Value>,
 }
 
-/// One operation.
 pub(super) struct Operation<'a> {
     pub(super) id: &'a str,
     pub(super) method: String,
-    pub(super) path: Vec<Piece<'a>>,
+    pub(super) path: Vec<PathSegment<'a>>,
     pub(super) summary: &'a str,
     pub(super) description: &'a str,
-    /// Of the query and the headers.
+    /// The query and header parameters.
     pub(super) parameters: Vec<Parameter<'a>>,
     pub(super) body: Option<Body<'a>>,
-    pub(super) answer: Answer<'a>,
-    /// Whether it takes an `Idempotency-Key`.
-    pub(super) creates: bool,
-    /// Whether it is for those who have no credential yet.
+    pub(super) response: ResponseBody<'a>,
+    pub(super) takes_idempotency_key: bool,
+    /// Whether the operation needs no credential.
     pub(super) anonymous: bool,
 }
 
-/// A piece of a path.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Piece<'a> {
+pub(super) enum PathSegment<'a> {
     Text(&'a str),
     /// The client's account.
     Account,
-    /// What the caller says.
+    /// A path parameter that the caller supplies.
     Argument(&'a str),
 }
 
-/// A parameter that may be left out.
+/// An optional parameter.
 pub(super) struct Parameter<'a> {
     pub(super) name: &'a str,
     pub(super) is_header: bool,
@@ -60,28 +55,28 @@ pub(super) struct Parameter<'a> {
     pub(super) schema: &'a Value,
 }
 
-/// What is sent.
+/// A request body.
 pub(super) enum Body<'a> {
     Json(&'a Value),
     /// A file of this media type.
     Bytes(&'a str),
 }
 
-/// What comes back.
-pub(super) enum Answer<'a> {
-    Nothing,
+/// The body of a successful response.
+pub(super) enum ResponseBody<'a> {
+    Empty,
     Json(&'a Value),
-    /// A page of a list, perhaps the only one: its schema, the field with the items, their schema.
+    /// A page of a list, possibly the only one: the page's schema, the items field and the item
+    /// schema.
     Page(&'a Value, &'a str, &'a Value),
-    /// Whatever it is, as it comes.
+    /// Raw content of any type.
     File,
-    /// Server-sent events with such data.
+    /// Server-sent events whose data has this schema.
     Events(&'a Value),
 }
 
 impl<'a> Api<'a> {
-    /// Reads the document.
-    pub(super) fn read(document: &'a Value) -> Result<Self> {
+    pub(super) fn parse(document: &'a Value) -> Result<Self> {
         let named = members(&document["components"]["schemas"]);
         let callbacks = members(&document["x-webhooks"]);
         let schemas = named
@@ -95,11 +90,11 @@ impl<'a> Api<'a> {
         let mut operations = Vec::new();
         for (path, methods) in members(&document["paths"]) {
             for (method, operation) in
-                members(methods).iter().filter(|(_, one)| !needs_browser(one))
+                members(methods).iter().filter(|(_, item)| !needs_browser(item))
             {
-                let read = Operation::read(path, method, operation, named)
+                let parsed = Operation::parse(path, method, operation, named)
                     .with_context(|| format!("{method} {path}"))?;
-                operations.push(read);
+                operations.push(parsed);
             }
         }
         let error_codes = document["x-error-codes"].as_array().into_iter().flatten().collect();
@@ -108,97 +103,101 @@ impl<'a> Api<'a> {
 }
 
 impl<'a> Operation<'a> {
-    fn read(
+    fn parse(
         path: &'a str,
         method: &str,
         operation: &'a Value,
         schemas: &'a Map<String, Value>,
     ) -> Result<Self> {
-        let given: Vec<&Value> = operation["parameters"].as_array().into_iter().flatten().collect();
-        let parameters: Vec<Parameter<'_>> = given
+        let declared: Vec<&Value> =
+            operation["parameters"].as_array().into_iter().flatten().collect();
+        let parameters: Vec<Parameter<'_>> = declared
             .iter()
-            .filter(|one| one["in"] != "path" && one["name"] != IDEMPOTENCY_KEY)
-            .filter(|one| !COUNTED.contains(&text(&one["name"])))
-            .map(|one| Parameter {
-                name: text(&one["name"]),
-                is_header: one["in"] == "header",
-                description: text(&one["description"]),
-                schema: &one["schema"],
+            .filter(|item| item["in"] != "path" && item["name"] != IDEMPOTENCY_KEY)
+            .filter(|item| !PAGE_NUMBER_PARAMETERS.contains(&text(&item["name"])))
+            .map(|item| Parameter {
+                name: text(&item["name"]),
+                is_header: item["in"] == "header",
+                description: text(&item["description"]),
+                schema: &item["schema"],
             })
             .collect();
-        let answer = Answer::read(operation, &parameters, schemas);
+        let response = ResponseBody::parse(operation, &parameters, schemas);
         Ok(Self {
             id: operation["operationId"].as_str().context("it has no operationId")?,
             method: method.to_uppercase(),
-            path: pieces(path),
+            path: parse_path(path),
             summary: text(&operation["summary"]),
             description: text(&operation["description"]),
             parameters,
-            body: Body::read(&operation["requestBody"]["content"]),
-            answer,
-            creates: given.iter().any(|one| one["name"] == IDEMPOTENCY_KEY),
+            body: Body::parse(&operation["requestBody"]["content"]),
+            response,
+            takes_idempotency_key: declared.iter().any(|item| item["name"] == IDEMPOTENCY_KEY),
             anonymous: operation["security"].as_array().is_none_or(Vec::is_empty),
         })
     }
 
-    /// What the caller says of the path, in its order.
+    /// Returns the names of the path parameters that the caller supplies, in order.
     pub(super) fn arguments(&self) -> impl Iterator<Item = &'a str> {
-        self.path.iter().filter_map(|piece| match piece {
-            Piece::Argument(name) => Some(*name),
-            Piece::Text(_) | Piece::Account => None,
+        self.path.iter().filter_map(|segment| match segment {
+            PathSegment::Argument(name) => Some(*name),
+            PathSegment::Text(_) | PathSegment::Account => None,
         })
     }
 }
 
 impl Parameter<'_> {
-    /// Whether a number may be given: the published surface takes its numbers as texts, and `If-Match`
-    /// takes an object's `version`.
-    pub(super) fn takes_numbers(&self) -> bool {
+    /// Returns whether a number is also accepted: the published API takes numbers as strings, and
+    /// `If-Match` takes an object's `version`.
+    pub(super) fn accepts_numbers(&self) -> bool {
         let bounded = self.schema["type"] == "string" && !self.schema["maximum"].is_null();
         bounded || self.name == "If-Match"
     }
 
-    /// Whether it is a moment, for which each language has a type of its own.
+    /// Returns whether this is a timestamp, for which each language has its own type.
     pub(super) fn is_time(&self) -> bool {
         self.schema["format"] == "date-time"
     }
 }
 
 impl<'a> Body<'a> {
-    fn read(content: &'a Value) -> Option<Self> {
-        let kinds = members(content);
-        match kinds.get("application/json") {
+    fn parse(content: &'a Value) -> Option<Self> {
+        let media_types = members(content);
+        match media_types.get("application/json") {
             Some(json) => Some(Self::Json(&json["schema"])),
-            None if kinds.contains_key("text/csv") => Some(Self::Bytes("text/csv")),
-            None => kinds.keys().next().map(|kind| Self::Bytes(kind)),
+            None if media_types.contains_key("text/csv") => Some(Self::Bytes("text/csv")),
+            None => media_types.keys().next().map(|kind| Self::Bytes(kind)),
         }
     }
 }
 
-impl<'a> Answer<'a> {
-    fn read(
+impl<'a> ResponseBody<'a> {
+    fn parse(
         operation: &'a Value,
         parameters: &[Parameter<'_>],
         schemas: &'a Map<String, Value>,
     ) -> Self {
-        let kinds = members(&operation["responses"])
+        let media_types = members(&operation["responses"])
             .iter()
             .filter(|(status, _)| status.starts_with('2'))
-            .map(|(_, answer)| members(&answer["content"]))
-            .find(|kinds| !kinds.is_empty());
-        let Some(kinds) = kinds else { return Self::Nothing };
-        if let Some(events) = kinds.get("text/event-stream") {
+            .map(|(_, response)| members(&response["content"]))
+            .find(|media_types| !media_types.is_empty());
+        let Some(media_types) = media_types else { return Self::Empty };
+        if let Some(events) = media_types.get("text/event-stream") {
             let schema = &events["schema"];
             return Self::Events(if schema["items"].is_null() { schema } else { &schema["items"] });
         }
-        // Where the caller chooses the form, it is not always JSON.
-        let chosen = kinds.len() > 1 && parameters.iter().any(|one| one.name == "format");
-        let Some(json) = kinds.get("application/json").filter(|_| !chosen) else {
+        // If the caller chooses the format, the response is not always JSON.
+        let has_format_choice =
+            media_types.len() > 1 && parameters.iter().any(|item| item.name == "format");
+        let Some(json) = media_types.get("application/json").filter(|_| !has_format_choice) else {
             return Self::File;
         };
         let schema = &json["schema"];
-        let page = text(&schema["$ref"]).strip_prefix(SCHEMAS).and_then(|name| schemas.get(name));
-        let properties = page.map_or(&*NONE, |page| members(&page["properties"]));
+        let page = text(&schema["$ref"])
+            .strip_prefix(SCHEMA_REF_PREFIX)
+            .and_then(|name| schemas.get(name));
+        let properties = page.map_or(&*EMPTY_MAP, |page| members(&page["properties"]));
         let mut lists = properties.iter().filter(|(_, property)| property["type"] == "array");
         match lists.next() {
             Some((field, list)) if text(&operation["operationId"]).starts_with("list") => {
@@ -209,46 +208,46 @@ impl<'a> Answer<'a> {
     }
 }
 
-/// Whether only a browser can do it: it is sent on to a page, or shows a cookie.
+/// Returns whether only a browser can use the operation, because it redirects or needs a cookie.
 fn needs_browser(operation: &Value) -> bool {
-    let mut ways = operation["security"].as_array().into_iter().flatten();
-    ways.any(|way| !way[COOKIE].is_null())
+    let mut schemes = operation["security"].as_array().into_iter().flatten();
+    schemes.any(|scheme| !scheme[COOKIE_SCHEME].is_null())
         || !members(&operation["responses"]).keys().any(|status| status.starts_with('2'))
 }
 
-/// An object's members; none of what is no object.
+/// Returns an object's members, or an empty map for any other value.
 pub(super) fn members(value: &Value) -> &Map<String, Value> {
-    value.as_object().unwrap_or(&NONE)
+    value.as_object().unwrap_or(&EMPTY_MAP)
 }
 
-/// A string; empty where there is none.
+/// Returns a string value, or `""` for any other value.
 pub(super) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// The schema that a `$ref` names.
-pub(super) fn referred(schema: &Value) -> Option<String> {
-    Some(type_name(schema["$ref"].as_str()?.strip_prefix(SCHEMAS)?))
+/// Returns the name of the type that a `$ref` points to.
+pub(super) fn ref_type_name(schema: &Value) -> Option<String> {
+    Some(type_name(schema["$ref"].as_str()?.strip_prefix(SCHEMA_REF_PREFIX)?))
 }
 
-/// `noticeResult` and `NewConversation_Click2Call` as types.
+/// Converts a schema name such as `noticeResult` or `NewConversation_Click2Call` to a type name.
 fn type_name(name: &str) -> String {
     let name = name.replace('_', "");
     name[..1].to_uppercase() + &name[1..]
 }
 
-fn pieces(path: &str) -> Vec<Piece<'_>> {
-    let mut pieces = Vec::new();
+fn parse_path(path: &str) -> Vec<PathSegment<'_>> {
+    let mut segments = Vec::new();
     for part in path.split_inclusive('}') {
         let (before, parameter) = part.split_once('{').unwrap_or((part, ""));
-        pieces.push(Piece::Text(before));
+        segments.push(PathSegment::Text(before));
         match parameter.trim_end_matches('}') {
             "" => {}
-            name if (before, name) == OWN_ACCOUNT => pieces.push(Piece::Account),
-            name => pieces.push(Piece::Argument(name)),
+            name if (before, name) == OWN_ACCOUNT => segments.push(PathSegment::Account),
+            name => segments.push(PathSegment::Argument(name)),
         }
     }
-    pieces
+    segments
 }
 
 #[cfg(test)]
@@ -257,25 +256,29 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_clients_account_is_told_from_others() {
+    fn own_account_segment_is_distinguished_from_arguments() {
         let cases = [
             (
                 "/Accounts/{accountSid}/Calls",
-                vec![Piece::Text("/Accounts/"), Piece::Account, Piece::Text("/Calls")],
+                vec![
+                    PathSegment::Text("/Accounts/"),
+                    PathSegment::Account,
+                    PathSegment::Text("/Calls"),
+                ],
             ),
             (
                 "/api/v1/accounts/{accountSid}",
-                vec![Piece::Text("/api/v1/accounts/"), Piece::Argument("accountSid")],
+                vec![PathSegment::Text("/api/v1/accounts/"), PathSegment::Argument("accountSid")],
             ),
-            ("/api/v1/me", vec![Piece::Text("/api/v1/me")]),
+            ("/api/v1/me", vec![PathSegment::Text("/api/v1/me")]),
         ];
         for (path, expected) in cases {
-            assert_eq!(pieces(path), expected, "{path}");
+            assert_eq!(parse_path(path), expected, "{path}");
         }
     }
 
     #[test]
-    fn what_only_browsers_can_do_is_left_out() {
+    fn browser_only_operations_are_left_out() {
         let cases = [
             (json!({"responses": {"200": {}}}), false),
             (json!({"responses": {"202": {}}, "security": [{"session": []}]}), false),

@@ -1,13 +1,13 @@
-//! `cargo xtask sdk`: the half of the SDKs that follows from openapi/openapi.json.
+//! `cargo xtask sdk`: generates the part of the SDKs that derives from openapi/openapi.json. The
+//! rest of each SDK is written by hand.
 //!
-//! A generator of our own, because what makes an SDK pleasant (the published surface's codes as
-//! errors, lists as iterators, the account filled in) is what general ones cannot know, and because
-//! it needs neither Java nor a network. The other half of each SDK is written by hand beside it.
+//! A general-purpose generator could not turn the published API's codes into errors, expose lists
+//! as iterators or fill in the account. This one also needs neither Java nor a network.
 
 mod api;
+mod formatting;
 mod python;
 mod typescript;
-mod words;
 
 use crate::openapi::{self, DESCRIPTION};
 use crate::workspace::Workspace;
@@ -48,10 +48,11 @@ impl Sdk {
     }
 }
 
-/// The generated files with their contents, from the root of the clone, for the description as JSON.
+/// Returns the path and contents of each file generated from the OpenAPI JSON. Paths are relative
+/// to the repository root.
 pub(crate) fn files(description: &str) -> Result<[(&'static str, String); 6]> {
     let document = openapi::parse(description)?;
-    let api = api::Api::read(&document)?;
+    let api = api::Api::parse(&document)?;
     Ok([
         ("openapi/sdk/typescript/src/generated/types.ts", typescript::types(&api)),
         ("openapi/sdk/typescript/src/generated/operations.ts", typescript::operations(&api)),
@@ -64,12 +65,12 @@ pub(crate) fn files(description: &str) -> Result<[(&'static str, String); 6]> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
     #[test]
-    fn the_committed_sdks_are_what_the_description_says() {
+    fn committed_sdks_match_the_description() {
         let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../");
         let description = std::fs::read_to_string(format!("{root}{DESCRIPTION}")).unwrap();
         for (file, text) in files(&description).unwrap() {

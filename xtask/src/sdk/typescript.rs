@@ -1,19 +1,21 @@
-//! The generated half of the TypeScript SDK.
+//! The TypeScript SDK generator.
 
-use super::api::{Answer, Api, Body, Operation, Parameter, Piece, members, referred, text};
-use super::words::{camel, lines};
+use super::api::{
+    Api, Body, Operation, Parameter, PathSegment, ResponseBody, members, ref_type_name, text,
+};
+use super::formatting::{camel_case, prefix_lines};
 use serde_json::Value;
 use std::fmt::Write as _;
 
-const HEAD: &str =
+const FILE_HEADER: &str =
     "// Written by `cargo xtask sdk` from openapi/openapi.json: change the API, not this file.\n";
 
-/// `types.ts`
+/// Generates `types.ts`.
 pub(super) fn types(api: &Api<'_>) -> String {
-    let mut out = HEAD.to_owned();
+    let mut out = FILE_HEADER.to_owned();
     for (name, schema) in &api.schemas {
         out += "\n";
-        out += &doc(text(&schema["description"]), "");
+        out += &doc_comment(text(&schema["description"]), "");
         if schema["properties"].is_object() {
             let _ = writeln!(out, "export interface {name} {}", object(schema, ""));
         } else {
@@ -23,10 +25,10 @@ pub(super) fn types(api: &Api<'_>) -> String {
     out
 }
 
-/// `operations.ts`
+/// Generates `operations.ts`.
 pub(super) fn operations(api: &Api<'_>) -> String {
     let mut out = format!(
-        "{HEAD}\nimport type {{ Pages }} from \"../pages.js\";\n\
+        "{FILE_HEADER}\nimport type {{ Pages }} from \"../pages.js\";\n\
          import {{ type Binary, type CallOptions, type CreateOptions, type Transport, part }} \
          from \"../transport.js\";\n\
          import type * as t from \"./types.js\";\n\n\
@@ -40,10 +42,10 @@ pub(super) fn operations(api: &Api<'_>) -> String {
     out + "}\n"
 }
 
-/// `error-codes.ts`
+/// Generates `error-codes.ts`.
 pub(super) fn error_codes(api: &Api<'_>) -> String {
     let mut out = format!(
-        "{HEAD}\n/** What is known of a failure. */\nexport interface ErrorCode {{\n  code: string;\n  \
+        "{FILE_HEADER}\n/** What is known of a failure. */\nexport interface ErrorCode {{\n  code: string;\n  \
          zh: string;\n  en: string;\n  whatToDoZh: string;\n  whatToDoEn: string;\n}}\n\n\
          /** Failures by their five digits. */\n\
          export const ERROR_CODES: Record<string, ErrorCode | undefined> = {{\n"
@@ -69,110 +71,117 @@ fn method(operation: &Operation<'_>) -> String {
     let path: String = operation
         .path
         .iter()
-        .map(|piece| match piece {
-            Piece::Text(text) => (*text).to_owned(),
-            Piece::Account => "${part(this.#transport.account)}".to_owned(),
-            Piece::Argument(name) => format!("${{part({name})}}"),
+        .map(|segment| match segment {
+            PathSegment::Text(text) => (*text).to_owned(),
+            PathSegment::Account => "${part(this.#transport.account)}".to_owned(),
+            PathSegment::Argument(name) => format!("${{part({name})}}"),
         })
         .collect();
-    let mut order =
+    let mut request_fields =
         vec![format!("method: \"{}\"", operation.method), format!("path: () => `{path}`")];
     match &operation.body {
         Some(Body::Json(schema)) => {
-            arguments.push(format!("body: {}", qualified(schema)));
-            order.push("json: body".to_owned());
+            arguments.push(format!("body: {}", qualified_type(schema)));
+            request_fields.push("json: body".to_owned());
         }
         Some(Body::Bytes(kind)) => {
             arguments.push("body: Binary".to_owned());
-            order.push("bytes: body".to_owned());
+            request_fields.push("bytes: body".to_owned());
             if !kind.contains('*') {
-                order.push(format!("mediaType: \"{kind}\""));
+                request_fields.push(format!("mediaType: \"{kind}\""));
             }
         }
         None => {}
     }
     if !operation.parameters.is_empty() {
         let mut fields = String::new();
-        for one in &operation.parameters {
-            fields += &doc(one.description, "      ");
-            let _ = writeln!(fields, "      {}?: {};", camel(one.name), taken(one));
+        for parameter in &operation.parameters {
+            fields += &doc_comment(parameter.description, "      ");
+            let _ = writeln!(
+                fields,
+                "      {}?: {};",
+                camel_case(parameter.name),
+                parameter_type(parameter)
+            );
         }
         arguments.push(format!("parameters?: {{\n{fields}    }}"));
-        order.push("parameters".to_owned());
+        request_fields.push("parameters".to_owned());
         let headers: Vec<String> = operation
             .parameters
             .iter()
-            .filter(|one| one.is_header)
-            .map(|one| format!("{}: \"{}\"", camel(one.name), one.name.to_lowercase()))
+            .filter(|parameter| parameter.is_header)
+            .map(|parameter| {
+                format!("{}: \"{}\"", camel_case(parameter.name), parameter.name.to_lowercase())
+            })
             .collect();
         if !headers.is_empty() {
-            order.push(format!("headers: {{ {} }}", headers.join(", ")));
+            request_fields.push(format!("headers: {{ {} }}", headers.join(", ")));
         }
     }
-    if operation.creates {
-        order.push("creates: true".to_owned());
+    if operation.takes_idempotency_key {
+        request_fields.push("creates: true".to_owned());
     }
     if operation.anonymous {
-        order.push("anonymous: true".to_owned());
+        request_fields.push("anonymous: true".to_owned());
     }
-    let options = if operation.creates { "CreateOptions" } else { "CallOptions" };
+    let options = if operation.takes_idempotency_key { "CreateOptions" } else { "CallOptions" };
     arguments.push(format!("options?: {options}"));
-    order.push("options".to_owned());
-    let (result, call) = match &operation.answer {
-        Answer::Nothing => ("Promise<void>".to_owned(), "json"),
-        Answer::Json(schema) => (format!("Promise<{}>", qualified(schema)), "json"),
-        Answer::File => ("Promise<Response>".to_owned(), "file"),
-        Answer::Events(schema) => {
-            (format!("AsyncGenerator<{}, void, undefined>", qualified(schema)), "follow")
+    request_fields.push("options".to_owned());
+    let (result, call) = match &operation.response {
+        ResponseBody::Empty => ("Promise<void>".to_owned(), "json"),
+        ResponseBody::Json(schema) => (format!("Promise<{}>", qualified_type(schema)), "json"),
+        ResponseBody::File => ("Promise<Response>".to_owned(), "file"),
+        ResponseBody::Events(schema) => {
+            (format!("AsyncGenerator<{}, void, undefined>", qualified_type(schema)), "follow")
         }
-        Answer::Page(page, _, item) => {
-            (format!("Pages<{}, {}>", qualified(item), qualified(page)), "pages")
+        ResponseBody::Page(page, _, item) => {
+            (format!("Pages<{}, {}>", qualified_type(item), qualified_type(page)), "pages")
         }
     };
-    let field = match operation.answer {
-        Answer::Page(_, field, _) => format!(", \"{field}\""),
+    let field = match operation.response {
+        ResponseBody::Page(_, field, _) => format!(", \"{field}\""),
         _ => String::new(),
     };
-    let about = format!("{}\n\n{}", operation.summary, operation.description);
+    let description = format!("{}\n\n{}", operation.summary, operation.description);
     format!(
         "\n{}  {}(\n    {},\n  ): {result} {{\n    return this.#transport.{call}({{\n      {},\n    }}{field});\n  }}\n",
-        doc(&about, "  "),
+        doc_comment(&description, "  "),
         operation.id,
         arguments.join(",\n    "),
-        order.join(",\n      "),
+        request_fields.join(",\n      "),
     )
 }
 
-/// What may be given for a parameter.
-fn taken(one: &Parameter<'_>) -> String {
-    let kind = qualified(one.schema);
-    match (one.takes_numbers(), one.is_time()) {
+/// Returns the type that a parameter accepts.
+fn parameter_type(parameter: &Parameter<'_>) -> String {
+    let kind = qualified_type(parameter.schema);
+    match (parameter.accepts_numbers(), parameter.is_time()) {
         (true, _) => format!("number | {kind}"),
         (_, true) => format!("Date | {kind}"),
         _ => kind,
     }
 }
 
-/// The type from the point of view of operations.ts.
-fn qualified(schema: &Value) -> String {
+/// Returns the type as operations.ts refers to it.
+fn qualified_type(schema: &Value) -> String {
     let parts = schema["anyOf"].as_array().or(schema["oneOf"].as_array());
-    match (referred(schema), parts) {
+    match (ref_type_name(schema), parts) {
         (Some(name), _) => format!("t.{name}"),
-        (None, Some(parts)) if parts.iter().all(|part| referred(part).is_some()) => {
-            parts.iter().map(qualified).collect::<Vec<_>>().join(" | ")
+        (None, Some(parts)) if parts.iter().all(|part| ref_type_name(part).is_some()) => {
+            parts.iter().map(qualified_type).collect::<Vec<_>>().join(" | ")
         }
         (None, _) => type_of(schema, "    "),
     }
 }
 
 fn type_of(schema: &Value, indent: &str) -> String {
-    if let Some(name) = referred(schema) {
+    if let Some(name) = ref_type_name(schema) {
         return name;
     }
-    if let Some(words) = schema["enum"].as_array() {
-        return words.iter().map(Value::to_string).collect::<Vec<_>>().join(" | ");
+    if let Some(values) = schema["enum"].as_array() {
+        return values.iter().map(Value::to_string).collect::<Vec<_>>().join(" | ");
     }
-    for (key, joint) in [("anyOf", " | "), ("oneOf", " | "), ("allOf", " & ")] {
+    for (key, separator) in [("anyOf", " | "), ("oneOf", " | "), ("allOf", " & ")] {
         if let Some(parts) = schema[key].as_array() {
             let mut types: Vec<String> = Vec::new();
             for part in parts.iter().filter(|part| is_type(part)) {
@@ -181,7 +190,7 @@ fn type_of(schema: &Value, indent: &str) -> String {
                     types.push(part);
                 }
             }
-            return types.join(joint);
+            return types.join(separator);
         }
     }
     match text(&schema["type"]) {
@@ -202,7 +211,8 @@ fn type_of(schema: &Value, indent: &str) -> String {
     }
 }
 
-/// Whether it says more than a description, which stands beside a `$ref` in an `allOf`.
+/// Returns whether the schema defines a type. An `allOf` may hold a bare description next to a
+/// `$ref`.
 fn is_type(schema: &Value) -> bool {
     ["$ref", "type", "enum", "anyOf", "oneOf", "allOf"].iter().any(|key| !schema[key].is_null())
 }
@@ -213,23 +223,24 @@ fn object(schema: &Value, indent: &str) -> String {
         schema["required"].as_array().into_iter().flatten().map(text).collect();
     let mut out = "{\n".to_owned();
     for (name, property) in members(&schema["properties"]) {
-        out += &doc(text(&property["description"]), &inner);
-        let mark = if required.contains(&name.as_str()) { "" } else { "?" };
-        let _ = writeln!(out, "{inner}{}{mark}: {};", key(name), type_of(property, &inner));
+        out += &doc_comment(text(&property["description"]), &inner);
+        let optional_marker = if required.contains(&name.as_str()) { "" } else { "?" };
+        let _ =
+            writeln!(out, "{inner}{}{optional_marker}: {};", key(name), type_of(property, &inner));
     }
     out + indent + "}"
 }
 
 fn key(name: &str) -> String {
-    let plain = name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
-    if plain { name.to_owned() } else { format!("\"{name}\"") }
+    let is_identifier = name.chars().all(|ch| ch.is_ascii_alphanumeric() || ch == '_');
+    if is_identifier { name.to_owned() } else { format!("\"{name}\"") }
 }
 
-fn doc(about: &str, indent: &str) -> String {
-    let about = about.trim().replace("*/", "*\u{200b}/");
-    match about.lines().count() {
+fn doc_comment(description: &str, indent: &str) -> String {
+    let description = description.trim().replace("*/", "*\u{200b}/");
+    match description.lines().count() {
         0 => String::new(),
-        1 => format!("{indent}/** {about} */\n"),
-        _ => format!("{indent}/**\n{}{indent} */\n", lines(&about, indent, " * ")),
+        1 => format!("{indent}/** {description} */\n"),
+        _ => format!("{indent}/**\n{}{indent} */\n", prefix_lines(&description, indent, " * ")),
     }
 }

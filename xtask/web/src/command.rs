@@ -9,7 +9,7 @@ use std::process::Command;
 pub fn cargo(folder: &Path, target_dir: &Path) -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(folder).env("CARGO_TARGET_DIR", target_dir);
-    for (name, _) in std::env::vars_os().filter(|(name, _)| is_of_this_package(name)) {
+    for (name, _) in std::env::vars_os().filter(|(name, _)| is_package_variable(name)) {
         command.env_remove(name);
     }
     // CI builds each commit once, so it does not pay for incremental compilation.
@@ -19,10 +19,10 @@ pub fn cargo(folder: &Path, target_dir: &Path) -> Command {
     command
 }
 
-/// Whether cargo set the variable to tell this program about its own package. Inherited by
-/// another cargo, such a variable makes build scripts that watch it (ring's is one) run again, and
-/// everything above them is compiled anew.
-fn is_of_this_package(name: &OsStr) -> bool {
+/// Returns whether cargo set the variable to describe this program's own package. If a nested cargo
+/// inherited it, build scripts that watch it (such as ring's) would rerun, and all their dependents
+/// would be recompiled.
+fn is_package_variable(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
     name.starts_with("CARGO_PKG_")
         || name.starts_with("CARGO_MANIFEST_")
@@ -30,18 +30,18 @@ fn is_of_this_package(name: &OsStr) -> bool {
         || matches!(&*name, "CARGO_BIN_NAME" | "CARGO_CRATE_NAME" | "CARGO_PRIMARY_PACKAGE")
 }
 
-/// Runs a command that talks to the terminal by itself; anything but success is an error.
+/// Runs a command and fails unless it succeeds. The command prints its own messages.
 pub fn run(command: &mut Command) -> Result<()> {
-    let shown = show(command);
-    let status = command.status().with_context(|| format!("cannot start `{shown}`"))?;
+    let command_line = format_command(command);
+    let status = command.status().with_context(|| format!("cannot start `{command_line}`"))?;
     if !status.success() {
-        bail!("`{shown}` failed ({status}): its own message is above");
+        bail!("`{command_line}` failed ({status}): its own message is above");
     }
     Ok(())
 }
 
-/// A command as one would type it.
-pub fn show(command: &Command) -> String {
+/// Formats a command as it would be typed.
+pub fn format_command(command: &Command) -> String {
     let program = Path::new(command.get_program());
     let name = program.file_name().unwrap_or(program.as_os_str()).to_string_lossy();
     std::iter::once(name)
@@ -55,19 +55,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_tells_of_this_package_is_kept_from_children() {
+    fn only_package_variables_are_removed_for_children() {
         for name in ["CARGO_PKG_NAME", "CARGO_MANIFEST_DIR", "CARGO_BIN_NAME"] {
-            assert!(is_of_this_package(OsStr::new(name)), "{name}");
+            assert!(is_package_variable(OsStr::new(name)), "{name}");
         }
         for name in ["CARGO_HOME", "CARGO_NET_RETRY", "CARGO_TERM_COLOR", "CARGO", "PATH"] {
-            assert!(!is_of_this_package(OsStr::new(name)), "{name}");
+            assert!(!is_package_variable(OsStr::new(name)), "{name}");
         }
     }
 
     #[test]
     fn a_command_is_shown_without_its_folder() {
         assert_eq!(
-            show(Command::new("/opt/bin/cargo").args(["test", "--lib"])),
+            format_command(Command::new("/opt/bin/cargo").args(["test", "--lib"])),
             "cargo test --lib"
         );
     }

@@ -88,13 +88,13 @@ fn with_debian_compiler(cargo: &Command, sources: &Path) -> Command {
 }
 
 fn has_target() -> bool {
-    let asked = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
+    let result = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
         .args(["--print", "target-libdir", "--target", TARGET])
         .stderr(Stdio::null())
         .output();
-    asked.is_ok_and(|answer| {
-        let folder = String::from_utf8_lossy(&answer.stdout).trim().to_owned();
-        answer.status.success() && fs::read_dir(folder).is_ok_and(|files| files.count() > 0)
+    result.is_ok_and(|output| {
+        let folder = String::from_utf8_lossy(&output.stdout).trim().to_owned();
+        output.status.success() && fs::read_dir(folder).is_ok_and(|files| files.count() > 0)
     })
 }
 

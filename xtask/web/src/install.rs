@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Set to `1` to embed only what `cargo xtask` has already built, which may be nothing.
-pub const SKIP: &str = "YUNLING_SKIP_WEB_BUILD";
+pub const SKIP_ENV_VAR: &str = "YUNLING_SKIP_WEB_BUILD";
 
 /// The folders that the binary embeds.
 #[derive(Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ impl Assets {
     pub fn build(root: &Path, out: &Path) -> Result<Self> {
         let mut assets = Self::in_clone(root);
         let is_built = |built: &Path, folder: &str| -> Result<bool> {
-            Ok(sources::is_built(built, &sources::hash_of(&root.join(folder))?))
+            Ok(sources::is_built(built, &sources::hash_inputs(&root.join(folder))?))
         };
         // PhoneKit takes seconds and the console minutes, so a missing npm is reported at once.
         if !is_built(&assets.phonekit, phonekit::SOURCES)? {
@@ -74,8 +74,11 @@ pub fn is_for_deployment(root: &Path, profile: &str) -> bool {
 }
 
 fn require(program: &str, remedy: &str) -> Result<()> {
-    if !Command::new(program).arg("--version").output().is_ok_and(|ran| ran.status.success()) {
-        bail!("{remedy}, then retry.\nTo build without the console and PhoneKit, set {SKIP}=1.");
+    if !Command::new(program).arg("--version").output().is_ok_and(|output| output.status.success())
+    {
+        bail!(
+            "{remedy}, then retry.\nTo build without the console and PhoneKit, set {SKIP_ENV_VAR}=1."
+        );
     }
     Ok(())
 }
@@ -126,7 +129,7 @@ mod tests {
         let assets = Assets::in_clone(&root);
         for (built, folder) in [(&assets.console, "console"), (&assets.phonekit, "phonekit")] {
             fs::create_dir_all(built).unwrap();
-            let hash = sources::hash_of(&root.join(folder)).unwrap();
+            let hash = sources::hash_inputs(&root.join(folder)).unwrap();
             fs::write(built.join(sources::STAMP), hash).unwrap();
         }
         assert_eq!(Assets::build(&root, &root.join("out")).unwrap(), assets);
@@ -149,6 +152,9 @@ mod tests {
     #[test]
     fn a_missing_tool_is_reported_with_the_remedy() {
         let error = require("no-such-program-anywhere", "Install it").unwrap_err().to_string();
-        assert!(error.starts_with("Install it, then retry.") && error.contains(SKIP), "{error}");
+        assert!(
+            error.starts_with("Install it, then retry.") && error.contains(SKIP_ENV_VAR),
+            "{error}"
+        );
     }
 }

@@ -22,6 +22,6 @@ pub fn install(folder: &Path) -> Result<()> {
     run(Command::new("npm")
         .args(["ci", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error"])
         .current_dir(folder))?;
-    fs::create_dir_all(folder.join("node_modules"))?; // absent where the lock names no package
+    fs::create_dir_all(folder.join("node_modules"))?; // missing if the lock file lists no packages
     fs::write(&stamp, lock).with_context(|| format!("cannot write {}", stamp.display()))
 }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 /// The file in a build that holds the hash of its sources.
 pub const STAMP: &str = "sources";
 /// Folders that are not build inputs.
-const NOT_BUILT: &[&str] = &["target", "node_modules", "tests", "test", "dist"];
+const IGNORED_DIRS: &[&str] = &["target", "node_modules", "tests", "test", "dist"];
 
 /// Whether the build in `built` was made from sources with this hash.
 pub fn is_built(built: &Path, hash: &str) -> bool {
@@ -16,7 +16,7 @@ pub fn is_built(built: &Path, hash: &str) -> bool {
 }
 
 /// Hashes the names and contents of the build inputs in `folder`.
-pub fn hash_of(folder: &Path) -> Result<String> {
+pub fn hash_inputs(folder: &Path) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     for file in files(folder)? {
         file.strip_prefix(folder).unwrap_or(&file).hash(&mut hasher);
@@ -33,7 +33,7 @@ pub fn files(folder: &Path) -> Result<Vec<PathBuf>> {
     {
         let path = entry?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if NOT_BUILT.contains(&&*name) {
+        if IGNORED_DIRS.contains(&&*name) {
             continue;
         }
         if path.is_dir() {
@@ -48,26 +48,26 @@ pub fn files(folder: &Path) -> Result<Vec<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 
     #[test]
-    fn the_hash_tells_of_what_is_built_and_of_nothing_else() {
+    fn hash_covers_only_build_inputs() {
         let folder = std::env::temp_dir().join(format!("yunling-console-{}", std::process::id()));
         for part in ["src", "tests", "dist"] {
             fs::create_dir_all(folder.join(part)).unwrap();
         }
-        let changed = |file: &str, text: &str| {
+        let hash_after_write = |file: &str, text: &str| {
             fs::write(folder.join(file), text).unwrap();
-            hash_of(&folder).unwrap()
+            hash_inputs(&folder).unwrap()
         };
-        let first = changed("src/lib.rs", "one");
-        assert_eq!(changed("tests/journey.mjs", "a test"), first);
-        assert_eq!(changed("dist/PhoneKit.zip", "output"), first);
-        assert_ne!(changed("src/lib.rs", "two"), first);
-        assert_eq!(changed("src/lib.rs", "one"), first);
-        assert_ne!(changed("src/more.rs", ""), first, "an empty file has a name");
+        let first = hash_after_write("src/lib.rs", "one");
+        assert_eq!(hash_after_write("tests/journey.mjs", "a test"), first);
+        assert_eq!(hash_after_write("dist/PhoneKit.zip", "output"), first);
+        assert_ne!(hash_after_write("src/lib.rs", "two"), first);
+        assert_eq!(hash_after_write("src/lib.rs", "one"), first);
+        assert_ne!(hash_after_write("src/more.rs", ""), first, "an empty file has a name");
         fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -1,11 +1,11 @@
-//! Browser tokens: what a web page dials with, so that no AccountToken ever stands in a page. The
-//! customer's back end mints them; they say what they allow, are signed and not stored, and die with
-//! the credential that minted them: revoke that API key, or rotate the account's token.
+//! Browser tokens let a web page dial without holding an AccountToken. The customer's back end
+//! mints them. They carry their own claims, are signed rather than stored, and become invalid when
+//! the issuing API key is revoked or the account token is rotated.
 
-use crate::auth::{AuthFailure, Dial, Granted, Page, Principal, Scope, Scopes};
+use crate::auth::{AuthFailure, Dial, Granted, PageGrant, Principal, Scope, Scopes};
 use crate::config::directory::Directory;
-use crate::requests::fields::{bad, number, parameter};
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::fields::{bad_field, parameter_error, parse_dialable_number};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 use aws_lc_rs::{digest, hmac};
 use base64::Engine as _;
@@ -17,49 +17,42 @@ use yunling_domain::error_code::{
 };
 use yunling_domain::{AccountId, ApplicationId, Micros};
 
-/// What every browser token begins with, so that people and secret scanners know one.
+/// Lets people and secret scanners recognise a browser token.
 pub const PREFIX: &str = "ylb_";
-/// How long a token holds where nobody says, seconds.
-pub const USUAL_TTL_S: u32 = 600;
-/// The longest that one may hold, seconds.
+pub const DEFAULT_TTL_S: u32 = 600;
 pub const MAX_TTL_S: u32 = 3_600;
-/// The longest subject, in characters.
 const MAX_SUBJECT_CHARS: usize = 64;
-/// Ours have some three hundred characters.
+/// Issued tokens are about 300 characters long.
 const MAX_BYTES: usize = 2_048;
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "mintBrowserToken";
-/// What the signing key is for.
-const PURPOSE: &str = "browser tokens";
+/// The label from which the signing key is derived.
+const KEY_PURPOSE: &str = "browser tokens";
 
-/// What a token is to allow.
+/// The claims requested for a token.
 #[derive(Debug, Clone, Default)]
-pub struct Wish {
-    /// Whom it is for, such as an agent's number in the customer's own system: conversations of one
-    /// subject can be seen with each of its tokens. Absent: nobody else's.
+pub struct BrowserTokenRequest {
+    /// The token's user, such as an agent's number in the customer's own system. All tokens of a
+    /// subject can see that subject's conversations. `None` generates a unique subject.
     pub subject: Option<String>,
     /// The only number that the page may call from.
     pub caller: Option<String>,
-    /// The `userData` of what it dials.
+    /// The `userData` of the page's calls.
     pub user_data: Option<String>,
-    /// How long it holds, seconds.
     pub ttl_s: Option<u32>,
     /// The agent that the page may sign in as.
     pub agent_no: Option<String>,
 }
 
-/// A fresh token.
+/// A newly issued token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Minted {
-    /// The token.
+pub struct BrowserToken {
     pub token: String,
-    /// Whom it is for.
     pub subject: String,
-    /// Until when it holds.
     pub expires_at: Micros,
 }
 
-/// What stands in a token. Short names: it travels with every request.
+/// A token's payload. Field names are short because it is sent with every request.
 #[derive(Serialize, Deserialize)]
 struct Claims {
     #[serde(rename = "a")]
@@ -74,7 +67,7 @@ struct Claims {
     caller: Option<String>,
     #[serde(rename = "u", default, skip_serializing_if = "Option::is_none")]
     user_data: Option<String>,
-    /// Seconds since 1970.
+    /// Unix time.
     #[serde(rename = "e")]
     expires_s: i64,
     #[serde(rename = "n", default, skip_serializing_if = "Option::is_none")]
@@ -83,47 +76,48 @@ struct Claims {
     agent_stamp: Option<String>,
 }
 
-/// Changes with the agent's password, with their user, and when that user is disabled or gains or
-/// loses the right to supervise. One agent's pages can so be cut off without revoking the API key.
+/// Returns a digest that changes with the agent's password, with their user, and when that user is
+/// disabled or gains or loses the right to supervise. This revokes one agent's tokens without
+/// revoking the API key.
 pub(crate) fn agent_stamp(directory: &Directory, account: &AccountId, number: &str) -> String {
-    let own = directory.account(account);
-    let password = own.and_then(|own| own.agent_secrets.get(number)?.password.as_ref());
-    let email = own.and_then(|own| own.routing.agents.get(number)?.user.as_ref());
+    let tenant = directory.account(account);
+    let password = tenant.and_then(|tenant| tenant.agent_secrets.get(number)?.password.as_ref());
+    let email = tenant.and_then(|tenant| tenant.routing.agents.get(number)?.user.as_ref());
     let user = email.and_then(|email| directory.user(account, email)).filter(|user| !user.disabled);
-    let facts = serde_json::json!([
+    let inputs = serde_json::json!([
         password.map(|(_, fingerprint)| fingerprint.as_str()),
         email,
         user.map(|user| user.role.supervises()),
     ]);
-    hex::encode(&digest::digest(&digest::SHA256, facts.to_string().as_bytes()).as_ref()[..8])
+    hex::encode(&digest::digest(&digest::SHA256, inputs.to_string().as_bytes()).as_ref()[..8])
 }
 
-/// Mints a token for one application. Nothing is stored of it, but where the request has an
-/// `Idempotency-Key`: then the answer is, sealed, for as long as such answers are.
+/// Mints a token for one application. Nothing is stored unless the request has an
+/// `Idempotency-Key`; then the response is stored, sealed, for the usual period.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`; `BAD_PARAMETER`, `BAD_NUMBER` for what is wished; `SCOPE_MISSING` for the
-/// platform's operator, whose tokens nobody could revoke; those of the `Idempotency-Key`.
+/// `UNKNOWN_APPLICATION`; `BAD_PARAMETER` or `BAD_NUMBER` for an invalid request; `SCOPE_MISSING`
+/// for the platform operator, whose tokens could not be revoked; `Idempotency-Key` errors.
 pub async fn mint(
     app: &App,
     caller: &Granted<Dial>,
     application: &ApplicationId,
-    wish: &Wish,
+    request: &BrowserTokenRequest,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Minted>, AppError> {
-    let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<BrowserToken>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
-    repeatable.remember(sign(app, caller, application, wish)?).await
+    repeatable.store_outcome(sign(app, caller, application, request)?).await
 }
 
 fn sign(
     app: &App,
     caller: &Granted<Dial>,
     application: &ApplicationId,
-    wish: &Wish,
-) -> Result<Minted, AppError> {
+    request: &BrowserTokenRequest,
+) -> Result<BrowserToken, AppError> {
     let directory = app.directory();
     if directory.application(caller.account(), application).is_none() {
         return Err(AppError::new(UNKNOWN_APPLICATION));
@@ -131,26 +125,28 @@ fn sign(
     let credential = caller.credential().ok_or_else(|| {
         AppError::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
     })?;
-    let ttl_s = wish.ttl_s.unwrap_or(USUAL_TTL_S);
+    let ttl_s = request.ttl_s.unwrap_or(DEFAULT_TTL_S);
     if !(1..=MAX_TTL_S).contains(&ttl_s) {
-        return Err(bad("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
+        return Err(bad_field("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
     }
-    if let Some(number) = &wish.agent_no {
+    if let Some(number) = &request.agent_no {
         let agent = directory
             .account(caller.account())
             .and_then(|account| account.routing.agents.get(number.as_str()));
         let user = agent.and_then(|agent| directory.user(caller.account(), agent.user.as_ref()?));
         if user.is_some_and(|user| user.role.supervises()) {
-            caller.scopes().may_listen()?;
+            caller.scopes().ensure_can_listen()?;
         }
         if !agent.is_some_and(|agent| agent.works_for(application)) {
-            return Err(bad("agentNo", "expected an agent of this application".to_owned()));
+            return Err(bad_field("agentNo", "expected an agent of this application".to_owned()));
         }
     }
-    let from = wish.caller.as_deref().map(|text| number("caller", text)).transpose()?;
-    let user_data = wish.user_data.as_deref().map(user_data).transpose().map_err(parameter)?;
-    let subject = match &wish.subject {
-        Some(subject) => sound_subject(subject)?,
+    let from =
+        request.caller.as_deref().map(|text| parse_dialable_number("caller", text)).transpose()?;
+    let user_data =
+        request.user_data.as_deref().map(user_data).transpose().map_err(parameter_error)?;
+    let subject = match &request.subject {
+        Some(subject) => validate_subject(subject)?,
         None => {
             let mut bytes = [0; 16];
             app.random().fill(&mut bytes);
@@ -166,8 +162,8 @@ fn sign(
         caller: from.map(|number| number.stored()),
         user_data: user_data.map(str::to_owned),
         expires_s: expires_at.second(),
-        agent_no: wish.agent_no.clone(),
-        agent_stamp: wish
+        agent_no: request.agent_no.clone(),
+        agent_stamp: request
             .agent_no
             .as_ref()
             .map(|number| agent_stamp(&directory, caller.account(), number)),
@@ -177,35 +173,35 @@ fn sign(
         AppError::new(INTERNAL)
     })?;
     let body = URL_SAFE_NO_PAD.encode(claims);
-    let mark = URL_SAFE_NO_PAD.encode(hmac::sign(&key(app), body.as_bytes()));
-    Ok(Minted { token: format!("{PREFIX}{body}.{mark}"), subject, expires_at })
+    let signature = URL_SAFE_NO_PAD.encode(hmac::sign(&key(app), body.as_bytes()));
+    Ok(BrowserToken { token: format!("{PREFIX}{body}.{signature}"), subject, expires_at })
 }
 
-fn sound_subject(text: &str) -> Result<String, AppError> {
+fn validate_subject(text: &str) -> Result<String, AppError> {
     let text = text.trim();
     let chars = text.chars().count();
     if (1..=MAX_SUBJECT_CHARS).contains(&chars) && !text.chars().any(char::is_control) {
         Ok(text.to_owned())
     } else {
-        Err(bad("subject", format!("expected 1 to {MAX_SUBJECT_CHARS} printable characters")))
+        Err(bad_field("subject", format!("expected 1 to {MAX_SUBJECT_CHARS} printable characters")))
     }
 }
 
-/// Who shows this token, for this account and application of the path.
+/// Authenticates a token for the account and application in the request path.
 ///
 /// # Errors
-/// `UNAUTHORIZED`: it is none of ours, or its credential is not valid any more; `TOKEN_EXPIRED`;
-/// `ACCOUNT_MISMATCH`: it is another account's; `SCOPE_MISSING`: another application's;
+/// `UNAUTHORIZED` if the token or its issuing credential is invalid; `TOKEN_EXPIRED`;
+/// `ACCOUNT_MISMATCH` for another account's token; `SCOPE_MISSING` for another application's;
 /// `ACCOUNT_SUSPENDED`.
-pub fn check(
+pub fn authenticate(
     app: &App,
     token: &str,
     path_account: &str,
     path_application: &str,
-) -> Result<(Principal, Page), AppError> {
+) -> Result<(Principal, PageGrant), AppError> {
     let unknown =
         || AppError::new(UNAUTHORIZED).with_detail("the browser token is invalid or expired");
-    let claims = read(app, token).ok_or_else(unknown)?;
+    let claims = verify(app, token).ok_or_else(unknown)?;
     if app.clock().now().second() >= claims.expires_s {
         return Err(AppError::new(TOKEN_EXPIRED));
     }
@@ -230,7 +226,7 @@ pub fn check(
         credential: format!("{}, browser token of {}", claims.credential, claims.subject).into(),
         scopes: Scopes::Only([Scope::Dial, Scope::ReadCalls].into()),
     };
-    let page = Page {
+    let page = PageGrant {
         application: ApplicationId::new(claims.application),
         subject: claims.subject,
         credential: claims.credential,
@@ -243,19 +239,19 @@ pub fn check(
     Ok((principal, page))
 }
 
-fn read(app: &App, token: &str) -> Option<Claims> {
-    let (body, mark) = token.strip_prefix(PREFIX)?.split_once('.')?;
+fn verify(app: &App, token: &str) -> Option<Claims> {
+    let (body, signature) = token.strip_prefix(PREFIX)?.split_once('.')?;
     if token.len() > MAX_BYTES {
         return None;
     }
-    let mark = URL_SAFE_NO_PAD.decode(mark).ok()?;
+    let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
     // In constant time.
-    hmac::verify(&key(app), body.as_bytes(), &mark).ok()?;
+    hmac::verify(&key(app), body.as_bytes(), &signature).ok()?;
     serde_json::from_slice(&URL_SAFE_NO_PAD.decode(body).ok()?).ok()
 }
 
 fn key(app: &App) -> hmac::Key {
-    hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive(PURPOSE))
+    hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive(KEY_PURPOSE))
 }
 
 #[cfg(test)]
@@ -267,7 +263,7 @@ mod tests {
     use crate::fakes::{ACCOUNT, APPID, World};
     use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 
-    fn of_key(world: &World, key: &str) -> Granted<Dial> {
+    fn caller_with_key(world: &World, key: &str) -> Granted<Dial> {
         let login = base64::engine::general_purpose::STANDARD.encode(format!("{ACCOUNT}:{key}"));
         let header = format!("Basic {login}");
         let principal = authenticate_basic(&world.app, Some(&header), ACCOUNT, None).unwrap();
@@ -275,26 +271,26 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_token_allows_what_it_says_until_its_time_or_its_credential_is_gone() {
+    async fn token_grants_its_claims_until_expired_or_revoked() {
         let world = World::open().await;
         let manager: Granted<ManageKeys> = world.caller();
         let scopes = [Scope::Dial].into();
         let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
-        let caller = of_key(&world, key.key.expose());
+        let caller = caller_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);
-        let wish = Wish {
+        let request = BrowserTokenRequest {
             subject: Some("agent 7".into()),
             caller: Some("138 0010 0001".into()),
             user_data: Some("order 9".into()),
             ttl_s: Some(60),
             agent_no: None,
         };
-        let minted = sign(&world.app, &caller, &application, &wish).unwrap();
+        let minted = sign(&world.app, &caller, &application, &request).unwrap();
         assert!(minted.token.starts_with(PREFIX) && minted.token.len() < 500, "{minted:?}");
 
-        let check = |token: &str| check(&world.app, token, ACCOUNT, APPID);
-        let (principal, page) = check(&minted.token).unwrap();
+        let authenticate = |token: &str| authenticate(&world.app, token, ACCOUNT, APPID);
+        let (principal, page) = authenticate(&minted.token).unwrap();
         assert_eq!(page.subject, "agent 7");
         assert_eq!(page.caller.as_deref(), Some("+8613800100001"));
         assert_eq!(page.user_data.as_deref(), Some("order 9"));
@@ -304,54 +300,78 @@ mod tests {
         let mut tampered = minted.token.clone();
         tampered.replace_range(10..11, if &tampered[10..11] == "A" { "B" } else { "A" });
         for token in [tampered.as_str(), "", PREFIX, "ylb_a.b", &minted.token[4..]] {
-            assert_eq!(check(token).unwrap_err().code, UNAUTHORIZED, "{token}");
+            assert_eq!(authenticate(token).unwrap_err().code, UNAUTHORIZED, "{token}");
         }
-        let elsewhere = super::check(&world.app, &minted.token, "other", APPID).unwrap_err();
-        assert_eq!(elsewhere.code, ACCOUNT_MISMATCH);
-        let elsewhere = super::check(&world.app, &minted.token, ACCOUNT, "22").unwrap_err();
-        assert_eq!(elsewhere.code, SCOPE_MISSING);
+        let mismatch = super::authenticate(&world.app, &minted.token, "other", APPID).unwrap_err();
+        assert_eq!(mismatch.code, ACCOUNT_MISMATCH);
+        let mismatch = super::authenticate(&world.app, &minted.token, ACCOUNT, "22").unwrap_err();
+        assert_eq!(mismatch.code, SCOPE_MISSING);
 
         world.clock.advance_ms(59_999);
-        assert!(check(&minted.token).is_ok());
+        assert!(authenticate(&minted.token).is_ok());
         world.clock.advance_ms(1_000);
-        assert_eq!(check(&minted.token).unwrap_err().code, TOKEN_EXPIRED);
+        assert_eq!(authenticate(&minted.token).unwrap_err().code, TOKEN_EXPIRED);
 
-        let fresh = sign(&world.app, &caller, &application, &Wish::default()).unwrap();
-        let other = sign(&world.app, &caller, &application, &Wish::default()).unwrap();
+        let fresh =
+            sign(&world.app, &caller, &application, &BrowserTokenRequest::default()).unwrap();
+        let other =
+            sign(&world.app, &caller, &application, &BrowserTokenRequest::default()).unwrap();
         assert_ne!(fresh.subject, other.subject, "nobody else's conversations");
         accounts::revoke_api_key(&world.app, &manager, &key.id).await.unwrap();
-        assert_eq!(check(&fresh.token).unwrap_err().code, UNAUTHORIZED);
+        assert_eq!(authenticate(&fresh.token).unwrap_err().code, UNAUTHORIZED);
     }
 
     #[tokio::test]
-    async fn wishes_that_cannot_be_are_refused_by_their_field() {
+    async fn invalid_requests_name_the_field() {
         let world = World::open().await;
         let manager: Granted<ManageKeys> = world.caller();
         let scopes = [Scope::Dial].into();
         let key = accounts::mint_api_key(&world.app, &manager, "crm", &scopes, &[], None).await;
         let key = key.unwrap().outcome;
-        let caller = of_key(&world, key.key.expose());
+        let caller = caller_with_key(&world, key.key.expose());
         let application = ApplicationId::new(APPID);
         let cases = [
-            (Wish { ttl_s: Some(0), ..Wish::default() }, "ttlS", BAD_PARAMETER),
-            (Wish { ttl_s: Some(3_601), ..Wish::default() }, "ttlS", BAD_PARAMETER),
-            (Wish { caller: Some("1".into()), ..Wish::default() }, "caller", BAD_NUMBER),
-            (Wish { subject: Some(" ".into()), ..Wish::default() }, "subject", BAD_PARAMETER),
             (
-                Wish { user_data: Some("x".repeat(257)), ..Wish::default() },
+                BrowserTokenRequest { ttl_s: Some(0), ..BrowserTokenRequest::default() },
+                "ttlS",
+                BAD_PARAMETER,
+            ),
+            (
+                BrowserTokenRequest { ttl_s: Some(3_601), ..BrowserTokenRequest::default() },
+                "ttlS",
+                BAD_PARAMETER,
+            ),
+            (
+                BrowserTokenRequest { caller: Some("1".into()), ..BrowserTokenRequest::default() },
+                "caller",
+                BAD_NUMBER,
+            ),
+            (
+                BrowserTokenRequest { subject: Some(" ".into()), ..BrowserTokenRequest::default() },
+                "subject",
+                BAD_PARAMETER,
+            ),
+            (
+                BrowserTokenRequest {
+                    user_data: Some("x".repeat(257)),
+                    ..BrowserTokenRequest::default()
+                },
                 "userData",
                 BAD_PARAMETER,
             ),
         ];
-        for (wish, field, code) in cases {
-            let refusal = sign(&world.app, &caller, &application, &wish).unwrap_err();
-            assert_eq!((refusal.field.as_deref(), refusal.code), (Some(field), code));
+        for (request, field, code) in cases {
+            let error = sign(&world.app, &caller, &application, &request).unwrap_err();
+            assert_eq!((error.field.as_deref(), error.code), (Some(field), code));
         }
-        let nowhere = ApplicationId::new("no");
-        let refusal = sign(&world.app, &caller, &nowhere, &Wish::default()).unwrap_err();
-        assert_eq!(refusal.code, UNKNOWN_APPLICATION);
+        let unknown_application = ApplicationId::new("no");
+        let error =
+            sign(&world.app, &caller, &unknown_application, &BrowserTokenRequest::default())
+                .unwrap_err();
+        assert_eq!(error.code, UNKNOWN_APPLICATION);
         let operator = world.caller::<Dial>();
-        let refusal = sign(&world.app, &operator, &application, &Wish::default()).unwrap_err();
-        assert_eq!(refusal.code, SCOPE_MISSING);
+        let error =
+            sign(&world.app, &operator, &application, &BrowserTokenRequest::default()).unwrap_err();
+        assert_eq!(error.code, SCOPE_MISSING);
     }
 }

@@ -1,10 +1,10 @@
-//! Mints an API key: it works as the Basic password of its account, and may do what its scopes say,
-//! which is never more than whoever mints it may do.
+//! Mints an API key. It works as its account's Basic password, and its scopes never exceed its
+//! creator's.
 
 use crate::auth::{Granted, ManageKeys, Scope};
 use crate::config::directory::AllowedAddresses;
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::secrets::{ApiKey, Plain};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
+use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -13,28 +13,27 @@ use yunling_store::StoreError;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::credentials::{self, Credential, CredentialKind};
 
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "mintApiKey";
-/// The longest label, in characters.
 const MAX_LABEL_CHARS: usize = 128;
-/// Keys of an account that are not revoked: each stands in every node's memory.
-const MAX_VALID_KEYS: u64 = 100;
+/// Limit on an account's unrevoked keys, because every node holds them in memory.
+const MAX_ACTIVE_KEYS: u64 = 100;
 
-/// A fresh key.
+/// A newly issued API key.
 #[derive(Debug)]
 pub struct MintedKey {
-    /// By which it is revoked, and named in audit rows.
+    /// Identifies the key for revocation and in audit rows.
     pub id: String,
-    /// The key itself: this is the only time that anybody sees it.
-    pub key: Plain,
+    /// The secret, which is shown only this once.
+    pub key: PlainSecret,
 }
 
-/// Mints a key with these scopes, to be used from these addresses only; without any from everywhere.
+/// Mints a key with these scopes, restricted to these addresses. An empty list allows any address.
 ///
 /// # Errors
-/// `MISSING_PARAMETER` without a scope, `BAD_PARAMETER` for the label or an address, `SCOPE_MISSING`
-/// for a scope and `ADDRESS_NOT_ALLOWED` for an address that the caller has not itself, `CONFLICT`
-/// where the account has 100 valid keys; those of the `Idempotency-Key`.
+/// `MISSING_PARAMETER` without a scope; `BAD_PARAMETER` for the label or an address;
+/// `SCOPE_MISSING` or `ADDRESS_NOT_ALLOWED` for a scope or address that the caller lacks;
+/// `CONFLICT` if the account has 100 active keys; `Idempotency-Key` errors.
 pub async fn mint_api_key(
     app: &App,
     caller: &Granted<ManageKeys>,
@@ -42,11 +41,11 @@ pub async fn mint_api_key(
     scopes: &BTreeSet<Scope>,
     addresses: &[String],
     idempotency: Option<Idempotency>,
-) -> Result<Once<MintedKey>, AppError> {
-    let told = |(id, key): (String, String)| MintedKey { id, key: Plain::new(key) };
-    let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
-        return Ok(earlier.map(told));
+) -> Result<IdempotentOutcome<MintedKey>, AppError> {
+    let to_key = |(id, key): (String, String)| MintedKey { id, key: PlainSecret::new(key) };
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
+        return Ok(earlier.map(to_key));
     }
     let label = label.trim();
     if label.is_empty() || label.chars().count() > MAX_LABEL_CHARS {
@@ -59,15 +58,16 @@ pub async fn mint_api_key(
     if scopes.is_empty() {
         return Err(AppError::field(MISSING_PARAMETER, "scopes", "missing scopes"));
     }
-    if let Some(lacking) = scopes.iter().find(|scope| !caller.scopes().include(**scope)) {
+    if let Some(missing) = scopes.iter().find(|scope| !caller.scopes().includes(**scope)) {
         return Err(AppError::field(
             SCOPE_MISSING,
             "scopes",
-            format!("an API key can grant only its own scopes, and it lacks {lacking}"),
+            format!("an API key can grant only its own scopes, and it lacks {missing}"),
         ));
     }
     let addresses =
-        AllowedAddresses::of_new_key(&app.directory(), caller.credential(), addresses)?.texts();
+        AllowedAddresses::for_new_key(&app.directory(), caller.credential(), addresses)?
+            .to_strings();
     let now = app.clock().now();
     let key = ApiKey::mint(app.random());
     let mut id = [0; 8];
@@ -88,7 +88,7 @@ pub async fn mint_api_key(
     let entry = AuditEntry {
         at: now,
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "api_key.mint".to_owned(),
         object: format!("api_key/{id}"),
         detail: json!({ "label": label, "scopes": scopes, "allowedAddresses": addresses }),
@@ -96,9 +96,9 @@ pub async fn mint_api_key(
     let minted = repeatable
         .write((id, key.expose().to_owned()), move |tx| {
             Box::pin(async move {
-                let valid = credentials::count_valid_keys(tx, &credential.account).await?;
-                if valid >= MAX_VALID_KEYS {
-                    // A failure, so that nothing is kept under the request's own key either.
+                let active = credentials::count_valid_keys(tx, &credential.account).await?;
+                if active >= MAX_ACTIVE_KEYS {
+                    // Fails the write, so that nothing is stored under the idempotency key either.
                     return Err(StoreError::Conflict("too many API keys".to_owned()));
                 }
                 credentials::insert(tx, &credential).await?;
@@ -106,14 +106,14 @@ pub async fn mint_api_key(
             })
         })
         .await
-        .map_err(|refusal| if refusal.code == CONFLICT { too_many() } else { refusal })?;
-    app.follow().await;
-    Ok(minted.map(told))
+        .map_err(|error| if error.code == CONFLICT { too_many_keys() } else { error })?;
+    app.reload_after_commit().await;
+    Ok(minted.map(to_key))
 }
 
-fn too_many() -> AppError {
+fn too_many_keys() -> AppError {
     AppError::new(CONFLICT).with_detail(format!(
-        "the account has reached its limit of {MAX_VALID_KEYS} active API keys: revoke one first"
+        "the account has reached its limit of {MAX_ACTIVE_KEYS} active API keys: revoke one first"
     ))
 }
 
@@ -127,7 +127,7 @@ mod tests {
     use yunling_domain::AccountId;
 
     #[tokio::test]
-    async fn a_key_hands_on_only_what_it_has() {
+    async fn a_key_grants_only_its_own_scopes() {
         let world = World::open().await;
         let key = Principal {
             account: AccountId::new(ACCOUNT),
@@ -135,15 +135,12 @@ mod tests {
             scopes: Scopes::Only([Scope::ManageKeys, Scope::ReadCalls].into()),
         };
         let caller = key.grant::<ManageKeys>().unwrap();
-        let refusal =
+        let error =
             super::mint_api_key(&world.app, &caller, "x", &[Scope::SendNotices].into(), &[], None)
                 .await
                 .unwrap_err();
-        assert_eq!(
-            (refusal.code.name, refusal.field.as_deref()),
-            ("scope_missing", Some("scopes"))
-        );
-        assert!(refusal.detail.contains("notices:send"), "{refusal}");
+        assert_eq!((error.code.name, error.field.as_deref()), ("scope_missing", Some("scopes")));
+        assert!(error.detail.contains("notices:send"), "{error}");
         assert!(
             super::mint_api_key(&world.app, &caller, "x", &[Scope::ReadCalls].into(), &[], None)
                 .await
@@ -158,24 +155,24 @@ mod tests {
         let scopes = [Scope::ReadCalls].into();
         let first =
             super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap().outcome;
-        for _ in 1..MAX_VALID_KEYS {
+        for _ in 1..MAX_ACTIVE_KEYS {
             super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap();
         }
-        let refusal = super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap_err();
-        assert_eq!(refusal.code, CONFLICT);
-        assert!(refusal.detail.contains("revoke one first"), "{refusal}");
+        let error = super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.unwrap_err();
+        assert_eq!(error.code, CONFLICT);
+        assert!(error.detail.contains("revoke one first"), "{error}");
         accounts::revoke_api_key(app, &caller, &first.id).await.unwrap();
         assert!(super::mint_api_key(app, &caller, "x", &scopes, &[], None).await.is_ok());
     }
 
     #[tokio::test]
-    async fn a_key_is_told_even_where_the_configuration_cannot_be_read_again() {
+    async fn returns_the_key_even_if_reload_fails() {
         let world = World::open().await;
         let (app, caller) = (&world.app, world.caller());
-        // The directory of this release cannot be made from it: that fails after the commit.
-        let strange = "INSERT INTO credential (id, account_sid, kind, hash, label, scopes, created_at) \
+        // This release cannot load such a row, so the reload after the commit fails.
+        let insert_unreadable = "INSERT INTO credential (id, account_sid, kind, hash, label, scopes, created_at) \
                        VALUES ('s', 'other', 'robot', x'00', '', '[]', 0)";
-        world.execute(strange).await;
+        world.execute(insert_unreadable).await;
         assert!(app.reload().await.is_err());
         let minted = super::mint_api_key(app, &caller, "x", &[Scope::ReadCalls].into(), &[], None)
             .await
@@ -184,9 +181,9 @@ mod tests {
         let hash = app.keyring().hash_token(&minted.key);
         assert!(app.directory().credential(&hash).is_none());
         let report = world.apply("set: more\naccounts: [{ sid: fourth }]\n").await.unwrap();
-        assert_eq!(report.minted.len(), 1, "what was minted is told all the same");
+        assert_eq!(report.generated.len(), 1, "what was minted is told all the same");
         world.execute("DELETE FROM credential WHERE id = 's'").await;
-        assert!(app.reload_if_moved().await.unwrap());
+        assert!(app.reload_if_changed().await.unwrap());
         assert!(app.directory().credential(&hash).is_some(), "the watch repeats it");
     }
 }

@@ -1,4 +1,4 @@
-//! Revokes an API key: from now on it authenticates nobody.
+//! Revokes an API key.
 
 use crate::auth::{Granted, ManageKeys};
 use crate::{App, AppError};
@@ -6,10 +6,10 @@ use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, credentials};
 
-/// Revokes the account's key with this id. A second time changes nothing.
+/// Revokes the account's key with this ID. Idempotent.
 ///
 /// # Errors
-/// `NOT_FOUND` where the account has no such key; its token is none.
+/// `NOT_FOUND` if the account has no such key. The account token does not count as a key.
 pub async fn revoke_api_key(
     app: &App,
     caller: &Granted<ManageKeys>,
@@ -23,7 +23,7 @@ pub async fn revoke_api_key(
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "api_key.revoke".to_owned(),
         object: format!("api_key/{id}"),
         detail: serde_json::json!({}),
@@ -37,6 +37,6 @@ pub async fn revoke_api_key(
             })
         })
         .await?;
-    app.follow().await;
+    app.reload_after_commit().await;
     Ok(())
 }

@@ -1,11 +1,11 @@
-//! Gives an account another token. The old one authenticates nobody from then on: two that may do
-//! everything never stand side by side. Whoever cannot change all clients at once gives them API keys
+//! Replaces an account's token. The old one stops working at once, so that there are never two
+//! full-access tokens. Customers who cannot update all clients at once should give them API keys
 //! first.
 
 use crate::auth::{Granted, ManageKeys, Scopes};
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
-use crate::secrets::{ApiKey, Plain};
+use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
@@ -15,12 +15,15 @@ use yunling_store::credentials::CredentialKind;
 use yunling_store::resources::{self, NewResource};
 use yunling_store::{Lane, credentials};
 
-/// Mints the token, and revokes every one that the account had.
+/// Mints a token and revokes all of the account's earlier tokens.
 ///
 /// # Errors
-/// `SCOPE_MISSING` for an API key, which would get more than it has; `NOT_FOUND` without an account;
-/// `CONFLICT` where somebody changed the account at the same moment.
-pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Plain, AppError> {
+/// `SCOPE_MISSING` for an API key, which would gain privileges; `NOT_FOUND` if the account does not
+/// exist; `CONFLICT` on a concurrent change to the account.
+pub async fn rotate_token(
+    app: &App,
+    caller: &Granted<ManageKeys>,
+) -> Result<PlainSecret, AppError> {
     if *caller.scopes() != Scopes::All {
         return Err(AppError::new(SCOPE_MISSING)
             .with_detail("requires the account token: an API key cannot rotate it"));
@@ -45,12 +48,13 @@ pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Pla
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "account_token.rotate".to_owned(),
         object: format!("account/{account}"),
         detail: json!({ "fingerprint": fingerprint }),
     };
-    // The mark of the stored one: so a file that still gives the first does not undo this.
+    // Updates only the stored fingerprint, so that applying a file with the initial token does not
+    // undo the rotation.
     doc.secrets.insert(SecretName::Token, StoredSecret::Token { fingerprint });
     let credential = token_credential(app, account.as_str(), &token, now);
     let resource = NewResource {
@@ -72,14 +76,14 @@ pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Pla
             })
         })
         .await?;
-    app.follow().await;
+    app.reload_after_commit().await;
     Ok(token)
 }
 
 pub(crate) fn token_credential(
     app: &App,
     account: &str,
-    token: &Plain,
+    token: &PlainSecret,
     now: Micros,
 ) -> credentials::Credential {
     let mut id = [0; 8];
@@ -107,33 +111,33 @@ mod tests {
     use yunling_domain::AccountId;
 
     #[tokio::test]
-    async fn the_new_token_opens_the_account_and_the_old_one_no_more() {
+    async fn new_token_replaces_the_old_one() {
         let world = World::open().await;
-        let opens = |token: &Plain| {
+        let account_of = |token: &PlainSecret| {
             let hash = world.app.keyring().hash_token(token);
             let directory = world.app.directory();
-            directory.credential(&hash).map(|of| of.account.as_str().to_owned())
+            directory.credential(&hash).map(|credential| credential.account.as_str().to_owned())
         };
-        let first = Plain::new(TOKEN);
-        assert_eq!(opens(&first).as_deref(), Some(ACCOUNT));
+        let first = PlainSecret::new(TOKEN);
+        assert_eq!(account_of(&first).as_deref(), Some(ACCOUNT));
         let second = rotate_token(&world.app, &world.caller()).await.unwrap();
-        assert_eq!((opens(&first), opens(&second).as_deref()), (None, Some(ACCOUNT)));
+        assert_eq!((account_of(&first), account_of(&second).as_deref()), (None, Some(ACCOUNT)));
         let third = rotate_token(&world.app, &world.caller()).await.unwrap();
-        assert_eq!((opens(&second), opens(&third).as_deref()), (None, Some(ACCOUNT)));
+        assert_eq!((account_of(&second), account_of(&third).as_deref()), (None, Some(ACCOUNT)));
 
         assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
-        assert_eq!((opens(&first), opens(&third).as_deref()), (None, Some(ACCOUNT)));
+        assert_eq!((account_of(&first), account_of(&third).as_deref()), (None, Some(ACCOUNT)));
     }
 
     #[tokio::test]
-    async fn an_api_key_gets_no_token() {
+    async fn an_api_key_cannot_rotate_the_token() {
         let world = World::open().await;
         let key = Principal {
             account: AccountId::new(ACCOUNT),
             credential: "key_1".into(),
             scopes: Scopes::Only(Scope::ALL.iter().copied().collect()),
         };
-        let refusal = rotate_token(&world.app, &key.grant().unwrap()).await.unwrap_err();
-        assert_eq!(refusal.code, SCOPE_MISSING);
+        let error = rotate_token(&world.app, &key.grant().unwrap()).await.unwrap_err();
+        assert_eq!(error.code, SCOPE_MISSING);
     }
 }

@@ -1,11 +1,11 @@
-//! Rotates what an application's callbacks are signed with, in two steps: after `Begin` every
-//! callback carries two signatures, by the fresh secret and by the one before it; once the receiver
-//! knows the fresh one, `Finish` drops the other.
+//! Rotates an application's callback signing secret in two steps. After `Begin`, every callback is
+//! signed with both the new and the previous secret. Once the receiver has the new one, `Finish`
+//! drops the previous one.
 
 use crate::auth::{Granted, ManageKeys};
 use crate::config::documents::{ResourceKind, SecretName};
-use crate::config::stored::{SealedSecret, StoredDoc, StoredSecret, seal_place};
-use crate::secrets::{Plain, WebhookSecret};
+use crate::config::stored::{SealedSecret, StoredDoc, StoredSecret, seal_context};
+use crate::secrets::{PlainSecret, WebhookSecret};
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::ApplicationId;
@@ -14,26 +14,25 @@ use yunling_store::Lane;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::resources::{self, NewResource, Resource};
 
-/// Which step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Rotation {
-    /// Mint a fresh secret; the one in force stays beside it.
+pub enum RotationStep {
+    /// Mint a new secret and keep the current one active too.
     Begin,
     /// Drop all but the newest.
     Finish,
 }
 
-/// Carries out a step. `Begin` gives the fresh secret, to be handed to the receiver.
+/// Performs one step. `Begin` returns the new secret for the receiver.
 ///
 /// # Errors
-/// `NOT_FOUND` for an application that the account does not have; `CONFLICT` for a `Begin` while a
-/// rotation is under way, or where somebody changed the application at the same moment.
+/// `NOT_FOUND` if the account has no such application; `CONFLICT` for a `Begin` during a rotation,
+/// or on a concurrent change to the application.
 pub async fn rotate_webhook_secret(
     app: &App,
     caller: &Granted<ManageKeys>,
     application: &ApplicationId,
-    step: Rotation,
-) -> Result<Option<Plain>, AppError> {
+    step: RotationStep,
+) -> Result<Option<PlainSecret>, AppError> {
     let account = caller.account();
     let kind = ResourceKind::Application;
     let row =
@@ -41,10 +40,10 @@ pub async fn rotate_webhook_secret(
             .await?
             .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let version = row.version;
-    let mut doc = read(row)?;
+    let mut doc = parse_doc(row)?;
     let fresh = match step {
-        Rotation::Begin => Some(begin(app, &mut doc)?),
-        Rotation::Finish => {
+        RotationStep::Begin => Some(begin(app, &mut doc)?),
+        RotationStep::Finish => {
             finish(&mut doc);
             None
         }
@@ -53,10 +52,10 @@ pub async fn rotate_webhook_secret(
     let entry = AuditEntry {
         at: now,
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: match step {
-            Rotation::Begin => "webhook_secret.rotate".to_owned(),
-            Rotation::Finish => "webhook_secret.retire".to_owned(),
+            RotationStep::Begin => "webhook_secret.rotate".to_owned(),
+            RotationStep::Finish => "webhook_secret.retire".to_owned(),
         },
         object: format!("application/{application}"),
         detail: json!({ "fingerprint": doc.secrets.get(&SecretName::WebhookSecret).and_then(StoredSecret::fingerprint) }),
@@ -78,11 +77,11 @@ pub async fn rotate_webhook_secret(
             })
         })
         .await?;
-    app.follow().await;
+    app.reload_after_commit().await;
     Ok(fresh)
 }
 
-fn read(row: Resource) -> Result<StoredDoc, AppError> {
+fn parse_doc(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
         tracing::error!(%error, "failed to update a stored resource");
@@ -90,7 +89,7 @@ fn read(row: Resource) -> Result<StoredDoc, AppError> {
     })
 }
 
-fn begin(app: &App, doc: &mut StoredDoc) -> Result<Plain, AppError> {
+fn begin(app: &App, doc: &mut StoredDoc) -> Result<PlainSecret, AppError> {
     let mut active = match doc.secrets.remove(&SecretName::WebhookSecret) {
         Some(StoredSecret::Sealed { active }) => active,
         _ => Vec::new(),
@@ -100,9 +99,9 @@ fn begin(app: &App, doc: &mut StoredDoc) -> Result<Plain, AppError> {
         return Err(AppError::new(CONFLICT).with_detail(detail));
     }
     let fresh = WebhookSecret::mint(app.random()).to_plain();
-    let place = seal_place(doc.kind, &doc.account, &doc.key, SecretName::WebhookSecret);
+    let seal_context = seal_context(doc.kind, &doc.account, &doc.key, SecretName::WebhookSecret);
     let sealed = SealedSecret {
-        sealed: app.keyring().seal(&place, &fresh, app.random()),
+        sealed: app.keyring().seal(&seal_context, &fresh, app.random()),
         fingerprint: app.keyring().fingerprint(&fresh),
         since: app.clock().now(),
     };
@@ -140,26 +139,28 @@ mod tests {
         let world = World::open().await;
         let (app, caller, appid) = (&world.app, world.caller(), ApplicationId::new(APPID));
         let first = keys(&world)[0].clone();
-        let fresh = super::rotate_webhook_secret(app, &caller, &appid, Rotation::Begin)
+        let fresh = super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Begin)
             .await
             .unwrap()
             .unwrap();
         assert_eq!(keys(&world), [fresh.expose(), &first]);
-        let refusal =
-            super::rotate_webhook_secret(app, &caller, &appid, Rotation::Begin).await.unwrap_err();
-        assert_eq!(refusal.code, CONFLICT);
+        let error = super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Begin)
+            .await
+            .unwrap_err();
+        assert_eq!(error.code, CONFLICT);
         assert_eq!(
-            super::rotate_webhook_secret(app, &caller, &appid, Rotation::Finish).await.unwrap(),
+            super::rotate_webhook_secret(app, &caller, &appid, RotationStep::Finish).await.unwrap(),
             None
         );
         assert_eq!(keys(&world), [fresh.expose()]);
 
         assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
         assert_eq!(keys(&world), [fresh.expose()]);
-        let other =
-            crate::Operator::proven("test").in_account::<ManageKeys>(AccountId::new("other"));
-        let refusal =
-            super::rotate_webhook_secret(app, &other, &appid, Rotation::Begin).await.unwrap_err();
-        assert_eq!(refusal.code, NOT_FOUND);
+        let other = crate::Operator::authenticated("test")
+            .in_account::<ManageKeys>(AccountId::new("other"));
+        let error = super::rotate_webhook_secret(app, &other, &appid, RotationStep::Begin)
+            .await
+            .unwrap_err();
+        assert_eq!(error.code, NOT_FOUND);
     }
 }

@@ -11,20 +11,19 @@ use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::requests::NewRequest;
 use yunling_store::{RequestKind, attempts, requests};
 
-use super::queue_calls::{Dialling, unknown};
+use super::queue_calls::{DialParams, unknown_reference};
 use crate::auth::Dial;
 use crate::compliance::{callee_caps, caller_id_pools};
-use crate::notices::submit::ask_gate;
-use crate::requests::capacity::{self, Taking};
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::notices::submit::check_gate;
+use crate::requests::capacity::{self, ReserveMode};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, Granted};
 
-/// Where an outbound call starts, as stored with its request.
+/// The starting point of an outbound call, as stored with its request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FlowSpec {
-    /// The flow's name.
     pub flow: Name,
-    /// The call's first variables.
+    /// The call's initial variables.
     pub variables: Variables,
 }
 
@@ -39,32 +38,34 @@ pub async fn submit(
     caller: &Granted<Dial>,
     params: Params<'_>,
     idempotency: Option<Idempotency>,
-) -> Result<Once<ConversationId>, AppError> {
-    let repeatable = Repeatable::new(app, caller, "createFlowCall", idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<ConversationId>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, "createFlowCall", idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
-    app.takes_requests()?;
+    app.ensure_accepting_requests()?;
     let (directory, now) = (app.directory(), app.clock().now());
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
-    let Dialling { application, to, from, caller_id_pool } = Dialling::read(account, params)?;
+    let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let spec = FlowSpec {
         flow: params.required("flow", 64)?.trim().into(),
         variables: params.variables("variables")?,
     };
     if !account.routing.flows.contains_key(&spec.flow) {
-        return Err(unknown("flow"));
+        return Err(unknown_reference("flow"));
     }
     let userdata = params.text("userData", 256)?;
-    let callee = callee_caps::gather(app, account, RequestKind::Flow, &to, now).await?;
+    let callee = callee_caps::callee_facts(app, account, RequestKind::Flow, &to, now).await?;
     let pool = ("fromPool", caller_id_pool.as_deref());
-    let pooled = caller_id_pools::requested(app, account, application, pool, &to).await?;
-    let passed = ask_gate(app, application, (&to, callee), pooled.as_ref().or(from.as_ref()), now)?;
+    let pooled = caller_id_pools::choose_requested(app, account, application, pool, &to).await?;
+    let passed =
+        check_gate(app, application, (&to, callee), pooled.as_ref().or(from.as_ref()), now)?;
     let max_wait_s = app.settings().calls.queue_max_wait.notices_s;
     let queue = (&**account, AttemptLane::Notice);
-    let room =
-        capacity::take(app, queue, (1, Taking::WhenUsed), now, (max_wait_s / 2).max(1)).await?;
+    let reservation =
+        capacity::reserve(app, queue, (1, ReserveMode::OnCommit), now, (max_wait_s / 2).max(1))
+            .await?;
     let request = NewRequest {
         id: RequestId::new(app.ids().mint(IdKind::Request)),
         account: account.id.clone(),
@@ -94,7 +95,7 @@ pub async fn submit(
         created_at: now,
         info: Some(LegInfo::customer(false)),
     };
-    let answer = repeatable
+    let response = repeatable
         .write(attempt.conversation_id.clone(), move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
@@ -102,9 +103,9 @@ pub async fn submit(
             })
         })
         .await?;
-    if !answer.replayed {
-        room.used();
-        app.poke().dispatcher();
+    if !response.replayed {
+        reservation.commit();
+        app.wake().dispatcher();
     }
-    Ok(answer)
+    Ok(response)
 }

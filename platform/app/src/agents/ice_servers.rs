@@ -10,14 +10,14 @@ use crate::App;
 use crate::config::settings::IceServer;
 use crate::ports::AgentRef;
 
-/// The servers as `RTCPeerConnection` takes them, with fresh credentials.
+/// Returns the servers in `RTCPeerConnection` format, with fresh credentials.
 pub fn ice_servers(app: &App, agent: &AgentRef) -> Vec<Value> {
     let user = format!("{}.{}", agent.number, agent.account);
     let servers = app.settings().phones.ice_servers.iter();
     servers.map(|server| describe(server, &user, app.clock().now())).collect()
 }
 
-/// With a secret, the credential is that of draft-uberti-behave-turn-rest-00 §2.2.
+/// With a secret, the credential follows draft-uberti-behave-turn-rest-00 §2.2.
 fn describe(server: &IceServer, user: &str, now: Micros) -> Value {
     let (username, credential) = match &server.secret {
         Some(secret) => {

@@ -1,4 +1,4 @@
-//! Agents at work: their sessions, operations and live state, and calls dialled into queues.
+//! Agents' sessions, operations and live state, and calls dialled into queues.
 
 pub mod flow_calls;
 mod ice_servers;

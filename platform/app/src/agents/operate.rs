@@ -16,7 +16,7 @@ use crate::auth::{Dial, ReadCalls};
 use crate::click_to_call::submit::gate;
 use crate::config::directory::Account;
 use crate::ports::AgentRef;
-use crate::secrets::{Plain, Sealed};
+use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError, Granted};
 
 fn forbidden() -> AppError {
@@ -24,7 +24,7 @@ fn forbidden() -> AppError {
         .with_detail("requires the role supervisor, admin or owner")
 }
 
-fn unknown() -> AppError {
+fn agent_not_found() -> AppError {
     AppError::new(error_code::NOT_FOUND).with_detail("agent not found")
 }
 
@@ -35,30 +35,30 @@ pub fn is_supervisor(app: &App, agent: &AgentRef) -> bool {
         .account(&agent.account)
         .and_then(|account| account.routing.agents.get(&agent.number)?.user.as_ref());
     email
-        .and_then(|email| sign_in::entitled(app, &agent.account, email))
+        .and_then(|email| sign_in::active_user(app, &agent.account, email))
         .is_some_and(|user| user.role.supervises())
 }
 
-/// An opaque stand-in for a number, which `callOut` accepts within the account.
+/// Returns an opaque stand-in for a number, which `callOut` accepts within the account.
 pub fn number_token(app: &App, account: &AccountId, number: &str, is_masked: bool) -> String {
     app.keyring()
-        .seal(&token_place(account, is_masked), &Plain::new(number), app.random())
+        .seal(&seal_context(account, is_masked), &PlainSecret::new(number), app.random())
         .as_stored()
         .to_owned()
 }
 
-/// The number behind a token, and whether it must stay masked.
+/// Returns the number behind a token, and whether it must stay masked.
 pub fn read_number_token(app: &App, account: &AccountId, token: &str) -> Option<(String, bool)> {
     [false, true].into_iter().find_map(|is_masked| {
         let number = app
             .keyring()
-            .unseal(&token_place(account, is_masked), &Sealed::of_stored(token))
+            .unseal(&seal_context(account, is_masked), &SealedValue::from_stored(token))
             .ok()?;
         Some((number.expose().to_owned(), is_masked))
     })
 }
 
-fn token_place(account: &AccountId, is_masked: bool) -> String {
+fn seal_context(account: &AccountId, is_masked: bool) -> String {
     format!("number/{account}/{is_masked}")
 }
 
@@ -76,8 +76,8 @@ pub fn check_destination(
     let config = directory
         .account(&agent.account)
         .and_then(|account| account.routing.agents.get(&agent.number))
-        .ok_or_else(unknown)?;
-    match gate::ask(
+        .ok_or_else(agent_not_found)?;
+    match gate::check_party(
         app,
         application,
         (field, to),
@@ -96,11 +96,11 @@ pub fn check_destination(
     }
 }
 
-/// Performs an operation of an authenticated agent. `who` is their name in the audit log.
+/// Performs an operation of an authenticated agent. `actor` is their name in the audit log.
 pub async fn operate(
     app: &App,
     agent: &AgentRef,
-    who: &str,
+    actor: &str,
     page: Option<&str>,
     action: Action,
 ) -> Result<Option<ConversationId>, AppError> {
@@ -108,7 +108,7 @@ pub async fn operate(
     match &action.operation {
         Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
         Operation::Supervise { mode, agent: target } => {
-            // Audited first, so that nobody listens without a record.
+            // Audits first, so that no call is monitored without a record.
             let conversation = centre
                 .agent(&agent.account, target)
                 .and_then(|view| view.conversation)
@@ -116,7 +116,7 @@ pub async fn operate(
             audit(
                 app,
                 &agent.account,
-                who,
+                actor,
                 mode.name(),
                 target,
                 json!({ "agentNo": agent.number, "conversationId": conversation }),
@@ -126,11 +126,11 @@ pub async fn operate(
             let result = centre.operate(agent, page, action).await;
             if let Err(error) = &result {
                 let detail = json!({ "agentNo": agent.number, "code": error.code.number });
-                audit(app, &agent.account, who, "supervision_refused", &target, detail).await?;
+                audit(app, &agent.account, actor, "supervision_refused", &target, detail).await?;
             }
             return result;
         }
-        Operation::CallOut { .. } => app.takes_requests()?,
+        Operation::CallOut { .. } => app.ensure_accepting_requests()?,
         _ => {}
     }
     centre.operate(agent, page, action).await
@@ -146,13 +146,13 @@ pub async fn operate_as(
     params: Params<'_>,
 ) -> Result<Option<ConversationId>, AppError> {
     let directory = app.directory();
-    let account = directory.account(caller.account()).ok_or_else(unknown)?;
-    let config = account.routing.agents.get(number).ok_or_else(unknown)?;
+    let account = directory.account(caller.account()).ok_or_else(agent_not_found)?;
+    let config = account.routing.agents.get(number).ok_or_else(agent_not_found)?;
     let parsed = Action::parse(action, params).map_err(|error| {
         if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
     })?;
     if matches!(parsed.operation, Operation::Supervise { .. }) {
-        caller.scopes().may_listen()?;
+        caller.scopes().ensure_can_listen()?;
     }
     let is_status = matches!(parsed.operation, Operation::Status(_));
     let user = caller.user().map(|user| &user.user);
@@ -164,26 +164,27 @@ pub async fn operate_as(
     }
     app.forward_to_centre(&account.id, Some(number)).await?;
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
-    let conversation = operate(app, &agent, caller.who(), None, parsed).await?;
+    let conversation = operate(app, &agent, caller.actor(), None, parsed).await?;
     if is_status && !is_own {
-        audit(app, &account.id, caller.who(), action, number, json!({})).await?;
+        audit(app, &account.id, caller.actor(), action, number, json!({})).await?;
     }
     Ok(conversation)
 }
 
-/// The named application, else that of the agent's sign-in, else their first.
+/// Resolves the agent's application: the requested one, else the one that they signed in with, else
+/// their first.
 pub fn agent_ref(
     app: &App,
     account: &Account,
     agent: &Agent,
-    named: Option<String>,
+    requested: Option<String>,
 ) -> Result<AgentRef, AppError> {
     let current = app
         .centre()
         .and_then(|centre| centre.agent(&account.id, &agent.number)?.sign_in)
         .map(|sign_in| sign_in.application);
     let allowed = account.applications.keys().filter(|id| {
-        agent.works_for(id) && named.as_ref().is_none_or(|named| named == id.as_str())
+        agent.works_for(id) && requested.as_ref().is_none_or(|requested| requested == id.as_str())
     });
     let application = allowed.min_by_key(|id| (Some(*id) != current.as_ref(), *id)).cloned();
     let application = application.ok_or_else(|| {
@@ -199,7 +200,7 @@ pub fn agent_ref(
 async fn audit(
     app: &App,
     account: &AccountId,
-    who: &str,
+    actor: &str,
     action: &str,
     agent: &str,
     detail: Value,
@@ -207,7 +208,7 @@ async fn audit(
     let entry = AuditEntry {
         at: app.clock().now(),
         account: account.clone(),
-        who: who.to_owned(),
+        actor: actor.to_owned(),
         action: format!("agent.{action}"),
         object: format!("agent/{agent}"),
         detail,
@@ -220,7 +221,7 @@ async fn audit(
         .await
 }
 
-/// One agent's live state.
+/// Returns one agent's live state.
 pub async fn state(
     app: &App,
     caller: &Granted<ReadCalls>,
@@ -229,12 +230,12 @@ pub async fn state(
     app.directory()
         .account(caller.account())
         .filter(|account| account.routing.agents.contains_key(number))
-        .ok_or_else(unknown)?;
+        .ok_or_else(agent_not_found)?;
     app.forward_to_centre(caller.account(), Some(number)).await?;
-    centre(app)?.agent(caller.account(), number).ok_or_else(unknown)
+    centre(app)?.agent(caller.account(), number).ok_or_else(agent_not_found)
 }
 
-/// The live state of every queue and agent.
+/// Returns the live state of every queue and agent.
 pub async fn wallboard(
     app: &App,
     caller: &Granted<ReadCalls>,

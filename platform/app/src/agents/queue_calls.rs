@@ -15,24 +15,24 @@ use crate::auth::{Dial, ReadCalls};
 use crate::click_to_call::submit::gate;
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::directory::{Account, Application};
-use crate::conversations::own;
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::conversations::ownership;
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, Granted};
 
-/// The most customers of one queue that wait to be dialled.
+/// Limit on the customers of one queue that wait to be dialled.
 const MAX_PENDING: usize = 10_000;
-const RETRY_S: u32 = 60;
+const RETRY_AFTER_S: u32 = 60;
 
 /// The fields that queue calls and flow calls share.
-pub(super) struct Dialling<'a> {
+pub(super) struct DialParams<'a> {
     pub(super) application: &'a Application,
     pub(super) to: Number,
     pub(super) from: Option<Number>,
     pub(super) caller_id_pool: Option<String>,
 }
 
-impl<'a> Dialling<'a> {
-    pub(super) fn read(account: &'a Account, params: Params<'_>) -> Result<Self, AppError> {
+impl<'a> DialParams<'a> {
+    pub(super) fn parse(account: &'a Account, params: Params<'_>) -> Result<Self, AppError> {
         let id = ApplicationId::new(params.required("appSid", 64)?);
         let application = account.applications.get(&id).ok_or_else(|| {
             AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "application not found")
@@ -45,13 +45,13 @@ impl<'a> Dialling<'a> {
         let from = params.text("from", 64)?.map(|text| number("from", text)).transpose()?;
         let caller_id_pool = params.text("fromPool", 64)?;
         if caller_id_pool.as_ref().is_some_and(|pool| !account.caller_id_pools.contains_key(pool)) {
-            return Err(unknown("fromPool"));
+            return Err(unknown_reference("fromPool"));
         }
         Ok(Self { application, to, from, caller_id_pool })
     }
 }
 
-pub(super) fn unknown(field: &str) -> AppError {
+pub(super) fn unknown_reference(field: &str) -> AppError {
     AppError::field(error_code::UNKNOWN_REFERENCE, field, "does not exist in this account")
 }
 
@@ -61,23 +61,23 @@ pub async fn submit(
     caller: &Granted<Dial>,
     params: Params<'_>,
     idempotency: Option<Idempotency>,
-) -> Result<Once<ConversationId>, AppError> {
-    let repeatable = Repeatable::new(app, caller, "createQueueCall", idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<ConversationId>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, "createQueueCall", idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
-    app.takes_requests()?;
+    app.ensure_accepting_requests()?;
     let (directory, now) = (app.directory(), app.clock().now());
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
-    let Dialling { application, to, from, caller_id_pool } = Dialling::read(account, params)?;
+    let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
     let (queue, _) = account
         .routing
         .queues
         .get_key_value(params.required("queue", 64)?.as_str())
-        .ok_or_else(|| unknown("queue"))?;
-    gate::ask(app, application, ("to", &to), ("from", from.as_ref()), now)?;
-    if let Some((code, rule)) = refusal(app, account, &to).await? {
+        .ok_or_else(|| unknown_reference("queue"))?;
+    gate::check_party(app, application, ("to", &to), ("from", from.as_ref()), now)?;
+    if let Some((code, rule)) = callee_refusal(app, account, &to).await? {
         return Err(AppError::field(code, "to", rule.en()));
     }
     app.forward_to_centre(&account.id, None).await?;
@@ -92,7 +92,7 @@ pub async fn submit(
             "queue",
             format!("already has {MAX_PENDING} customers to dial"),
         )
-        .retry_after(RETRY_S));
+        .retry_after(RETRY_AFTER_S));
     }
     let call = QueueCall {
         id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
@@ -112,36 +112,36 @@ pub async fn submit(
         due_at: now,
     };
     let (id, stored) = (account.id.clone(), call.clone());
-    let answer = repeatable
+    let response = repeatable
         .write(call.id.clone(), move |tx| {
             Box::pin(async move { queue_calls::insert(tx, &id, &stored).await })
         })
         .await?;
-    if !answer.replayed {
+    if !response.replayed {
         centre.add_queue_call(&account.id, call);
     }
-    Ok(answer)
+    Ok(response)
 }
 
 /// Checks the do-not-call list and the caps, at submission and again before dialling.
-pub async fn refusal(
+pub async fn callee_refusal(
     app: &App,
     account: &Account,
     to: &Number,
 ) -> Result<Option<(yunling_domain::ErrorCode, policy::Rule)>, StoreError> {
-    Ok(policy::ask_of_callee(
-        callee_caps::gather(app, account, RequestKind::Notice, to, app.clock().now()).await?,
+    Ok(policy::check_callee(
+        callee_caps::callee_facts(app, account, RequestKind::Notice, to, app.clock().now()).await?,
     )
     .err())
 }
 
-/// The pending calls and call-backs, oldest first, each with the number that the caller may see.
+/// Lists pending calls and call-backs, oldest first, each with the number that the caller may see.
 pub async fn list(
     app: &App,
     caller: &Granted<ReadCalls>,
 ) -> Result<Vec<(QueueCall, String)>, AppError> {
-    let shown = |call: QueueCall| {
-        let to = if call.is_masked && !number_privacy::sees_all(caller) {
+    let with_visible_number = |call: QueueCall| {
+        let to = if call.is_masked && !number_privacy::can_see_numbers(caller) {
             yunling_domain::numbers::masked(call.to.national())
         } else {
             call.to.to_string()
@@ -151,7 +151,7 @@ pub async fn list(
     Ok(queue_calls::all(app.store().reader(), caller.account())
         .await?
         .into_iter()
-        .map(shown)
+        .map(with_visible_number)
         .collect())
 }
 
@@ -162,7 +162,7 @@ pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Re
         && let Some(call) = queue_calls::get(app.store().reader(), &account, &id).await?
         && call.created_by.as_deref() != Some(&*user.user.email)
     {
-        return Err(own::not_own());
+        return Err(ownership::not_own_call());
     }
     app.forward_to_centre(&account, None).await?;
     if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
@@ -173,7 +173,7 @@ pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Re
     Ok(app
         .store()
         .writer()
-        .write_patiently(Lane::Live, move |tx| {
+        .write_with_backpressure(Lane::Live, move |tx| {
             Box::pin(async move { queue_calls::delete(tx, &account, &id).await })
         })
         .await?)

@@ -8,28 +8,28 @@ use yunling_domain::{AccountId, ApplicationId, Micros, error_code};
 use crate::accounts::{browser_token, sign_in};
 use crate::auth::SignedIn;
 use crate::ports::AgentRef;
-use crate::secrets::{Plain, Sealed};
+use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
 
-const TOKEN_PLACE: &str = "agent session";
+const SEAL_CONTEXT: &str = "agent session";
 const MAX_ID_BYTES: usize = 64;
 const MAX_SECRET_BYTES: usize = 2_048;
 
 /// An authenticated agent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Session {
-    /// The agent.
+pub struct AgentSession {
     pub agent: AgentRef,
     proof: Proof,
 }
 
-/// What a session rests on. It ends when that is changed or revoked.
+/// The credential behind a session. Changing or revoking it ends the session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 enum Proof {
     Password(String),
     /// The credential that minted a browser token. Only tokens of schema 32 and older have this form.
     Credential(String),
-    /// The same, and the agent's [`browser_token::agent_stamp`] at that time.
+    /// The credential that minted a browser token, and the agent's [`browser_token::agent_stamp`]
+    /// at that time.
     Token {
         credential: String,
         stamp: String,
@@ -40,7 +40,7 @@ enum Proof {
     },
 }
 
-fn refused() -> AppError {
+fn sign_in_refused() -> AppError {
     AppError::new(error_code::SIGN_IN_REFUSED).with_detail("wrong appSid, agentNo or credentials")
 }
 
@@ -52,8 +52,8 @@ fn stamp(app: &App, agent: &AgentRef) -> String {
 pub async fn authenticate(
     app: &App,
     params: Params<'_>,
-    client: &sign_in::Client,
-) -> Result<Session, AppError> {
+    client: &sign_in::ClientInfo,
+) -> Result<AgentSession, AppError> {
     let id = |field| {
         params.text(field, MAX_ID_BYTES).map(|text| text.unwrap_or_default().trim().to_owned())
     };
@@ -69,27 +69,27 @@ pub async fn authenticate(
         .or(params.text("token", MAX_SECRET_BYTES)?)
     {
         Some(token) if token.starts_with(browser_token::PREFIX) => {
-            let (_, page) = browser_token::check(app, &token, agent.account.as_str(), &application)
-                .map_err(|_| refused())?;
+            let (_, page) =
+                browser_token::authenticate(app, &token, agent.account.as_str(), &application)
+                    .map_err(|_| sign_in_refused())?;
             let stamp = page.agent_stamp.unwrap_or_else(|| stamp(app, &agent));
             let proof = Proof::Token { credential: page.credential, stamp };
             (page.agent_no == Some(number)).then_some(proof)
         }
-        Some(token) => {
-            Session::of_token(app, token).filter(|session| session.agent == agent).map(|session| {
-                match session.proof {
-                    Proof::Credential(credential) => {
-                        Proof::Token { credential, stamp: stamp(app, &agent) }
-                    }
-                    proof => proof,
+        Some(token) => AgentSession::from_token(app, token)
+            .filter(|session| session.agent == agent)
+            .map(|session| match session.proof {
+                Proof::Credential(credential) => {
+                    Proof::Token { credential, stamp: stamp(app, &agent) }
                 }
-            })
-        }
+                proof => proof,
+            }),
         None => {
             let (hash, fingerprint) = account
                 .and_then(|account| account.agent_secrets.get(&number)?.password.clone())
                 .unzip();
-            let password = Plain::new(params.text("pwd", MAX_SECRET_BYTES)?.unwrap_or_default());
+            let password =
+                PlainSecret::new(params.text("pwd", MAX_SECRET_BYTES)?.unwrap_or_default());
             let checked = sign_in::check_agent_password(
                 app,
                 &format!("{application}/{number}"),
@@ -99,17 +99,17 @@ pub async fn authenticate(
             )
             .await;
             checked.map_err(|error| {
-                if error.code == error_code::SIGN_IN_REFUSED { refused() } else { error }
+                if error.code == error_code::SIGN_IN_REFUSED { sign_in_refused() } else { error }
             })?;
             fingerprint.map(|fingerprint| Proof::Password(fingerprint.to_string()))
         }
     };
-    let session = Session { agent, proof: proof.ok_or_else(refused)? };
+    let session = AgentSession { agent, proof: proof.ok_or_else(sign_in_refused)? };
     session.verify(app).await.map(|()| session)
 }
 
-/// The session of the agent that a console user is.
-pub fn of_user(app: &App, user: &SignedIn) -> Result<Session, AppError> {
+/// Returns a session for the agent that is linked to a console user.
+pub fn for_user(app: &App, user: &SignedIn) -> Result<AgentSession, AppError> {
     let (directory, email) = (app.directory(), user.user.email.to_string());
     let agent = directory.account(&user.user.account).and_then(|account| {
         let agent =
@@ -119,18 +119,18 @@ pub fn of_user(app: &App, user: &SignedIn) -> Result<Session, AppError> {
     let agent = agent.ok_or_else(|| {
         AppError::new(error_code::NOT_FOUND).with_detail("your user is not linked to an agent")
     })?;
-    Ok(Session { agent, proof: Proof::User { email, session: user.session.to_string() } })
+    Ok(AgentSession { agent, proof: Proof::User { email, session: user.session.to_string() } })
 }
 
-impl Session {
-    /// A token that resumes the session within a day.
+impl AgentSession {
+    /// Returns a token that resumes the session within a day.
     pub fn token(&self, app: &App) -> String {
-        let claims = Plain::new(json!([self, app.clock().now().plus_days(1)]).to_string());
-        app.keyring().seal(TOKEN_PLACE, &claims, app.random()).as_stored().to_owned()
+        let claims = PlainSecret::new(json!([self, app.clock().now().plus_days(1)]).to_string());
+        app.keyring().seal(SEAL_CONTEXT, &claims, app.random()).as_stored().to_owned()
     }
 
-    fn of_token(app: &App, token: String) -> Option<Self> {
-        let claims = app.keyring().unseal(TOKEN_PLACE, &Sealed::of_stored(token)).ok()?;
+    fn from_token(app: &App, token: String) -> Option<Self> {
+        let claims = app.keyring().unseal(SEAL_CONTEXT, &SealedValue::from_stored(token)).ok()?;
         let (session, expires_at): (Self, Micros) = serde_json::from_str(claims.expose()).ok()?;
         (app.clock().now() < expires_at).then_some(session)
     }
@@ -139,12 +139,14 @@ impl Session {
     pub async fn verify(&self, app: &App) -> Result<(), AppError> {
         self.check_configuration(app)?;
         match &self.proof {
-            Proof::User { session, .. } if !sign_in::is_live(app, session).await? => Err(refused()),
+            Proof::User { session, .. } if !sign_in::is_session_live(app, session).await? => {
+                Err(sign_in_refused())
+            }
             _ => Ok(()),
         }
     }
 
-    /// Whether it is known to have ended. A database failure revokes nothing.
+    /// Whether the session is known to have ended. A database failure revokes nothing.
     pub async fn is_revoked(&self, app: &App) -> bool {
         self.verify(app).await.is_err_and(|error| error.code == error_code::SIGN_IN_REFUSED)
     }
@@ -155,13 +157,13 @@ impl Session {
         let account = directory
             .account(account)
             .filter(|account| !account.suspended && account.applications.contains_key(application))
-            .ok_or_else(refused)?;
+            .ok_or_else(sign_in_refused)?;
         let agent = account
             .routing
             .agents
             .get(number)
             .filter(|agent| agent.works_for(application))
-            .ok_or_else(refused)?;
+            .ok_or_else(sign_in_refused)?;
         let is_valid = match &self.proof {
             Proof::Password(used) => account
                 .agent_secrets
@@ -175,9 +177,9 @@ impl Session {
             }
             Proof::User { email, .. } => {
                 agent.user.as_ref() == Some(email)
-                    && sign_in::entitled(app, &account.id, email).is_some()
+                    && sign_in::active_user(app, &account.id, email).is_some()
             }
         };
-        if is_valid { Ok(()) } else { Err(refused()) }
+        if is_valid { Ok(()) } else { Err(sign_in_refused()) }
     }
 }

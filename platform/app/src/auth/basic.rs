@@ -1,9 +1,9 @@
-//! RFC 7617 Basic authorization of the published surface (RESOLUTIONS.md, "authorization"):
-//! `AccountSid:AccountToken`, where an API key may stand in the token's place.
+//! RFC 7617 Basic authorization for the published API (RESOLUTIONS.md, "authorization"):
+//! `AccountSid:AccountToken`, where an API key may replace the token.
 
 use super::{Principal, Scopes};
 use crate::config::directory::{Credential, CredentialKind, Directory};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 use base64::Engine as _;
 use base64::alphabet;
@@ -14,39 +14,38 @@ use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED, ADDRESS_NOT_ALLOWED, UNAUTHORIZED,
 };
 
-/// A header may be this long; ours have about a hundred characters.
+/// Valid headers are about 100 characters long.
 const MAX_HEADER_BYTES: usize = 2_048;
 
-/// Base64 whose padding may be missing, as some customers' code writes it.
+/// Accepts missing padding, which some customers' code omits.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 
-/// Why nobody was authenticated. Every one of them is `-1` on the published surface.
+/// An authentication failure. The published API reports all of them as `-1`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum AuthFailure {
     /// No `Authorization` header.
     #[error("the Authorization header is missing: expected Basic Base64(AccountSid:AccountToken)")]
     Missing,
-    /// Not Basic, not Base64, or no colon in it.
+    /// Not Basic, not Base64, or no colon.
     #[error("the Authorization header is not Basic Base64(AccountSid:AccountToken)")]
     Malformed,
-    /// No such account, or not its token. Which of the two is not told.
+    /// Unknown account or wrong token. The error does not reveal which.
     #[error("account and token do not match")]
     Unknown,
     /// The path names another account.
     #[error("the account in the path does not match the Authorization header")]
     OtherAccount,
     /// The API key may not be used from this address.
-    #[error("the API key's allowedAddresses do not include {}", seen(.0))]
-    Elsewhere(Option<IpAddr>),
-    /// The account is suspended.
+    #[error("the API key's allowedAddresses do not include {}", describe_address(.0))]
+    AddressNotAllowed(Option<IpAddr>),
     #[error("the account is suspended")]
     Suspended,
 }
 
-fn seen(address: &Option<IpAddr>) -> String {
+fn describe_address(address: &Option<IpAddr>) -> String {
     address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string())
 }
 
@@ -55,14 +54,14 @@ impl From<AuthFailure> for AppError {
         let code = match failure {
             AuthFailure::Missing | AuthFailure::Malformed | AuthFailure::Unknown => UNAUTHORIZED,
             AuthFailure::OtherAccount => ACCOUNT_MISMATCH,
-            AuthFailure::Elsewhere(_) => ADDRESS_NOT_ALLOWED,
+            AuthFailure::AddressNotAllowed(_) => ADDRESS_NOT_ALLOWED,
             AuthFailure::Suspended => ACCOUNT_SUSPENDED,
         };
         Self::new(code).with_detail(failure.to_string())
     }
 }
 
-/// Who sent this `Authorization` header from `address`, for this account of the path.
+/// Authenticates an `Authorization` header from `address` for the account in the request path.
 ///
 /// # Errors
 /// [`AuthFailure`].
@@ -76,30 +75,30 @@ pub fn authenticate_basic(
     let directory = app.directory();
     let credential = app
         .keyring()
-        .hashes_of(&token)
+        .all_hashes(&token)
         .find_map(|hash| directory.credential(&hash))
         .filter(|credential| credential.account.as_str() == user)
         .ok_or(AuthFailure::Unknown)?;
     if path_account != user {
         return Err(AuthFailure::OtherAccount);
     }
-    Principal::showing(&directory, credential, address)
+    Principal::from_credential(&directory, credential, address)
 }
 
 impl Principal {
-    /// Who shows this credential from `address`. Every surface asks here, so that what binds a credential
-    /// binds it on all of them.
+    /// Returns the principal for a credential presented from `address`. Every API calls this, so
+    /// that a credential's restrictions apply to all of them.
     ///
     /// # Errors
-    /// `Elsewhere`, `Suspended`; `Unknown` where its account is gone.
-    pub fn showing(
+    /// `AddressNotAllowed`; `Suspended`; `Unknown` if the account does not exist.
+    pub fn from_credential(
         directory: &Directory,
         credential: &Credential,
         address: Option<IpAddr>,
     ) -> Result<Self, AuthFailure> {
-        // Told first: from there nobody learns anything of the account.
-        if !credential.allowed_addresses.include(address) {
-            return Err(AuthFailure::Elsewhere(address));
+        // Checked first, so that a disallowed address learns nothing about the account.
+        if !credential.allowed_addresses.allows(address) {
+            return Err(AuthFailure::AddressNotAllowed(address));
         }
         let account = directory.account(&credential.account).ok_or(AuthFailure::Unknown)?;
         if account.suspended {
@@ -113,32 +112,32 @@ impl Principal {
     }
 }
 
-/// The user and the token of a Basic header; nothing where it is none.
-pub(crate) fn user_of(header: &str) -> Option<(String, Plain)> {
+/// Returns the user and token of a Basic header, or `None` if it is malformed.
+pub(crate) fn parse_basic(header: &str) -> Option<(String, PlainSecret)> {
     user_and_token(header).ok()
 }
 
-/// The token or API key that this is: its account and its name.
-pub(crate) fn credential_of(app: &App, token: &Plain) -> Option<(AccountId, String)> {
+/// Returns the account and credential ID of a token or API key.
+pub(crate) fn find_credential(app: &App, token: &PlainSecret) -> Option<(AccountId, String)> {
     let directory = app.directory();
-    let found = app.keyring().hashes_of(token).find_map(|hash| directory.credential(&hash))?;
+    let found = app.keyring().all_hashes(token).find_map(|hash| directory.credential(&hash))?;
     Some((found.account.clone(), found.id.to_string()))
 }
 
-/// Spaces are trimmed round the scheme and both halves; the scheme's case does not matter.
-fn user_and_token(header: &str) -> Result<(String, Plain), AuthFailure> {
+/// Trims spaces around the scheme and both halves. The scheme is case-insensitive.
+fn user_and_token(header: &str) -> Result<(String, PlainSecret), AuthFailure> {
     let header = header.trim();
     if header.len() > MAX_HEADER_BYTES {
         return Err(AuthFailure::Malformed);
     }
-    let (scheme, digits) = header.split_once(char::is_whitespace).ok_or(AuthFailure::Malformed)?;
+    let (scheme, encoded) = header.split_once(char::is_whitespace).ok_or(AuthFailure::Malformed)?;
     if !scheme.eq_ignore_ascii_case("basic") {
         return Err(AuthFailure::Malformed);
     }
-    let bytes = BASE64.decode(digits.trim()).map_err(|_| AuthFailure::Malformed)?;
+    let bytes = BASE64.decode(encoded.trim()).map_err(|_| AuthFailure::Malformed)?;
     let text = String::from_utf8(bytes).map_err(|_| AuthFailure::Malformed)?;
     let (user, token) = text.split_once(':').ok_or(AuthFailure::Malformed)?;
-    Ok((user.trim().to_owned(), Plain::new(token.trim())))
+    Ok((user.trim().to_owned(), PlainSecret::new(token.trim())))
 }
 
 #[cfg(test)]
@@ -154,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn headers_are_read_as_generously_as_the_misprints_need() {
+    fn parses_headers_leniently() {
         let encode = |text: &str| base64::engine::general_purpose::STANDARD.encode(text);
         let plain = encode("sid:token");
         let cases = [
@@ -165,14 +164,14 @@ mod tests {
             format!("Basic {}", encode("sid:token ").trim_end_matches('=')),
         ];
         for header in &cases {
-            let read = user_and_token(header);
-            assert_eq!(read, Ok(("sid".to_owned(), Plain::new("token"))), "{header:?}");
+            let parsed = user_and_token(header);
+            assert_eq!(parsed, Ok(("sid".to_owned(), PlainSecret::new("token"))), "{header:?}");
         }
         assert_eq!(
             user_and_token(&format!("Basic {}", encode("sid:a:b"))),
-            Ok(("sid".into(), Plain::new("a:b")))
+            Ok(("sid".into(), PlainSecret::new("a:b")))
         );
-        let refused = [
+        let malformed = [
             "",
             "Basic",
             "Basic ",
@@ -181,7 +180,7 @@ mod tests {
             &plain,
             &format!("Basic {}", encode("sid")),
         ];
-        for header in refused {
+        for header in malformed {
             assert_eq!(user_and_token(header), Err(AuthFailure::Malformed), "{header:?}");
         }
     }
@@ -194,7 +193,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_an_accounts_own_credentials_open_it() {
+    async fn accepts_only_the_accounts_own_credentials() {
         let world = World::open().await;
         let token = |user: &str, token: &str, path: &str| {
             authenticate(&world, &header(user, token), path).map(|principal| principal.scopes)
@@ -212,7 +211,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_api_key_may_do_what_its_scopes_say_until_it_is_revoked() {
+    async fn an_api_key_has_its_scopes_until_revoked() {
         let world = World::open().await;
         let scopes = [Scope::SendNotices].into();
         let minted =
@@ -221,20 +220,21 @@ mod tests {
         let login = header(ACCOUNT, minted.key.expose());
         let principal = authenticate(&world, &login, ACCOUNT).unwrap();
         assert!(principal.grant::<SendNotices>().is_ok());
-        let refusal = principal.grant::<ReadCalls>().unwrap_err();
-        assert_eq!(refusal.code.name, "scope_missing");
+        let error = principal.grant::<ReadCalls>().unwrap_err();
+        assert_eq!(error.code.name, "scope_missing");
         let foreign = header("other", minted.key.expose());
         assert_eq!(authenticate(&world, &foreign, "other"), Err(AuthFailure::Unknown));
 
         accounts::revoke_api_key(&world.app, &world.caller(), &minted.id).await.unwrap();
         assert_eq!(authenticate(&world, &login, ACCOUNT), Err(AuthFailure::Unknown));
-        let other = Operator::proven("test").in_account::<ManageKeys>(AccountId::new("other"));
-        let refusal = accounts::revoke_api_key(&world.app, &other, &minted.id).await.unwrap_err();
-        assert_eq!(refusal.code.name, "not_found");
+        let other =
+            Operator::authenticated("test").in_account::<ManageKeys>(AccountId::new("other"));
+        let error = accounts::revoke_api_key(&world.app, &other, &minted.id).await.unwrap_err();
+        assert_eq!(error.code.name, "not_found");
     }
 
     #[tokio::test]
-    async fn a_key_works_only_from_where_it_may() {
+    async fn a_key_works_only_from_allowed_addresses() {
         let world = World::open().await;
         let scopes = [Scope::SendNotices, Scope::ManageKeys].into();
         let office = ["203.0.113.0/24".to_owned()];
@@ -245,10 +245,10 @@ mod tests {
             let address = address.map(|address| address.parse().unwrap());
             authenticate_basic(&world.app, Some(&login), ACCOUNT, address)
         };
-        let refusal = AppError::from(from(Some("198.51.100.7")).unwrap_err());
-        assert_eq!(refusal.code, ADDRESS_NOT_ALLOWED);
-        assert!(refusal.detail.ends_with("do not include 198.51.100.7"), "{refusal}");
-        assert_eq!(from(None), Err(AuthFailure::Elsewhere(None)));
+        let error = AppError::from(from(Some("198.51.100.7")).unwrap_err());
+        assert_eq!(error.code, ADDRESS_NOT_ALLOWED);
+        assert!(error.detail.ends_with("do not include 198.51.100.7"), "{error}");
+        assert_eq!(from(None), Err(AuthFailure::AddressNotAllowed(None)));
 
         let caller = from(Some("203.0.113.9")).unwrap().grant::<ManageKeys>().unwrap();
         let desk = ["203.0.113.9".to_owned()];

@@ -1,9 +1,9 @@
-//! Who asks, and what they may do. A scope is a type: a use case that takes
-//! `&Granted<SendNotices>` cannot be called by anybody who was not granted it.
+//! Authenticated callers and their permissions. Scopes are types: a use case that takes
+//! `&Granted<SendNotices>` cannot be called without that scope.
 
-mod acting;
+mod account_selection;
 mod basic;
-mod page;
+mod page_grant;
 mod role;
 mod signed_in;
 
@@ -13,8 +13,8 @@ pub use crate::config::scope::{
     UnknownScope, WriteMedia, WriteSettings,
 };
 pub use basic::{AuthFailure, authenticate_basic};
-pub(crate) use basic::{credential_of, user_of};
-pub use page::Page;
+pub(crate) use basic::{find_credential, parse_basic};
+pub use page_grant::PageGrant;
 pub use signed_in::SignedIn;
 
 use crate::AppError;
@@ -28,37 +28,35 @@ use yunling_domain::error_code::SCOPE_MISSING;
 /// An authenticated caller, acting for one account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Principal {
-    /// The account that it acts for.
     pub account: AccountId,
-    /// The credential that it showed; stands in audit rows.
+    /// The ID of the presented credential, for audit rows.
     pub credential: Arc<str>,
-    /// What the credential may do.
     pub scopes: Scopes,
 }
 
-/// Whoever runs the platform: the process itself at start, the local socket, the operator's token.
-/// Belongs to no account and may touch every one.
+/// The platform operator: the process itself at start-up, the local socket, or the operator token.
+/// Belongs to no account and may act in any.
 #[derive(Debug, Clone)]
 pub struct Operator {
-    who: Arc<str>,
+    actor: Arc<str>,
 }
 
 impl Operator {
-    /// The caller has proven to be one. `who` stands in audit rows.
-    pub fn proven(who: impl Into<Arc<str>>) -> Self {
-        Self { who: who.into() }
+    /// Creates an operator that has been authenticated. `actor` is its name in audit rows.
+    pub fn authenticated(actor: impl Into<Arc<str>>) -> Self {
+        Self { actor: actor.into() }
     }
 
-    /// How audit rows name it.
-    pub fn who(&self) -> &str {
-        &self.who
+    /// The name in audit rows.
+    pub fn actor(&self) -> &str {
+        &self.actor
     }
 
-    /// Acts in an account with any scope.
+    /// Grants any scope in an account.
     pub fn in_account<S: ScopeKind>(&self, account: AccountId) -> Granted<S> {
         Granted {
             account,
-            who: Arc::clone(&self.who),
+            actor: Arc::clone(&self.actor),
             credential: None,
             user: None,
             is_operator: true,
@@ -68,36 +66,35 @@ impl Operator {
     }
 }
 
-/// What a credential may do.
+/// A credential's permissions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Scopes {
-    /// Everything in its account: the account's token.
+    /// Everything in the account, as for the account token.
     All,
-    /// Only this: an API key.
+    /// Only these scopes, as for an API key.
     Only(BTreeSet<Scope>),
 }
 
 impl Scopes {
-    /// Whether a scope is among them.
-    pub fn include(&self, scope: Scope) -> bool {
+    pub fn includes(&self, scope: Scope) -> bool {
         match self {
             Self::All => true,
             Self::Only(scopes) => scopes.contains(&scope),
         }
     }
 
-    /// Listening to a live call needs the scope of listening to its recording.
-    pub(crate) fn may_listen(&self) -> Result<(), AppError> {
+    /// Listening to a live call requires the same scope as listening to its recording.
+    pub(crate) fn ensure_can_listen(&self) -> Result<(), AppError> {
         let detail = "acting as a supervisor requires the scope recordings:read";
-        self.include(Scope::ReadRecordings)
+        self.includes(Scope::ReadRecordings)
             .then_some(())
             .ok_or_else(|| AppError::new(SCOPE_MISSING).with_detail(detail))
     }
 }
 
 impl Scopes {
-    /// Whether these allow everything that the others do.
-    pub fn cover(&self, others: &Self) -> bool {
+    /// Whether these scopes allow everything that `others` do.
+    pub fn covers(&self, others: &Self) -> bool {
         match (self, others) {
             (Self::All, _) => true,
             (Self::Only(_), Self::All) => false,
@@ -107,15 +104,15 @@ impl Scopes {
 }
 
 impl Principal {
-    /// The proof that this caller may do what `S` stands for in its own account.
+    /// Grants scope `S` in the caller's own account.
     ///
     /// # Errors
-    /// `SCOPE_MISSING`: the credential is an API key without this scope.
+    /// `SCOPE_MISSING` for an API key without this scope.
     pub fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, AppError> {
-        if self.scopes.include(S::SCOPE) {
+        if self.scopes.includes(S::SCOPE) {
             Ok(Granted {
                 account: self.account.clone(),
-                who: self.who(),
+                actor: self.actor(),
                 credential: Some(Arc::clone(&self.credential)),
                 user: None,
                 is_operator: false,
@@ -128,16 +125,16 @@ impl Principal {
         }
     }
 
-    /// How audit rows name it.
-    pub fn who(&self) -> Arc<str> {
+    /// The name in audit rows.
+    pub fn actor(&self) -> Arc<str> {
         format!("credential {}", self.credential).into()
     }
 }
 
-/// A caller that may do what `S` stands for, in one account.
+/// Proof that a caller has scope `S` in one account.
 pub struct Granted<S: ScopeKind> {
     account: AccountId,
-    who: Arc<str>,
+    actor: Arc<str>,
     credential: Option<Arc<str>>,
     user: Option<SignedIn>,
     is_operator: bool,
@@ -146,37 +143,36 @@ pub struct Granted<S: ScopeKind> {
 }
 
 impl<S: ScopeKind> Granted<S> {
-    /// The account that it acts for.
     pub fn account(&self) -> &AccountId {
         &self.account
     }
 
-    /// How audit rows name it.
-    pub fn who(&self) -> &str {
-        &self.who
+    /// The caller's name in audit rows.
+    pub fn actor(&self) -> &str {
+        &self.actor
     }
 
-    /// The credential that it showed; none for the platform's operator, and for users.
+    /// The ID of the presented credential. `None` for the platform operator and for users.
     pub fn credential(&self) -> Option<&str> {
         self.credential.as_deref()
     }
 
-    /// The user that it is, where it is one who has signed in.
+    /// The signed-in user, if the caller is one.
     pub fn user(&self) -> Option<&SignedIn> {
         self.user.as_ref()
     }
 
     /// The user, if their role lets them control only their own calls.
     pub fn limited_user(&self) -> Option<&SignedIn> {
-        self.user().filter(|_| !self.scopes.include(Scope::ReadCalls))
+        self.user().filter(|_| !self.scopes.includes(Scope::ReadCalls))
     }
 
-    /// Whether it is the platform's operator who acts here, and may change what is his.
+    /// Whether the caller is the platform operator, who may also change operator-only settings.
     pub fn is_operator(&self) -> bool {
         self.is_operator
     }
 
-    /// Everything that it may do: nobody hands on more than that.
+    /// All of the caller's scopes, which limit what it can grant to others.
     pub fn scopes(&self) -> &Scopes {
         &self.scopes
     }
@@ -184,6 +180,6 @@ impl<S: ScopeKind> Granted<S> {
 
 impl<S: ScopeKind> fmt::Debug for Granted<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Granted({}, {}, {})", S::SCOPE, self.account, self.who)
+        write!(f, "Granted({}, {}, {})", S::SCOPE, self.account, self.actor)
     }
 }

@@ -1,10 +1,10 @@
-//! What each role of a console user may do in its account.
+//! The scopes of each console user role.
 
 use super::{Scope, Scopes};
 use crate::config::documents::Role;
 
-/// Everything that can be looked at, but numbers that were called masked.
-const LOOK: [Scope; 5] = [
+/// Read access, except to masked numbers.
+const READ_SCOPES: [Scope; 5] = [
     Scope::ReadCalls,
     Scope::ReadRecordings,
     Scope::ReadDeliveries,
@@ -13,7 +13,6 @@ const LOOK: [Scope; 5] = [
 ];
 
 impl Role {
-    /// The scopes of a session of a user with this role.
     pub fn scopes(self) -> Scopes {
         match self {
             Self::Operator | Self::Owner => Scopes::All,
@@ -21,15 +20,15 @@ impl Role {
                 let all = Scope::ALL.iter().copied();
                 Scopes::Only(all.filter(|scope| *scope != Scope::ManageAccounts).collect())
             }
-            Self::Analyst => Scopes::Only(LOOK.into()),
-            Self::Supervisor => {
-                Scopes::Only(LOOK.into_iter().chain([Scope::Dial, Scope::ReadNumbers]).collect())
-            }
+            Self::Analyst => Scopes::Only(READ_SCOPES.into()),
+            Self::Supervisor => Scopes::Only(
+                READ_SCOPES.into_iter().chain([Scope::Dial, Scope::ReadNumbers]).collect(),
+            ),
             Self::Agent => Scopes::Only([Scope::Dial].into()),
         }
     }
 
-    /// Whether it may monitor, whisper and barge.
+    /// Whether the role may monitor, whisper and barge.
     pub fn supervises(self) -> bool {
         matches!(self, Self::Supervisor | Self::Admin | Self::Owner | Self::Operator)
     }

@@ -1,4 +1,4 @@
-use super::acting::{nowhere, own_or_below};
+use super::account_selection::{account_mismatch, own_or_sub_account};
 use super::{Granted, Operator, ScopeKind, Scopes};
 use crate::AppError;
 use crate::config::directory::{Directory, User};
@@ -8,46 +8,44 @@ use std::sync::Arc;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{ACCOUNT_MISMATCH, SCOPE_MISSING};
 
-/// A user who has signed in.
+/// A signed-in user.
 #[derive(Debug, Clone)]
 pub struct SignedIn {
-    /// Who it is.
     pub user: Arc<User>,
-    /// The session that they signed in with.
+    /// The session ID.
     pub session: Arc<str>,
 }
 
 impl SignedIn {
-    /// How audit rows name them.
-    pub fn who(&self) -> Arc<str> {
+    /// The user's name in audit rows.
+    pub fn actor(&self) -> Arc<str> {
         format!("user {}", self.user.email).into()
     }
 
-    /// The platform's operator, where the user is one.
+    /// Returns an [`Operator`] if the user has that role.
     pub fn operator(&self) -> Option<Operator> {
-        (self.user.role == Role::Operator).then(|| Operator::proven(self.who()))
+        (self.user.role == Role::Operator).then(|| Operator::authenticated(self.actor()))
     }
 
-    /// The proof that the user may do what `S` stands for, in the account that they name, or else in
-    /// their own.
+    /// Grants scope `S` in the requested account, or else in the user's own.
     ///
     /// # Errors
-    /// `SCOPE_MISSING`: their role does not have it, or an operator named no account; `ACCOUNT_MISMATCH`:
-    /// the account is not one in which they may act; `ACCOUNT_SUSPENDED`.
+    /// `SCOPE_MISSING` if the role lacks the scope, or an operator selected no account;
+    /// `ACCOUNT_MISMATCH` if the user may not act in the account; `ACCOUNT_SUSPENDED`.
     pub fn grant<S: ScopeKind>(
         &self,
         directory: &Directory,
-        named: Option<&str>,
+        requested: Option<&str>,
     ) -> Result<Granted<S>, AppError> {
         let scopes = self.user.role.scopes();
-        let account = self.acting_in(directory, named, &scopes)?;
-        if !scopes.include(S::SCOPE) {
+        let account = self.resolve_account(directory, requested, &scopes)?;
+        if !scopes.includes(S::SCOPE) {
             return Err(AppError::new(SCOPE_MISSING)
                 .with_detail(format!("your role lacks the scope {}", S::SCOPE)));
         }
         Ok(Granted {
             account,
-            who: self.who(),
+            actor: self.actor(),
             credential: None,
             user: Some(self.clone()),
             scopes,
@@ -56,44 +54,44 @@ impl SignedIn {
         })
     }
 
-    fn acting_in(
+    fn resolve_account(
         &self,
         directory: &Directory,
-        named: Option<&str>,
+        requested: Option<&str>,
         scopes: &Scopes,
     ) -> Result<AccountId, AppError> {
         let own = &self.user.account;
-        let Some(named) = named else {
+        let Some(requested) = requested else {
             return match self.user.role {
-                Role::Operator => Err(no_account()),
+                Role::Operator => Err(no_account_selected()),
                 _ => Ok(own.clone()),
             };
         };
         if self.user.role != Role::Operator {
-            return own_or_below(directory, own, scopes, named);
+            return own_or_sub_account(directory, own, scopes, requested);
         }
-        let account = directory.account(&AccountId::new(named)).ok_or_else(nowhere)?;
+        let account = directory.account(&AccountId::new(requested)).ok_or_else(account_mismatch)?;
         Ok(account.id.clone())
     }
 }
 
-/// What an operator is told who asks for what belongs to an account.
-fn no_account() -> AppError {
+/// The error for an operator who requests account data without selecting an account.
+fn no_account_selected() -> AppError {
     AppError::new(SCOPE_MISSING)
         .with_detail("an operator must select an account: set Yunling-Account to its AccountSid")
 }
 
 impl Operator {
-    /// Acts in the account that they name, with any scope.
+    /// Grants any scope in the requested account.
     ///
     /// # Errors
-    /// `SCOPE_MISSING` where they name none, `ACCOUNT_MISMATCH` where there is no such account.
+    /// `SCOPE_MISSING` if no account is selected; `ACCOUNT_MISMATCH` if it does not exist.
     pub fn grant<S: ScopeKind>(
         &self,
         directory: &Directory,
-        named: Option<&str>,
+        requested: Option<&str>,
     ) -> Result<Granted<S>, AppError> {
-        let account = AccountId::new(named.ok_or_else(no_account)?);
+        let account = AccountId::new(requested.ok_or_else(no_account_selected)?);
         if directory.account(&account).is_none() {
             return Err(
                 AppError::new(ACCOUNT_MISMATCH).with_detail("the selected account was not found")

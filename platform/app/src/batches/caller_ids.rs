@@ -39,8 +39,9 @@ impl CallerIds {
         Ok(chosen)
     }
 
-    /// If another node took the expected callees first, later ones still get a number of the pool.
-    pub(super) fn of(&self, callee: &str) -> Option<String> {
+    /// If another node took the expected callees first, later ones still get a number from the
+    /// pool.
+    pub(super) fn for_callee(&self, callee: &str) -> Option<String> {
         self.0.get(callee).or_else(|| self.0.values().next()).cloned()
     }
 }

@@ -1,4 +1,4 @@
-//! Stopping a batch for a while or for good, and letting it go on.
+//! Pauses, resumes or cancels a batch.
 
 use super::get::{BatchView, view};
 use crate::auth::{Granted, SendNotices};
@@ -7,19 +7,15 @@ use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_store::batches::{self};
 
-/// What is to become of a batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Change {
-    /// No further number is called for now.
+pub enum BatchAction {
     Pause,
-    /// It goes on.
     Resume,
-    /// No further number is called.
     Cancel,
 }
 
-impl Change {
-    const fn action(self) -> &'static str {
+impl BatchAction {
+    const fn audit_action(self) -> &'static str {
         match self {
             Self::Pause => "batch.pause",
             Self::Resume => "batch.resume",
@@ -28,26 +24,26 @@ impl Change {
     }
 }
 
-/// Pauses, resumes or cancels a batch. A second time changes nothing. Calls that are under way go on
-/// to their end. Gives the batch as it is then.
+/// Pauses, resumes or cancels a batch, and returns its new state. Idempotent. Calls in progress
+/// continue.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too; `CONFLICT` where the batch is over, or cancelled and to be
-/// paused or resumed.
+/// `NOT_FOUND`, also for another account's batch; `CONFLICT` if the batch has finished, or on
+/// pausing or resuming a cancelled one.
 pub async fn change(
     app: &App,
     caller: &Granted<SendNotices>,
     id: &RequestId,
-    change: Change,
+    change: BatchAction,
 ) -> Result<BatchView, AppError> {
     let now = app.clock().now();
     let (account, request) = (caller.account().clone(), id.clone());
-    control::apply(app, caller, id, change.action(), move |tx| {
+    control::apply(app, caller, id, change.audit_action(), move |tx| {
         Box::pin(async move {
             Ok(match change {
-                Change::Pause => batches::pause(tx, &account, &request).await?,
-                Change::Resume => batches::resume(tx, &account, &request, now).await?,
-                Change::Cancel => batches::cancel(tx, &account, &request, now).await?,
+                BatchAction::Pause => batches::pause(tx, &account, &request).await?,
+                BatchAction::Resume => batches::resume(tx, &account, &request, now).await?,
+                BatchAction::Cancel => batches::cancel(tx, &account, &request, now).await?,
             })
         })
     })

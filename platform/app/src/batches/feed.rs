@@ -1,39 +1,45 @@
 //! Queues the next numbers of each batch for the dispatcher, adds up results and finishes batches.
-//! All state is in the database, so a crash between two steps loses and repeats nothing.
+//! All state is in the database, so a crash between two steps neither loses nor repeats work.
 
 use super::caller_ids::CallerIds;
 use crate::{App, batches};
 use std::collections::BTreeSet;
-use yunling_domain::batch::{self, Backlog, CANCELLED_RULE, RATE_OVER_MS};
+use yunling_domain::batch::{self, Backlog, CANCELLED_RULE, RATE_WINDOW_MS};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
-use yunling_store::batches::platform_side::{LiveBatch, PARKED, add_up, finish, live, take, tally};
+use yunling_store::batches::platform_side::{
+    LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers,
+};
 use yunling_store::batches::{Batch, BatchNumber, BatchState};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
-/// Results of a batch that are added up in one turn.
-const ADDED_UP_A_TURN: u32 = 2_000;
+/// The number of a batch's results that one write adds up.
+const RESULTS_PER_WRITE: u32 = 2_000;
 
-/// What was found and done.
+/// The result of one feed pass.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Fed {
-    /// Every batch that is not finished.
+pub struct FeedReport {
+    /// All unfinished batches.
     pub batches: Vec<LiveBatch>,
     /// How many numbers were queued.
     pub queued: usize,
 }
 
-/// The accounts with a batch that needs feeding, adding up or finishing.
+/// Returns the accounts with a batch that needs feeding, adding up or finishing.
 ///
 /// # Errors
-/// Those of a read.
+/// The database cannot be read.
 pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
     let (reader, mut accounts) = (app.store().reader(), BTreeSet::new());
-    for live in live(reader, None).await? {
+    for live in list_live(reader, None).await? {
         let is_due = accounts.contains(&live.batch.account) || backlog(app, &live).is_some() || {
-            let found =
-                tally(reader, &live.batch.request_id, older_than(app.clock().now())).await?;
+            let found = roll_up_status(
+                reader,
+                &live.batch.request_id,
+                rate_window_start(app.clock().now()),
+            )
+            .await?;
             found.is_complete || found.has_older
         };
         if is_due {
@@ -43,43 +49,43 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
     Ok(accounts)
 }
 
-/// Queues one bulk turn of numbers for the batches of an account, or of all accounts.
+/// Queues up to `BULK_ROWS` numbers for the batches of one account, or of all accounts.
 ///
 /// # Errors
-/// Those of the database; whatever was not done is done the next time.
-pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreError> {
-    let batches = live(app.store().reader(), account).await?;
-    let wants: Vec<(Batch, Backlog)> = batches
+/// Database errors. The next pass does the remaining work.
+pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<FeedReport, StoreError> {
+    let batches = list_live(app.store().reader(), account).await?;
+    let pending: Vec<(Batch, Backlog)> = batches
         .iter()
         .filter_map(|batch| Some((batch.batch.clone(), backlog(app, batch)?)))
         .collect();
-    let backlogs: Vec<Backlog> = wants.iter().map(|(_, backlog)| backlog.clone()).collect();
-    let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-    let shares = batch::shares(&backlogs, turn);
+    let backlogs: Vec<Backlog> = pending.iter().map(|(_, backlog)| backlog.clone()).collect();
+    let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
+    let shares = batch::shares(&backlogs, max_rows);
     let joining: BTreeSet<AccountId> = backlogs
         .into_iter()
         .zip(&shares)
         .filter(|(backlog, share)| backlog.queued == 0 && **share > 0)
         .map(|(backlog, _)| backlog.account)
         .collect();
-    let plan: Vec<(Batch, u32)> = wants
+    let plan: Vec<(Batch, u32)> = pending
         .into_iter()
         .zip(shares)
         .filter(|(_, share)| *share > 0)
         .map(|((batch, _), share)| (batch, share))
         .collect();
     if plan.is_empty() {
-        return Ok(Fed { batches, queued: 0 });
+        return Ok(FeedReport { batches, queued: 0 });
     }
     let queued = queue(app, plan, joining).await?;
     if queued > 0 {
-        app.poke().dispatcher();
+        app.wake().dispatcher();
     }
-    Ok(Fed { batches, queued })
+    Ok(FeedReport { batches, queued })
 }
 
-/// What of a batch is to be queued; nothing of one that is paused, or whose account is suspended (it
-/// goes on when the account does), or outside of the hours in which batches call.
+/// Returns a batch's unqueued work. `None` while the batch is paused, its account is suspended, or
+/// it is outside calling hours.
 fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
     let batch = &live.batch;
     let is_cancelled = match batch.state {
@@ -100,7 +106,7 @@ fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
         account: batch.account.clone(),
         is_cancelled,
         queued: live.queued,
-        left: batch.unqueued,
+        remaining: batch.unqueued,
     })
 }
 
@@ -114,20 +120,20 @@ async fn queue(
     for (batch, share) in &plan {
         caller_ids.push(CallerIds::choose(app, batch, *share).await?);
     }
-    // Lines may stand idle until these rows are queued, and bulk work can wait for eight transactions.
+    // Lines may be idle until these rows are queued, and bulk work can wait for eight transactions.
     let lane = if joining.is_empty() { Lane::Bulk } else { Lane::Record };
-    let clerk = app.clone();
+    let tx_app = app.clone();
     app.store()
         .writer()
-        .write_patiently(lane, move |tx| {
+        .write_with_backpressure(lane, move |tx| {
             Box::pin(async move {
                 let mut taken = Vec::new();
                 for ((batch, share), caller_ids) in plan.into_iter().zip(caller_ids) {
-                    let numbers = take(tx, &batch, share).await?;
+                    let numbers = take_numbers(tx, &batch, share).await?;
                     taken.push((batch, caller_ids, numbers.into_iter()));
                 }
-                let now = clerk.clock().now();
-                let attempts = in_turns(&clerk, taken, now);
+                let now = tx_app.clock().now();
+                let attempts = interleave(&tx_app, taken, now);
                 if !attempts.is_empty() {
                     attempts::insert(tx, &attempts).await?;
                     for account in &joining {
@@ -140,8 +146,8 @@ async fn queue(
         .await
 }
 
-/// The first number of each batch, then the second of each…: they go out side by side.
-fn in_turns(
+/// Takes numbers from the batches round-robin, so that they are dialled side by side.
+fn interleave(
     app: &App,
     mut taken: Vec<(Batch, CallerIds, std::vec::IntoIter<BatchNumber>)>,
     now: Micros,
@@ -150,7 +156,7 @@ fn in_turns(
     while !taken.is_empty() {
         taken.retain_mut(|(batch, caller_ids, numbers)| match numbers.next() {
             Some(number) => {
-                attempts.push(attempt(app, batch, caller_ids, number, now));
+                attempts.push(new_attempt(app, batch, caller_ids, number, now));
                 true
             }
             None => false,
@@ -159,7 +165,7 @@ fn in_turns(
     attempts
 }
 
-fn attempt(
+fn new_attempt(
     app: &App,
     batch: &Batch,
     caller_ids: &CallerIds,
@@ -168,7 +174,8 @@ fn attempt(
 ) -> NewAttempt {
     let is_cancelled = batch.state == BatchState::Cancelled;
     let rule = if is_cancelled { CANCELLED_RULE } else { Rule::Passed.name() };
-    let from_number = caller_ids.of(&number.to_number).or_else(|| batch.from_number.clone());
+    let from_number =
+        caller_ids.for_callee(&number.to_number).or_else(|| batch.from_number.clone());
     NewAttempt {
         call_id: CallId::new(app.ids().mint(IdKind::Call)),
         conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
@@ -180,7 +187,7 @@ fn attempt(
         to_shown: number.to_shown,
         from_number,
         due_at: now,
-        // A batch takes as long as it takes; of a cancelled one the dispatcher only writes results.
+        // A batch has no deadline. For a cancelled one, the dispatcher only writes results.
         deadline_at: if is_cancelled { now } else { PARKED },
         rule: Some(rule.to_owned()),
         created_at: now,
@@ -188,29 +195,31 @@ fn attempt(
     }
 }
 
-/// Adds up what is older than a batch's rate looks back, and finishes the batches whose last number
-/// has its result.
+/// Adds up results that are older than the rate window, and finishes batches whose numbers all have
+/// a result.
 ///
 /// # Errors
-/// Those of the database; whatever was not done is done the next time.
+/// Database errors. The next pass does the remaining work.
 pub async fn add_up_and_finish(app: &App, batches: &[LiveBatch]) -> Result<(), StoreError> {
     let now = app.clock().now();
     for live in batches {
-        let found = tally(app.store().reader(), &live.batch.request_id, older_than(now)).await?;
+        let found =
+            roll_up_status(app.store().reader(), &live.batch.request_id, rate_window_start(now))
+                .await?;
         if found.is_complete || found.has_older {
-            let before = if found.is_complete { Micros(i64::MAX) } else { older_than(now) };
-            add_up_one(app, live, before, now).await?;
+            let before = if found.is_complete { Micros(i64::MAX) } else { rate_window_start(now) };
+            add_up_batch(app, live, before, now).await?;
         }
     }
     Ok(())
 }
 
-/// Results from before this instant are no part of any rate.
-fn older_than(now: Micros) -> Micros {
-    now.plus_ms(-RATE_OVER_MS)
+/// Results from before this time do not count towards a batch's rate.
+fn rate_window_start(now: Micros) -> Micros {
+    now.plus_ms(-RATE_WINDOW_MS)
 }
 
-async fn add_up_one(
+async fn add_up_batch(
     app: &App,
     live: &LiveBatch,
     before: Micros,
@@ -221,9 +230,9 @@ async fn add_up_one(
         let (added, finished) = app
             .store()
             .writer()
-            .write_patiently(Lane::Bulk, move |tx| {
+            .write_with_backpressure(Lane::Bulk, move |tx| {
                 Box::pin(async move {
-                    let added = add_up(tx, &id, before, ADDED_UP_A_TURN).await?;
+                    let added = roll_up(tx, &id, before, RESULTS_PER_WRITE).await?;
                     Ok((added, finish(tx, &id, now).await?))
                 })
             })
@@ -231,7 +240,7 @@ async fn add_up_one(
         if finished {
             tracing::info!(request = %live.batch.request_id, "batch finished");
         }
-        if added < u64::from(ADDED_UP_A_TURN) {
+        if added < u64::from(RESULTS_PER_WRITE) {
             return Ok(());
         }
     }

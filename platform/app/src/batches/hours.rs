@@ -1,13 +1,13 @@
-//! The hours in which batches may call (`calls.batch_hours`): outside of them they stand still. Who
-//! sends a hundred thousand numbers in the evening wakes nobody at night.
+//! Batch calling hours (`calls.batch_hours`). Batches wait outside them, so that a large batch sent
+//! in the evening does not ring phones at night.
 
 use crate::App;
 use std::collections::BTreeSet;
 use yunling_domain::campaign::{Opening, Schedule, Window, Workdays};
 use yunling_domain::{AccountId, Micros};
 
-/// Until when the batches of an account stand still; nothing while they may call, and where the
-/// operator has set no hours. The hours are those of the account's zone.
+/// Returns when an account's batches may call again, in the account's time zone. `None` during
+/// calling hours, or if none are configured.
 pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micros> {
     let hours = app.settings().calls.batch_hours?;
     let directory = app.directory();
@@ -21,8 +21,8 @@ pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micro
     };
     match schedule.at(zone, now) {
         Opening::Opens { at, .. } => Some(at),
-        // Hours of every day are never over: the settings were refused where they have no length.
-        Opening::Open { .. } | Opening::Over => None,
+        // A daily schedule never ends, because the settings reject an empty window.
+        Opening::Open { .. } | Opening::Ended => None,
     }
 }
 
@@ -35,7 +35,7 @@ mod tests {
     use yunling_domain::campaign::TimeOfDay;
 
     #[tokio::test]
-    async fn batches_stand_still_at_night_where_the_operator_says_so() {
+    async fn batches_wait_outside_configured_hours() {
         let mut world = World::open().await;
         let account = AccountId::new(ACCOUNT);
         // 14:00 in Shanghai.
@@ -48,8 +48,8 @@ mod tests {
             from: TimeOfDay::from_minutes(8 * 60),
             to: TimeOfDay::from_minutes(21 * 60),
         });
-        world.app = world.reopened_under(settings).await;
-        // (hours from then, when they go on, in hours from then)
+        world.app = world.reopen_with_settings(settings).await;
+        // (time, expected opening), both in hours after `start`
         let cases =
             [(0, None), (6, None), (7, Some(18)), (12, Some(18)), (18, None), (31, Some(42))];
         for (at, opens) in cases {

@@ -1,4 +1,4 @@
-//! One callback of an account, with every attempt at its delivery.
+//! Reads one callback delivery and its attempts.
 
 use crate::auth::{Granted, ReadDeliveries};
 use crate::{App, AppError};
@@ -6,10 +6,10 @@ use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::deliveries::{self, Delivery};
 
-/// The delivery with this `webhook-id`, and the attempts at it, oldest first.
+/// Returns the delivery with this `webhook-id`, and its attempts, oldest first.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's delivery.
 pub async fn get(
     app: &App,
     caller: &Granted<ReadDeliveries>,

@@ -1,14 +1,14 @@
-//! Callbacks of an account and how their delivery went, newest first.
+//! Lists an account's callback deliveries, newest first.
 
 use crate::auth::{Granted, ReadDeliveries};
 use crate::{App, AppError};
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the deliveries that the filter picks.
+/// Returns one page of the deliveries that match the filter.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a cursor that is none of ours.
+/// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
     caller: &Granted<ReadDeliveries>,

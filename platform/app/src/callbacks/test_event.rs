@@ -39,22 +39,22 @@ pub async fn prepare(
         .application(account, id)
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let field = source.as_str();
-    let url = urls::of_application(application, source).ok_or_else(|| {
+    let url = urls::application_url(application, source).ok_or_else(|| {
         AppError::field(BAD_PARAMETER, "target", format!("the application has no {field}"))
     })?;
-    let mut random = [0; 12];
-    app.random().fill(&mut random);
+    let mut id_bytes = [0; 12];
+    app.random().fill(&mut id_bytes);
     let body = json!({ "type": "test", "accountSid": account, "appSid": id, "target": field });
     let event = TestEvent {
         url: url.to_owned(),
-        id: format!("msg_test_{}", hex::encode(random)),
+        id: format!("msg_test_{}", hex::encode(id_bytes)),
         body: body.to_string(),
         secrets: application.webhook_secrets.clone(),
     };
     let entry = AuditEntry {
         at: app.clock().now(),
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "delivery.test".to_owned(),
         object: format!("application/{id}"),
         detail: json!({ "target": field }),

@@ -4,8 +4,8 @@ use crate::config::directory::Application;
 use serde_json::Value;
 use yunling_store::deliveries::UrlSource;
 
-/// The application's URL for one kind of callback.
-pub fn of_application(application: &Application, source: UrlSource) -> Option<&str> {
+/// Returns the application's URL for one kind of callback.
+pub fn application_url(application: &Application, source: UrlSource) -> Option<&str> {
     match source {
         UrlSource::Notice => application.notice_url.as_deref(),
         UrlSource::Status => application.status_url.as_deref(),
@@ -15,7 +15,7 @@ pub fn of_application(application: &Application, source: UrlSource) -> Option<&s
     }
 }
 
-/// The keys of a request's stored `urls`: the URL, and whether it is inherited.
+/// Returns the keys in a request's stored `urls`: of the URL, and of its inherited flag.
 fn keys(source: UrlSource) -> (&'static str, &'static str) {
     match source {
         UrlSource::Notice | UrlSource::Cdr => ("cdr", "cdrInherited"),
@@ -37,16 +37,16 @@ pub(crate) fn store(
     if explicit.is_none() {
         urls[inherited] = true.into();
     }
-    urls[url] = explicit.as_deref().or(of_application(application, source)).into();
+    urls[url] = explicit.as_deref().or(application_url(application, source)).into();
 }
 
-/// The URL that the request itself gave.
+/// Returns the URL that the request itself gave.
 pub(crate) fn explicit(urls: &Value, source: UrlSource) -> Option<String> {
     let (url, inherited) = keys(source);
     urls[url].as_str().filter(|_| urls[inherited] != true).map(str::to_owned)
 }
 
-/// Where a request's callback goes now, with the source if the URL is inherited.
+/// Returns the current URL of a request's callback, with its source if it is inherited.
 pub(crate) fn resolve(
     urls: &Value,
     source: UrlSource,
@@ -55,6 +55,6 @@ pub(crate) fn resolve(
     if let Some(url) = explicit(urls, source) {
         return Some((url, None));
     }
-    let current = application.and_then(|application| of_application(application, source));
+    let current = application.and_then(|application| application_url(application, source));
     Some((current.or(urls[keys(source).0].as_str())?.to_owned(), Some(source)))
 }

@@ -1,8 +1,8 @@
-//! The synthesised texts of an outbound call, made before it takes a line.
+//! Synthesises an outbound call's texts before it takes a line.
 
 use crate::agents::flow_calls::FlowSpec;
 use crate::config::directory::Account;
-use crate::media::speech::{self, Speech, Urgency};
+use crate::media::speech::{self, SynthesisedTexts, Urgency};
 use crate::requests::cache::request_of;
 use crate::requests::control;
 use crate::{App, AppError};
@@ -12,26 +12,29 @@ use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::error_code::TEXT_REJECTED;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::campaigns::platform_side::briefing;
+use yunling_store::campaigns::platform_side::dial_details;
 use yunling_store::{RequestKind, batches, campaigns};
 
 /// Synthesises a call's texts. If its rows cannot be read the result is empty, and loading the call
 /// reports why.
 ///
-/// Returns `None` if the provider is at fault and the call is one of a batch or campaign. That is
-/// then paused, and the row must be kept.
+/// Returns `None` if the provider is at fault and the call belongs to a batch or campaign. The
+/// batch or campaign is then paused, and the row must be kept.
 ///
 /// # Errors
-/// Those of [`speech::before_dialling`].
-pub async fn run(app: &App, row: &NewAttempt) -> Result<Option<Speech>, AppError> {
+/// See [`speech::synthesise_for_call`].
+pub async fn synthesise_call(
+    app: &App,
+    row: &NewAttempt,
+) -> Result<Option<SynthesisedTexts>, AppError> {
     let Some(account) = app.directory().account(&row.account).cloned() else {
-        return Ok(Some(Speech::default()));
+        return Ok(Some(SynthesisedTexts::default()));
     };
     let contents = contents(app, &account, row).await.unwrap_or_default();
     let urgency = if row.lane == AttemptLane::Batch { Urgency::Bulk } else { Urgency::Notice };
-    match speech::before_dialling(app, &account, &contents, urgency).await {
+    match speech::synthesise_for_call(app, &account, &contents, urgency).await {
         Err(error) if row.lane == AttemptLane::Batch && error.code != TEXT_REJECTED => {
-            // If this fails, the row's next try repeats it.
+            // If pausing fails, the row's next attempt tries again.
             if let Err(error) = pause(app, row, error.code.name).await {
                 tracing::warn!(%error, request = %row.request_id, "failed to pause a batch or campaign");
             }
@@ -57,17 +60,18 @@ async fn pause(app: &App, row: &NewAttempt, reason: &'static str) -> Result<(), 
     }
 }
 
-/// The call's message, or the texts of the flow that it starts in. None if it has no text.
+/// Returns the call's message, or the texts of the flow that it starts in. `None` if it has no
+/// text.
 async fn contents(app: &App, account: &Account, row: &NewAttempt) -> Option<Vec<(Content, Lang)>> {
     let request = request_of(app, row).await.ok()?;
-    let of_flow = |name: &str, variables: &Variables| {
+    let flow_texts = |name: &str, variables: &Variables| {
         // Without a provider, a flow plays its fallbacks.
         let flow = account.routing.flows.get(name).filter(|_| app.settings().speech.has_provider());
         flow.map(|flow| flow.texts(variables))
     };
     if request.kind == RequestKind::Flow {
         let spec = FlowSpec::deserialize(&request.spec).ok()?;
-        return of_flow(&spec.flow, &spec.variables);
+        return flow_texts(&spec.flow, &spec.variables);
     }
     // Only a campaign for a queue or flow has no items.
     let items = request.spec["contents"].as_array()?;
@@ -77,10 +81,10 @@ async fn contents(app: &App, account: &Account, row: &NewAttempt) -> Option<Vec<
     if request.kind != RequestKind::Campaign {
         return Some(NoticeSpec::deserialize(&request.spec).ok()?.contents);
     }
-    let found = briefing(app.store().reader(), &row.call_id).await.ok()??;
+    let found = dial_details(app.store().reader(), &row.call_id).await.ok()??;
     let variables = Variables::deserialize(&found.variables).ok()?;
     match &found.rules.flow {
-        Some(flow) => of_flow(flow, &variables),
+        Some(flow) => flow_texts(flow, &variables),
         None => {
             Some(CampaignContents::deserialize(&request.spec).ok()?.fill(&variables).ok()?.contents)
         }

@@ -1,14 +1,14 @@
-//! Makes a campaign, a draft without numbers.
+//! Creates a draft campaign without numbers.
 
-use super::FINISHED_URL;
-use super::definition::{self, Definition};
+use super::FINISHED_URL_KEY;
+use super::definition::{self, CampaignDefinition};
 use super::get::{CampaignView, view};
 use crate::auth::{Granted, SendNotices};
 use crate::config::directory::Application;
 use crate::notices;
-use crate::notices::submit::accept::urls;
+use crate::notices::submit::accept::urls_to_store;
 use crate::requests::fields::FieldText;
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 use yunling_domain::error_code::{QUEUE_FULL, UNKNOWN_APPLICATION};
 use yunling_domain::{IdKind, RequestId};
@@ -17,55 +17,55 @@ use yunling_store::audit::{self, AuditEntry};
 use yunling_store::campaigns::{self, NewCampaign};
 use yunling_store::requests::{self, NewRequest};
 
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "createCampaign";
-/// Campaigns of an account that are not finished: each costs a look a few times a second.
-const MOST_UNFINISHED: u64 = 200;
+/// Limit on an account's unfinished campaigns, each of which is polled a few times a second.
+const MAX_UNFINISHED: u64 = 200;
 
-/// Makes a campaign.
+/// Creates a campaign.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`; a refusal of the first field that is wrong; `QUEUE_FULL` where the account
-/// has too many that are not finished; those of the `Idempotency-Key`.
-pub async fn run(
+/// `UNKNOWN_APPLICATION`; an error for the first invalid field; `QUEUE_FULL` if the account has too
+/// many unfinished campaigns; `Idempotency-Key` errors.
+pub async fn create_campaign(
     app: &App,
     caller: &Granted<SendNotices>,
-    definition: &Definition,
+    definition: &CampaignDefinition,
     idempotency: Option<Idempotency>,
-) -> Result<Once<CampaignView>, AppError> {
-    let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
-    let made = match repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<CampaignView>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    let created = match repeatable.find_replay().await? {
         Some(earlier) => earlier,
-        None => make(app, caller, definition, repeatable).await?,
+        None => validate_and_store(app, caller, definition, repeatable).await?,
     };
-    // As it is now, the first time and any other.
-    let outcome = view(app, caller, &made.outcome).await?;
-    Ok(Once { outcome, replayed: made.replayed })
+    // A replay also returns the current state.
+    let outcome = view(app, caller, &created.outcome).await?;
+    Ok(IdempotentOutcome { outcome, replayed: created.replayed })
 }
 
-async fn make(
+async fn validate_and_store(
     app: &App,
     caller: &Granted<SendNotices>,
-    definition: &Definition,
-    repeatable: Repeatable,
-) -> Result<Once<RequestId>, AppError> {
-    app.takes_requests()?;
+    definition: &CampaignDefinition,
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<RequestId>, AppError> {
+    app.ensure_accepting_requests()?;
     let directory = app.directory();
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
-    let application = notices::submit::application(account, &appid)?;
-    let checked = definition::check(app, account, application, definition)?;
-    let (unfinished, _) = campaigns::unfinished_of(app.store().reader(), &account.id).await?;
-    if unfinished >= MOST_UNFINISHED {
+    let application = notices::submit::find_application(account, &appid)?;
+    let checked = definition::validate(app, account, application, definition)?;
+    let (unfinished, _) = campaigns::count_unfinished(app.store().reader(), &account.id).await?;
+    if unfinished >= MAX_UNFINISHED {
         let detail = format!(
-            "the account has {unfinished} unfinished campaigns: the limit is {MOST_UNFINISHED}"
+            "the account has {unfinished} unfinished campaigns: the limit is {MAX_UNFINISHED}"
         );
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
-    let addresses = callback_urls(&checked, application);
+    let stored_urls = callback_urls(&checked, application);
     let request = NewRequest {
         id: id.clone(),
         account: account.id.clone(),
@@ -75,7 +75,7 @@ async fn make(
             .expect("contents are texts and numbers, which become JSON"),
         to_raw: String::new(),
         userdata: checked.userdata,
-        urls: addresses,
+        urls: stored_urls,
         from_number: None,
         api_version: String::new(),
         created_at: now,
@@ -92,7 +92,7 @@ async fn make(
     let entry = AuditEntry {
         at: now,
         account: account.id.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "campaign.create".to_owned(),
         object: format!("campaign/{id}"),
         detail: serde_json::json!({ "name": new.name }),
@@ -108,12 +108,12 @@ async fn make(
         .await
 }
 
-/// A campaign's callback URLs, as stored with its request.
+/// Returns a campaign's callback URLs, as stored with its request.
 pub(super) fn callback_urls(
-    checked: &definition::Checked,
+    checked: &definition::ValidDefinition,
     application: &Application,
 ) -> serde_json::Value {
-    let mut urls = urls(checked.cdr_url.clone(), None, application);
-    urls[FINISHED_URL] = checked.finished_url.clone().into();
+    let mut urls = urls_to_store(checked.cdr_url.clone(), None, application);
+    urls[FINISHED_URL_KEY] = checked.finished_url.clone().into();
     urls
 }

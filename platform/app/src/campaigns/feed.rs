@@ -1,5 +1,5 @@
-//! Settles ended calls, queues due numbers and retries, and finishes campaigns.
-//! All state is in the database, so a crash between two steps loses and repeats nothing.
+//! Settles ended calls, queues due numbers and retries, and finishes campaigns. All state is in the
+//! database, so a crash between two steps neither loses nor repeats work.
 
 use super::pacing;
 use super::{recur, settle};
@@ -8,33 +8,35 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use yunling_assets::area;
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
-    CALLED_RULE, CANCELLED_RULE, Caps, Decision, Facts, Line, NumberResult, PAUSED_RULE, PastCall,
-    Rules, decide,
+    CALLED_RULE, CANCELLED_RULE, Caps, Decision, DecisionInput, NumberResult, PAUSED_RULE,
+    PastCall, PoolCallerId, Rules, decide,
 };
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::{
-    Counts, NewCall, add_counts, close, count_shown, defer, due, due_by, has_due, has_ended, hold,
-    insert_calls, line_calls, lines, live, queued, send_out,
+    CountDelta, NewCampaignCall, add_caller_id_usage, add_counts, caller_id_calls, caller_id_usage,
+    close, defer, due, due_cutoff, has_due, has_unsettled, insert_calls, list_live, lock_running,
+    mark_dispatched, queued_counts,
 };
 use yunling_store::campaigns::{Campaign, CampaignState, DueNumber};
 use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError, do_not_call};
 
-/// How long a callee's caller ID is remembered: whoever is called once a month, or each quarter, sees the same.
-/// It is looked for in these steps, days: half a year of a daily campaign's calls would hold the writer up.
+/// How far back a callee's sticky caller ID is searched, so that monthly or quarterly calls show
+/// the same one. The search widens in steps, because half a year of a daily campaign's calls would
+/// hold up the writer.
 const STICKY_DAYS: [i64; 3] = [16, 48, 180];
 
-/// What was found and done.
+/// The result of one feed pass.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Fed {
-    /// Campaigns that are started and not finished.
+pub struct CampaignFeedReport {
+    /// The number of started, unfinished campaigns.
     pub live: usize,
     /// How many numbers were queued.
     pub queued: usize,
 }
 
-/// The rule by which the queued numbers of a paused or cancelled campaign are withdrawn.
+/// Returns the rule under which a paused or cancelled campaign's queued numbers are withdrawn.
 pub fn halt_rule(campaign: &Campaign) -> Option<&'static str> {
     match campaign.state {
         CampaignState::Paused => Some(PAUSED_RULE),
@@ -46,14 +48,14 @@ pub fn halt_rule(campaign: &Campaign) -> Option<&'static str> {
     }
 }
 
-/// The accounts for which [`run`] has work now.
+/// Returns the accounts for which [`feed_campaigns`] has work now.
 ///
 /// # Errors
-/// Those of a read.
+/// The database cannot be read.
 pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
     let mut accounts = BTreeSet::new();
-    for campaign in live(reader, None).await? {
+    for campaign in list_live(reader, None).await? {
         let changes_state = match (campaign.state, &campaign.cron) {
             (CampaignState::Loading | CampaignState::Cancelled, _) => true,
             (CampaignState::Running, Some(_)) => campaign.next_fire_at.is_none_or(|at| at <= now),
@@ -61,7 +63,7 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
         };
         if changes_state
             || accounts.contains(&campaign.account)
-            || has_ended(reader, &campaign.id).await?
+            || has_unsettled(reader, &campaign.id).await?
             || has_numbers_due(app, &campaign, now).await?
         {
             accounts.insert(campaign.account);
@@ -72,31 +74,35 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
 
 async fn has_numbers_due(app: &App, campaign: &Campaign, now: Micros) -> Result<bool, StoreError> {
     // After the end, the remaining numbers are closed even if no agent is free.
-    let is_over = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
-    Ok(calls_somebody(app, campaign)
-        && !rules_of(app, campaign).schedule.waits_for_hours(now)
-        && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?
-        && (is_over || pacing::room(app, app.store().reader(), campaign).await? > 0))
+    let has_end_passed = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
+    Ok(is_dialling(app, campaign)
+        && !effective_rules(app, campaign).schedule.waits_for_hours(now)
+        && has_due(app.store().reader(), &campaign.id, due_cutoff(campaign, now)).await?
+        && (has_end_passed
+            || pacing::dial_capacity(app, app.store().reader(), campaign).await? > 0))
 }
 
-/// Takes one turn for the campaigns of an account, or of all accounts.
+/// Runs one feed pass for the campaigns of one account, or of all accounts.
 ///
 /// # Errors
-/// Those of the database; whatever was not done is done the next time.
-pub async fn run(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreError> {
-    let campaigns = live(app.store().reader(), account).await?;
+/// Database errors. The next pass does the remaining work.
+pub async fn feed_campaigns(
+    app: &App,
+    account: Option<&AccountId>,
+) -> Result<CampaignFeedReport, StoreError> {
+    let campaigns = list_live(app.store().reader(), account).await?;
     if !campaigns.is_empty() {
         // A campaign may use an application or caller ID that another node has just added.
         app.refresh().await?;
     }
     for campaign in &campaigns {
-        let went_on = async {
-            recur::run(app, campaign).await?;
-            settle::run(app, campaign).await
+        let advanced = async {
+            recur::advance(app, campaign).await?;
+            settle::settle(app, campaign).await
         };
-        went_on.await.or_else(|error| pass_over(campaign, error))?;
+        advanced.await.or_else(|error| skip_or_fail(campaign, error))?;
     }
-    let mut fed = Fed { live: campaigns.len(), queued: 0 };
+    let mut report = CampaignFeedReport { live: campaigns.len(), queued: 0 };
     // Only campaigns with due numbers share the account's window.
     let mut calling = Vec::new();
     for campaign in &campaigns {
@@ -105,33 +111,33 @@ pub async fn run(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreErr
         }
     }
     if calling.is_empty() {
-        return Ok(fed);
+        return Ok(report);
     }
-    let waiting = queued(app.store().reader(), account).await?;
+    let waiting = queued_counts(app.store().reader(), account).await?;
     let backlogs: Vec<Backlog> = calling
         .iter()
         .map(|campaign| Backlog {
             account: campaign.account.clone(),
             is_cancelled: false,
             queued: waiting.get(&campaign.id).copied().unwrap_or_default(),
-            left: campaign.total.saturating_sub(campaign.done()),
+            remaining: campaign.total.saturating_sub(campaign.done()),
         })
         .collect();
-    let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-    for (campaign, share) in calling.into_iter().zip(batch::shares(&backlogs, turn)) {
+    let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
+    for (campaign, share) in calling.into_iter().zip(batch::shares(&backlogs, max_rows)) {
         if share > 0 {
-            let asked = ask(app, campaign, share, app.clock().now()).await;
-            fed.queued += asked.or_else(|error| pass_over(campaign, error).map(|()| 0))?;
+            let result = queue_due_numbers(app, campaign, share, app.clock().now()).await;
+            report.queued += result.or_else(|error| skip_or_fail(campaign, error).map(|()| 0))?;
         }
     }
-    if fed.queued > 0 {
-        app.poke().dispatcher();
+    if report.queued > 0 {
+        app.wake().dispatcher();
     }
-    Ok(fed)
+    Ok(report)
 }
 
-/// One campaign that something is wrong with holds up nobody else's. A database that is away holds up all.
-fn pass_over(campaign: &Campaign, error: StoreError) -> Result<(), StoreError> {
+/// Skips a faulty campaign, so that it holds up no other. A database outage fails the whole pass.
+fn skip_or_fail(campaign: &Campaign, error: StoreError) -> Result<(), StoreError> {
     if error.is_transient() && !matches!(error, StoreError::TooSlow { .. }) {
         return Err(error);
     }
@@ -139,49 +145,49 @@ fn pass_over(campaign: &Campaign, error: StoreError) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Whether numbers of the campaign are called at all now. Those of a suspended account wait until it
-/// is reinstated; a recurring campaign's are called by its runs.
-fn calls_somebody(app: &App, campaign: &Campaign) -> bool {
+/// Whether the campaign dials its numbers now. A suspended account's numbers wait until it is
+/// reinstated; a recurring campaign's are dialled by its runs.
+fn is_dialling(app: &App, campaign: &Campaign) -> bool {
     let directory = app.directory();
     let is_active = directory.account(&campaign.account).is_some_and(|account| !account.suspended);
     campaign.state == CampaignState::Running && campaign.cron.is_none() && is_active
 }
 
-/// Asks about the numbers that are due, at most `limit`, in one transaction with the calls that the
-/// decision goes by: of two campaigns that have the same callee, the second sees the first one's
-/// call. Gives how many were queued.
-pub(super) async fn ask(
+/// Decides up to `limit` due numbers, and returns how many were queued. The call history is read in
+/// the same transaction, so the second of two campaigns with one callee sees the first one's call.
+pub(super) async fn queue_due_numbers(
     app: &App,
     campaign: &Campaign,
     limit: u32,
     now: Micros,
 ) -> Result<usize, StoreError> {
-    // Before the transaction: to judge two hundred caller IDs takes a while, and live calls wait for it.
-    let pool = pool(app, campaign).await?;
-    let (clerk, campaign) = (app.clone(), campaign.clone());
+    // Outside the transaction, because evaluating 200 caller IDs would hold up live calls.
+    let pool = load_pool(app, campaign).await?;
+    let (tx_app, campaign) = (app.clone(), campaign.clone());
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                // It may have been paused, changed and resumed since it was read: then the next look asks.
-                let stands = hold(tx, &campaign.id).await?;
-                if stands.is_none_or(|stands| stands.rules != campaign.rules) {
+                // The campaign may have been paused, changed and resumed since it was read. If so,
+                // the next pass handles it.
+                let current = lock_running(tx, &campaign.id).await?;
+                if current.is_none_or(|current| current.rules != campaign.rules) {
                     return Ok(0);
                 }
-                let numbers = due(tx, &campaign.id, due_by(&campaign, now), limit).await?;
-                let known = Known::gather(tx, &campaign, &numbers, pool, now).await?;
-                carry_out(tx, &clerk, &campaign, numbers, known, now).await
+                let numbers = due(tx, &campaign.id, due_cutoff(&campaign, now), limit).await?;
+                let inputs = DecisionInputs::gather(tx, &campaign, &numbers, pool, now).await?;
+                apply_decisions(tx, &tx_app, &campaign, numbers, inputs, now).await
             })
         })
         .await
 }
 
-/// The campaign's rules, under the account's own caps, and within the hours that the operator allows today.
-pub(super) fn rules_of(app: &App, campaign: &Campaign) -> Rules {
+/// Returns the campaign's rules, limited by the account's caps and the operator's current hours.
+pub(super) fn effective_rules(app: &App, campaign: &Campaign) -> Rules {
     let directory = app.directory();
     let caps = directory.account(&campaign.account).map(|account| account.callee_caps);
     let mut rules = campaign.rules.clone();
-    rules.caps = rules.caps.and(caps.unwrap_or_default());
+    rules.caps = rules.caps.stricter(caps.unwrap_or_default());
     apply_hours(app, &campaign.account, &mut rules);
     rules
 }
@@ -189,48 +195,53 @@ pub(super) fn rules_of(app: &App, campaign: &Campaign) -> Rules {
 /// Applies the operator's hours, the schedule resource and the national calendar as they are now.
 pub(super) fn apply_hours(app: &App, account: &AccountId, rules: &mut Rules) {
     let hours = &app.settings().calls.campaign_hours;
-    rules.schedule.keep_within(hours.from, hours.to);
+    rules.schedule.clamp_hours(hours.from, hours.to);
     rules.schedule.load_workdays(&app.directory().routing_of(account), app.clock().now());
 }
 
-/// What the decision goes by.
-pub(super) struct Known {
-    listed: HashSet<String>,
-    past: HashMap<String, Vec<PastCall>>,
+/// The data on which decisions are based.
+pub(super) struct DecisionInputs {
+    do_not_call_numbers: HashSet<String>,
+    past_calls: HashMap<String, Vec<PastCall>>,
     /// The campaign's caller IDs.
-    pub(super) pool: Vec<Line>,
+    pub(super) pool: Vec<PoolCallerId>,
 }
 
-impl Known {
+impl DecisionInputs {
     pub(super) async fn gather(
         connection: &impl yunling_store::ConnectionTrait,
         campaign: &Campaign,
         numbers: &[DueNumber],
-        pool: Vec<Line>,
+        pool: Vec<PoolCallerId>,
         now: Micros,
     ) -> Result<Self, StoreError> {
         let account = &campaign.account;
         let mut callees: Vec<&str> =
             numbers.iter().map(|number| number.to_number.as_str()).collect();
-        let listed = do_not_call::among(connection, account, &callees).await?;
-        let mut past =
-            compliance::callee_caps::past(connection, account, &callees, Caps::known_since(now))
-                .await?;
-        if campaign.rules.lines.sticky {
+        let do_not_call_numbers = do_not_call::find_listed(connection, account, &callees).await?;
+        let mut past_calls = compliance::callee_caps::call_history(
+            connection,
+            account,
+            &callees,
+            Caps::history_start(now),
+        )
+        .await?;
+        if campaign.rules.caller_ids.sticky {
             for days in STICKY_DAYS {
                 callees.retain(|to| {
-                    past.get(*to).into_iter().flatten().all(|call| call.from.is_none())
+                    past_calls.get(*to).into_iter().flatten().all(|call| call.from.is_none())
                 });
                 let since = now.plus_days(-days);
-                past.extend(
-                    compliance::callee_caps::past(connection, account, &callees, since).await?,
+                past_calls.extend(
+                    compliance::callee_caps::call_history(connection, account, &callees, since)
+                        .await?,
                 );
             }
         }
-        Ok(Self { listed, past, pool })
+        Ok(Self { do_not_call_numbers, past_calls, pool })
     }
 
-    /// The decision about a number.
+    /// Decides whether and when to call a number.
     pub(super) fn decide(
         &self,
         rules: &Rules,
@@ -238,32 +249,35 @@ impl Known {
         number: &DueNumber,
         now: Micros,
     ) -> Decision {
-        let past = self.past.get(&number.to_number).map_or(&[][..], Vec::as_slice);
-        let looked_up = rules.lines.local_presence.then(|| area::code_of(to)).flatten();
-        let facts = Facts {
+        let past_calls = self.past_calls.get(&number.to_number).map_or(&[][..], Vec::as_slice);
+        let area_code = rules.caller_ids.local_presence.then(|| area::code_of(to)).flatten();
+        let facts = DecisionInput {
             to,
-            area: number.area.as_deref().or(looked_up),
-            do_not_call: self.listed.contains(&number.to_number),
+            area: number.area.as_deref().or(area_code),
+            do_not_call: self.do_not_call_numbers.contains(&number.to_number),
             not_before: number.due_at,
-            avoid: number.avoid.as_deref(),
-            past,
+            avoid: number.avoid_caller_id.as_deref(),
+            past: past_calls,
             pool: &self.pool,
         };
         decide(rules, &facts, now)
     }
 
-    /// Counts that a caller ID is shown once more.
-    pub(super) fn shown(&mut self, from: &str) {
+    /// Counts one more use of a caller ID.
+    pub(super) fn record_use(&mut self, from: &str) {
         if let Some(line) = self.pool.iter_mut().find(|line| line.number == from) {
             line.calls += 1;
         }
     }
 }
 
-/// The caller IDs as they stand now, without those that the application may not show any more: the others
-/// do their work. Where none is left the gate says why.
-pub(super) async fn pool(app: &App, campaign: &Campaign) -> Result<Vec<Line>, StoreError> {
-    let (reader, rules) = (app.store().reader(), &campaign.rules.lines);
+/// Loads the current state of the caller IDs that the application may still use. If it may use
+/// none, returns them all, so that the gate reports the reason.
+pub(super) async fn load_pool(
+    app: &App,
+    campaign: &Campaign,
+) -> Result<Vec<PoolCallerId>, StoreError> {
+    let (reader, rules) = (app.store().reader(), &campaign.rules.caller_ids);
     if rules.numbers.is_empty() {
         return Ok(Vec::new());
     }
@@ -277,81 +291,82 @@ pub(super) async fn pool(app: &App, campaign: &Campaign) -> Result<Vec<Line>, St
     if numbers.is_empty() {
         numbers.extend(&rules.numbers);
     }
-    let shown = lines(reader, &campaign.id).await?;
+    let use_counts = caller_id_usage(reader, &campaign.id).await?;
     let mut pool = Vec::with_capacity(numbers.len());
     for number in numbers {
         let rests_until = match rules.rest {
             Some(rest) => {
-                let calls = line_calls(reader, &campaign.account, number, rest.over_calls).await?;
+                let calls =
+                    caller_id_calls(reader, &campaign.account, number, rest.over_calls).await?;
                 rest.rests_until(&calls)
             }
             None => None,
         };
-        let calls = shown.get(number).copied().unwrap_or_default();
-        pool.push(Line { number: number.clone(), calls, rests_until });
+        let calls = use_counts.get(number).copied().unwrap_or_default();
+        pool.push(PoolCallerId { number: number.clone(), calls, rests_until });
     }
     Ok(pool)
 }
 
-async fn carry_out(
+async fn apply_decisions(
     tx: &DatabaseTransaction,
     app: &App,
     campaign: &Campaign,
     numbers: Vec<DueNumber>,
-    mut known: Known,
+    mut inputs: DecisionInputs,
     now: Micros,
 ) -> Result<usize, StoreError> {
-    let (id, rules) = (&campaign.id, rules_of(app, campaign));
-    let mut counts = Counts::default();
-    let mut shown: HashMap<String, u32> = HashMap::new();
+    let (id, rules) = (&campaign.id, effective_rules(app, campaign));
+    let mut counts = CountDelta::default();
+    let mut use_counts: HashMap<String, u32> = HashMap::new();
     let (mut rows, mut calls) = (Vec::new(), Vec::new());
-    let room = pacing::room(app, tx, campaign).await?;
+    let capacity = pacing::dial_capacity(app, tx, campaign).await?;
     for number in numbers {
-        // It was read by the same grammar when the list was taken in.
+        // The same parser accepted this number when the list was uploaded.
         let Ok(to) = Number::parse_dialable(&number.to_number) else {
             if close(tx, id, number.n, NumberResult::Refused, "number_readable").await? {
-                counts.done(NumberResult::Refused);
+                counts.add_result(NumberResult::Refused);
             }
             continue;
         };
-        match known.decide(&rules, &to, &number, now) {
+        match inputs.decide(&rules, &to, &number, now) {
             Decision::Call { from, until } => {
-                if rows.len() >= room || !send_out(tx, id, number.n).await? {
+                if rows.len() >= capacity || !mark_dispatched(tx, id, number.n).await? {
                     continue;
                 }
                 if let Some(from) = &from {
-                    known.shown(from);
-                    *shown.entry(from.clone()).or_default() += 1;
+                    inputs.record_use(from);
+                    *use_counts.entry(from.clone()).or_default() += 1;
                 }
-                let row = attempt(app, campaign, &number, from, until, now);
-                calls.push(call(&row, number.n));
+                let row = new_attempt(app, campaign, &number, from, until, now);
+                calls.push(new_call(&row, number.n));
                 rows.push(row);
             }
             Decision::Later { at, rule } => defer(tx, id, number.n, at, rule).await?,
             Decision::Never { rule } => {
                 let result = number.last_result.unwrap_or(NumberResult::Refused);
                 if close(tx, id, number.n, result, rule.name()).await? {
-                    counts.done(result);
+                    counts.add_result(result);
                 }
             }
         }
     }
     if !rows.is_empty() {
-        let is_joining = !queued(tx, Some(&campaign.account)).await?.contains_key(id);
+        let is_joining = !queued_counts(tx, Some(&campaign.account)).await?.contains_key(id);
         attempts::insert(tx, &rows).await?;
         if is_joining {
             attempts::interleave(tx, &campaign.account, now).await?;
         }
         insert_calls(tx, &calls).await?;
     }
-    for (number, more) in shown {
-        count_shown(tx, id, &number, more).await?;
+    for (number, uses) in use_counts {
+        add_caller_id_usage(tx, id, &number, uses).await?;
     }
     add_counts(tx, id, &counts).await?;
     Ok(rows.len())
 }
 
-fn attempt(
+fn new_attempt(
     app: &App,
     campaign: &Campaign,
     number: &DueNumber,
@@ -370,7 +385,7 @@ fn attempt(
         to_shown: number.to_shown.clone(),
         from_number: from,
         due_at: now,
-        // A number that finds no line before the hours are over is put back.
+        // A number that gets no line before calling hours end is put back.
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,
@@ -379,8 +394,8 @@ fn attempt(
     }
 }
 
-fn call(row: &NewAttempt, n: u32) -> NewCall {
-    NewCall {
+fn new_call(row: &NewAttempt, n: u32) -> NewCampaignCall {
+    NewCampaignCall {
         call_id: row.call_id.clone(),
         account: row.account.clone(),
         request_id: row.request_id.clone(),

@@ -1,40 +1,39 @@
-//! One campaign of an account, with its counts.
+//! Reads one campaign, with its counts.
 
-use super::{FINISHED_URL, not_found};
+use super::{FINISHED_URL_KEY, not_found};
 use crate::auth::{Granted, ReadCalls, ScopeKind};
 use crate::callbacks;
 use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::campaigns::{self, CampaignState, Progress};
+use yunling_store::campaigns::{self, CampaignProgress, CampaignState};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::requests;
 
 /// A campaign as its tenant sees it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CampaignView {
-    /// The campaign and its counts.
-    pub progress: Progress,
+    pub progress: CampaignProgress,
     /// While a list is loading: how many of its numbers are stored.
     pub stored_numbers: Option<u32>,
-    /// What it says.
+    /// The message.
     pub contents: CampaignContents,
-    /// What callbacks echo where a row has nothing of its own.
+    /// Echoed in callbacks for rows without their own `userdata`.
     pub userdata: Option<String>,
     /// The campaign's own URL for result callbacks.
     pub cdr_url: Option<String>,
     /// The application's URL, while the campaign has none of its own.
     pub inherited_cdr_url: Option<String>,
-    /// Where it is told that the campaign is over.
+    /// The URL of the campaign-finished callback.
     pub finished_url: Option<String>,
 }
 
-/// The campaign with this identifier.
+/// Returns a campaign.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
-pub async fn run(
+/// `NOT_FOUND`, also for another account's campaign.
+pub async fn get_campaign(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
@@ -42,7 +41,7 @@ pub async fn run(
     view(app, caller, id).await
 }
 
-/// The same for whoever has just changed it.
+/// [`get_campaign`] for any scope, such as after a change.
 pub(super) async fn view<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
@@ -74,6 +73,6 @@ pub(super) async fn view<S: ScopeKind>(
         contents,
         userdata: request.accepted.userdata,
         cdr_url: callbacks::urls::explicit(&urls, UrlSource::Notice),
-        finished_url: url(FINISHED_URL),
+        finished_url: url(FINISHED_URL_KEY),
     })
 }

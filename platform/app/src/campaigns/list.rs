@@ -1,20 +1,20 @@
-//! Campaigns of an account, newest first.
+//! Lists an account's campaigns.
 
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
 use yunling_domain::RequestId;
-use yunling_store::campaigns::{self, Progress};
+use yunling_store::campaigns::{self, CampaignProgress};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the account's campaigns, newest first; with `parent` of the runs of that one.
+/// Returns one page of the account's campaigns, or of the runs of `parent`, newest first.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a cursor that is none of ours.
-pub async fn run(
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list_campaigns(
     app: &App,
     caller: &Granted<ReadCalls>,
     parent: Option<&RequestId>,
     page: &PageRequest,
-) -> Result<Page<Progress>, AppError> {
+) -> Result<Page<CampaignProgress>, AppError> {
     Ok(campaigns::list(app.store().reader(), caller.account(), parent, page).await?)
 }

@@ -1,7 +1,6 @@
-//! Campaigns: a notice to a list of numbers, by rules: when, how often, again after which calls, with
-//! which caller ID, and to whom not.
+//! Campaigns: a notice to a list of numbers, with rules for hours, caps, retries, caller IDs and
+//! exclusions.
 
-pub mod brief;
 pub mod call_speech;
 pub mod change;
 pub mod create;
@@ -14,6 +13,7 @@ pub mod get;
 pub mod list;
 mod pacing;
 pub mod plan;
+pub mod prepare_call;
 pub mod preview_list;
 pub mod preview_message;
 #[cfg(test)]
@@ -23,24 +23,24 @@ pub mod redefine;
 #[cfg(test)]
 mod redefine_tests;
 pub mod report;
+#[cfg(test)]
+mod running_tests;
 mod settle;
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod under_way_tests;
 pub mod upload_list;
 #[cfg(test)]
 mod workday_tests;
 
-pub use definition::{Definition, ItemText, RetryText, WindowText};
+pub use definition::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
 pub use upload_list::{reset_lost_lists, reset_unfinished_lists};
 
 use crate::AppError;
 use yunling_domain::RequestId;
 use yunling_domain::error_code::NOT_FOUND;
 
-/// Under this name a campaign's request keeps where it is told that the campaign is over.
-const FINISHED_URL: &str = "finished";
+/// The key of the campaign-finished callback URL in a request's `urls`.
+const FINISHED_URL_KEY: &str = "finished";
 
 fn not_found(id: &RequestId) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("campaign {id} not found"))

@@ -2,15 +2,15 @@
 
 use yunling_domain::centre::acd::QueueView;
 use yunling_store::campaigns::Campaign;
-use yunling_store::campaigns::platform_side::live;
+use yunling_store::campaigns::platform_side::list_live;
 use yunling_store::{ConnectionTrait, StoreError, attempts};
 
 use crate::App;
 use crate::agents::flow_calls::has_flow;
 
-/// How many more customers the campaign may dial now. Unlimited if it has no queue, and none while
-/// its flow is missing.
-pub(super) async fn room(
+/// Returns how many more customers the campaign may dial now: unlimited if it has no queue, and
+/// none while its flow is missing.
+pub(super) async fn dial_capacity(
     app: &App,
     connection: &impl ConnectionTrait,
     campaign: &Campaign,
@@ -20,7 +20,7 @@ pub(super) async fn room(
     }
     let Some(queue) = &campaign.rules.queue else { return Ok(usize::MAX) };
     let spare_agents = || {
-        let centre = app.centre().filter(|centre| centre.runs(&campaign.account));
+        let centre = app.centre().filter(|centre| centre.accepts_calls(&campaign.account));
         let views: Vec<QueueView> =
             centre.map(|centre| centre.queues(&campaign.account)).unwrap_or_default();
         let view = views.iter().find(|view| view.queue.name == *queue && view.is_open);
@@ -29,9 +29,9 @@ pub(super) async fn room(
     if spare_agents() == 0 {
         return Ok(0);
     }
-    let mut sharing = live(connection, Some(&campaign.account)).await?;
+    let mut sharing = list_live(connection, Some(&campaign.account)).await?;
     sharing.retain(|other| other.rules.queue == campaign.rules.queue);
-    let mut unconnected = attempts::unconnected(connection, &campaign.account).await?;
+    let mut unconnected = attempts::unconnected_requests(connection, &campaign.account).await?;
     unconnected.retain(|request| sharing.iter().any(|other| other.id == *request));
     // Agents are read last: a customer connected meanwhile is counted twice, never missed.
     Ok(spare_agents().saturating_sub(unconnected.len()))

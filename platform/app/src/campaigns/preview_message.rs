@@ -1,4 +1,4 @@
-//! A campaign's message as a callee would hear it.
+//! Renders a campaign's message as a callee would hear it.
 
 use crate::auth::{Granted, SendNotices};
 use crate::media::render::{Piece, render};
@@ -14,12 +14,13 @@ const BYTES_PER_MS: usize = 8;
 const MAX_BYTES: usize = 5 * 60 * 1_000 * BYTES_PER_MS;
 const ALAW_SILENCE: u8 = 0xd5;
 
-/// A WAV file of one play, cut off after five minutes. `variables` stand for a row of the list.
+/// Returns a WAV file of one play, cut off after five minutes. `variables` represent a row of the
+/// list.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's campaign too; `BAD_PARAMETER` for a value that is missing or
-/// cannot be spoken; `UNKNOWN_MEDIA`; those of text to speech.
-pub async fn run(
+/// `NOT_FOUND`, also for another account's campaign; `BAD_PARAMETER` for a value that is missing or
+/// cannot be spoken; `UNKNOWN_MEDIA`; text-to-speech errors.
+pub async fn preview_message(
     app: &App,
     caller: &Granted<SendNotices>,
     id: &RequestId,
@@ -35,7 +36,7 @@ pub async fn run(
         .contents
         .fill(variables)
         .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
-    let speech = speech::at_once(app, account, &spec.contents).await?;
+    let speech = speech::synthesise_now(app, account, &spec.contents).await?;
     let mut alaw = Vec::new();
     for piece in render(app, application, &spec, &speech).await?.contents {
         match piece {

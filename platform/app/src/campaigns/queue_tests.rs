@@ -16,12 +16,12 @@ use yunling_store::attempts::{self, NewAttempt};
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::requests::RequestState;
 
-use super::brief::{self, Brief};
-use super::tests::{definition, fed, list_of, queued, read, started};
-use super::{Definition, create};
+use super::prepare_call::{self, PreparedCall};
+use super::tests::{definition, list_of, open_attempts, run_feed, start_campaign, view_of};
+use super::{CampaignDefinition, create};
 use crate::conversations::finish::{ConversationFacts, LegRecord};
 use crate::fakes::{ACCOUNT, TENANT, World};
-use crate::ports::{AgentRef, Centre, Operating};
+use crate::ports::{AgentRef, Centre, OperationFuture};
 use crate::{callbacks, cdrs, conversations, notices};
 
 struct OneQueue(Mutex<QueueView>);
@@ -30,18 +30,23 @@ impl Centre for OneQueue {
     fn adopt<'a>(
         &'a self,
         _: &'a AccountId,
-    ) -> crate::ports::Pending<'a, Result<(), yunling_store::StoreError>> {
+    ) -> crate::ports::PortFuture<'a, Result<(), yunling_store::StoreError>> {
         Box::pin(async { Ok(()) })
     }
 
-    fn runs(&self, _: &AccountId) -> bool {
+    fn accepts_calls(&self, _: &AccountId) -> bool {
         true
     }
 
     fn queues(&self, _: &AccountId) -> Vec<QueueView> {
         vec![self.0.lock().clone()]
     }
-    fn operate<'a>(&'a self, _: &'a AgentRef, _: Option<&'a str>, _: Action) -> Operating<'a> {
+    fn operate<'a>(
+        &'a self,
+        _: &'a AgentRef,
+        _: Option<&'a str>,
+        _: Action,
+    ) -> OperationFuture<'a> {
         unreachable!("campaigns only read queues")
     }
     fn agent(&self, _: &AccountId, _: &str) -> Option<AgentView> {
@@ -79,8 +84,8 @@ async fn open(free: usize, waiting: usize) -> (World, Arc<OneQueue>) {
     (world, centre)
 }
 
-fn sales() -> Definition {
-    Definition {
+fn sales() -> CampaignDefinition {
+    CampaignDefinition {
         queue: Some("sales".into()),
         contents: Vec::new(),
         finishkey: None,
@@ -109,37 +114,37 @@ async fn connect(world: &World, customer: &NewAttempt) -> NewAttempt {
 #[tokio::test]
 async fn campaigns_share_the_spare_agents_of_an_open_queue() {
     let (world, centre) = open(3, 1).await;
-    let first = started(&world, &sales(), &list_of(5)).await;
+    let first = start_campaign(&world, &sales(), &list_of(5)).await;
     centre.0.lock().is_open = false;
-    assert_eq!(fed(&world).await.queued, 0);
+    assert_eq!(run_feed(&world).await.queued, 0);
     centre.0.lock().is_open = true;
-    assert_eq!(fed(&world).await.queued, 2, "three free agents, one waiting caller");
-    started(&world, &sales(), &list_of(5)).await;
-    assert_eq!(fed(&world).await.queued, 0, "the first campaign's customers count");
+    assert_eq!(run_feed(&world).await.queued, 2, "three free agents, one waiting caller");
+    start_campaign(&world, &sales(), &list_of(5)).await;
+    assert_eq!(run_feed(&world).await.queued, 0, "the first campaign's customers count");
 
-    connect(&world, &queued(&world, &first).await[0].queued).await;
+    connect(&world, &open_attempts(&world, &first).await[0].queued).await;
     centre.0.lock().free = 2;
-    assert_eq!(fed(&world).await.queued, 0);
+    assert_eq!(run_feed(&world).await.queued, 0);
     centre.0.lock().waiting = 0;
-    assert_eq!(fed(&world).await.queued, 1, "a connected customer does not count");
+    assert_eq!(run_feed(&world).await.queued, 1, "a connected customer does not count");
 }
 
 #[tokio::test]
 async fn a_connected_call_counts_once_and_sends_its_result_and_cdr() {
     let (world, _) = open(1, 0).await;
-    let own = Definition { cdr_url: Some("https://example.com/results".into()), ..sales() };
-    let id = started(&world, &own, "number,userdata\n13800000001,a\n13800000002,b\n").await;
-    assert_eq!(fed(&world).await.queued, 1);
-    let attempt = queued(&world, &id).await.remove(0);
+    let own = CampaignDefinition { cdr_url: Some("https://example.com/results".into()), ..sales() };
+    let id = start_campaign(&world, &own, "number,userdata\n13800000001,a\n13800000002,b\n").await;
+    assert_eq!(run_feed(&world).await.queued, 1);
+    let attempt = open_attempts(&world, &id).await.remove(0);
     let (app, row) = (&world.app, attempt.queued.clone());
-    let spec = serde_json::to_value(read(&world, &id).await.contents).unwrap();
-    let expected = Brief::Queue {
+    let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
+    let expected = PreparedCall::Queue {
         queue: "sales".into(),
         greeting: Vec::new(),
         variables: Variables::new(),
         user_data: Some("a".into()),
     };
-    assert_eq!(brief::run(app, &row, spec).await.unwrap(), expected);
+    assert_eq!(prepare_call::prepare_call(app, &row, spec).await.unwrap(), expected);
 
     let (agent, at) = (connect(&world, &row).await, row.created_at);
     let legs = [(&row, 0), (&agent, 1)].map(|(row, n)| LegRecord {
@@ -149,34 +154,40 @@ async fn a_connected_call_counts_once_and_sends_its_result_and_cdr() {
         ..LegRecord::undialled(row, Party(n), at, Fault::Nobody)
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
-    let summary = Summary::ClickToCall { ending, hangup_reason: "remote_bye" };
+    let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };
     let facts = ConversationFacts::new(attempt, summary, legs.into());
     assert!(conversations::finish(app, &facts, &[]).await.unwrap());
 
-    assert!(queued(&world, &id).await.is_empty(), "both legs have ended");
+    assert!(open_attempts(&world, &id).await.is_empty(), "both legs have ended");
     assert_eq!(
         notices::get(app, &world.caller(), &id).await.unwrap().state,
         RequestState::Accepted
     );
-    assert_eq!(fed(&world).await.queued, 1);
-    let campaign = read(&world, &id).await.progress.campaign;
+    assert_eq!(run_feed(&world).await.queued, 1);
+    let campaign = view_of(&world, &id).await.progress.campaign;
     assert_eq!((campaign.calls, campaign.count(NumberResult::Answered)), (1, 1));
     let record = cdrs::get(app, &world.caller(), "CA-agent").await.unwrap();
     assert_eq!((record.cdrs.len(), &*record.ended_by, &*record.user_data), (2, "caller", "a"));
-    for (of, url) in [(row.call_id.as_str(), "/results"), (row.conversation_id.as_str(), "/full")] {
-        let (sent, _) = callbacks::get(app, &world.caller(), &format!("msg_{of}")).await.unwrap();
-        assert!(sent.caused.url.ends_with(url) && sent.caused.body.contains("\"a\""), "{sent:?}");
+    for (subject_id, url) in
+        [(row.call_id.as_str(), "/results"), (row.conversation_id.as_str(), "/full")]
+    {
+        let (sent, _) =
+            callbacks::get(app, &world.caller(), &format!("msg_{subject_id}")).await.unwrap();
+        assert!(sent.event.url.ends_with(url) && sent.event.body.contains("\"a\""), "{sent:?}");
     }
 }
 
 #[tokio::test]
 async fn an_unknown_queue_and_keys_are_refused() {
     let (world, _) = open(0, 0).await;
-    for (wrong, field) in [
-        (Definition { queue: Some("nowhere".into()), ..sales() }, "queue"),
-        (Definition { finishkey: Some("1".into()), ..sales() }, "finishkey"),
+    for (invalid, field) in [
+        (CampaignDefinition { queue: Some("nowhere".into()), ..sales() }, "queue"),
+        (CampaignDefinition { finishkey: Some("1".into()), ..sales() }, "finishkey"),
     ] {
-        let refusal = create::run(&world.app, &world.caller(), &wrong, None).await.err().unwrap();
-        assert_eq!(refusal.field.as_deref(), Some(field));
+        let error = create::create_campaign(&world.app, &world.caller(), &invalid, None)
+            .await
+            .err()
+            .unwrap();
+        assert_eq!(error.field.as_deref(), Some(field));
     }
 }

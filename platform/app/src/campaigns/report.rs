@@ -1,47 +1,49 @@
-//! What came of a campaign.
+//! A campaign's results.
 
 use super::{get, not_found};
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
-use yunling_domain::campaign::{CallResult, REJECTED_HEADS};
-use yunling_domain::{Lang, Micros, RequestId, csv, words};
-use yunling_store::campaigns::{self, Hour, NumberFilter, NumberRow, Outcomes, Progress};
-use yunling_store::{MAX_PAGE, StoreError};
+use yunling_domain::campaign::{CallResult, REJECTED_HEADERS};
+use yunling_domain::{Lang, Micros, RequestId, csv, i18n};
+use yunling_store::campaigns::{
+    self, CampaignProgress, HourlyStats, NumberFilter, NumberRow, OutcomeCounts,
+};
+use yunling_store::{MAX_PAGE_SIZE, StoreError};
 
-/// What came of a campaign so far.
+/// A campaign's results so far.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Report {
-    /// The campaign and its numbers by what they came to.
-    pub progress: Progress,
-    /// Its calls by what they came to.
-    pub outcomes: Outcomes,
-    /// Its calls by the hour, oldest first.
-    pub hours: Vec<Hour>,
+pub struct CampaignResults {
+    /// The campaign, with its numbers counted by result.
+    pub progress: CampaignProgress,
+    /// Calls counted by result.
+    pub outcomes: OutcomeCounts,
+    /// Calls per hour, oldest first.
+    pub hours: Vec<HourlyStats>,
 }
 
-impl Report {
-    /// How many calls count as this.
+impl CampaignResults {
+    /// Returns the number of calls that count as this result.
     pub fn calls(&self, result: CallResult) -> u32 {
-        let same = CallResult::ALL.into_iter().filter(|one| one.counted_as() == result);
-        same.map(|one| self.outcomes[one as usize]).sum()
+        let matching = CallResult::ALL.into_iter().filter(|item| item.counted_as() == result);
+        matching.map(|item| self.outcomes[item as usize]).sum()
     }
 
-    /// Calls that were answered.
+    /// Returns the number of answered calls, including confirmed ones.
     pub fn answered(&self) -> u32 {
         self.calls(CallResult::Answered) + self.calls(CallResult::Confirmed)
     }
 
-    /// Calls that are over.
-    pub fn all_calls(&self) -> u32 {
+    /// Returns the number of ended calls.
+    pub fn total_calls(&self) -> u32 {
         self.outcomes.iter().sum()
     }
 
-    /// How long answered calls took, seconds.
+    /// Returns the total talk time.
     pub fn talk_s(&self) -> u64 {
         self.hours.iter().map(|hour| hour.talk_s).sum()
     }
 
-    /// The report as CSV: a row an hour, and one for all.
+    /// Formats the report as CSV: one row per hour, and a total.
     pub fn to_csv(&self, zone: chrono_tz::Tz) -> String {
         let mut text = String::new();
         csv::push_record(&mut text, ["hour", "calls", "answered", "confirmed", "talkSeconds"]);
@@ -58,32 +60,32 @@ impl Report {
             row(&name, hour.calls, hour.answered, hour.confirmed, hour.talk_s);
         }
         let confirmed = self.calls(CallResult::Confirmed);
-        row("all", self.all_calls(), self.answered(), confirmed, self.talk_s());
+        row("all", self.total_calls(), self.answered(), confirmed, self.talk_s());
         text
     }
 }
 
-/// The report of a campaign.
+/// Returns a campaign's report.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
-pub async fn run(
+/// `NOT_FOUND`, also for another account's campaign.
+pub async fn get_report(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
-) -> Result<Report, AppError> {
+) -> Result<CampaignResults, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
-    let progress = get::run(app, caller, id).await?.progress;
+    let progress = get::get_campaign(app, caller, id).await?.progress;
     let outcomes = campaigns::outcomes(reader, account, id).await?;
-    let hours = campaigns::hours(reader, account, id).await?;
-    Ok(Report { progress, outcomes, hours })
+    let hours = campaigns::hourly_stats(reader, account, id).await?;
+    Ok(CampaignResults { progress, outcomes, hours })
 }
 
-/// Numbers of a campaign in the order of its list, at most `limit`, behind the place `after`.
+/// Returns up to `limit` of a campaign's numbers in list order, starting after position `after`.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
-pub async fn numbers(
+/// `NOT_FOUND`, also for another account's campaign.
+pub async fn list_numbers(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
@@ -94,51 +96,53 @@ pub async fn numbers(
     let reader = app.store().reader();
     let rows =
         campaigns::numbers(reader, caller.account(), id, filter, after, u64::from(limit)).await;
-    rows.map_err(|error| named(error, id))
+    rows.map_err(|error| to_app_error(error, id))
 }
 
-fn named(error: StoreError, id: &RequestId) -> AppError {
+fn to_app_error(error: StoreError, id: &RequestId) -> AppError {
     match error {
         StoreError::NotFound(_) => not_found(id),
         other => other.into(),
     }
 }
 
-/// One stretch of a CSV file, and behind which row the next one begins.
+/// One chunk of a CSV file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Stretch {
+pub struct CsvChunk {
     /// Whole lines.
     pub text: String,
-    /// Absent: the file is over.
+    /// The cursor for the next chunk. `None` at the end of the file.
     pub after: Option<u32>,
 }
 
-/// A stretch of the file of a campaign's numbers: the first one, with the head, where `after` is
-/// absent.
+/// Returns a chunk of a campaign's numbers as CSV. If `after` is `None`, it is the first chunk and
+/// has the header.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's campaign.
 pub async fn numbers_csv(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
-) -> Result<Stretch, AppError> {
-    let rows = numbers(app, caller, id, &NumberFilter::default(), after, MAX_PAGE).await?;
+) -> Result<CsvChunk, AppError> {
+    let rows =
+        list_numbers(app, caller, id, &NumberFilter::default(), after, MAX_PAGE_SIZE).await?;
     let mut text = String::new();
     if after.is_none() {
-        let head = ["number", "userdata", "state", "result", "rule", "calls", "nextAt"];
-        csv::push_record(&mut text, head);
+        let header = ["number", "userdata", "state", "result", "rule", "calls", "nextAt"];
+        csv::push_record(&mut text, header);
     }
-    let shown = |at: Micros| at.rfc3339(chrono_tz::UTC);
+    let format_time = |at: Micros| at.rfc3339(chrono_tz::UTC);
     for row in &rows {
-        let (calls, next_at) = (row.calls.to_string(), row.due_at.map(shown).unwrap_or_default());
+        let (calls, next_at) =
+            (row.calls.to_string(), row.due_at.map(format_time).unwrap_or_default());
         csv::push_record(
             &mut text,
             [
                 row.to_shown.as_str(),
                 row.userdata.as_deref().unwrap_or_default(),
-                state(row),
+                state_name(row),
                 row.result.map_or("", |result| result.name()),
                 row.rule.as_deref().unwrap_or_default(),
                 &calls,
@@ -146,48 +150,48 @@ pub async fn numbers_csv(
             ],
         );
     }
-    Ok(Stretch { text, after: rows.last().map(|row| row.n) })
+    Ok(CsvChunk { text, after: rows.last().map(|row| row.n) })
 }
 
-/// `waiting`, `out` or `done`.
-pub fn state(row: &NumberRow) -> &'static str {
-    match (row.is_out, row.result) {
+/// Returns `waiting`, `out` or `done`.
+pub fn state_name(row: &NumberRow) -> &'static str {
+    match (row.is_dispatched, row.result) {
         (true, _) => "out",
         (false, Some(_)) => "done",
         (false, None) => "waiting",
     }
 }
 
-/// A stretch of the file of the rows of a campaign's list that were not taken, as [`numbers_csv`]: in
-/// the list's own columns, with [`REJECTED_HEADS`] behind them.
+/// Like [`numbers_csv`], for the list's rejected rows: the original columns, followed by
+/// [`REJECTED_HEADERS`].
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's campaign.
 pub async fn rejected_csv(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
     lang: Lang,
-) -> Result<Stretch, AppError> {
+) -> Result<CsvChunk, AppError> {
     let reader = app.store().reader();
-    let limit = u64::from(MAX_PAGE);
+    let limit = u64::from(MAX_PAGE_SIZE);
     let rows = campaigns::rejected(reader, caller.account(), id, after, limit).await;
-    let rows = rows.map_err(|error| named(error, id))?;
+    let rows = rows.map_err(|error| to_app_error(error, id))?;
     let mut text = String::new();
     if after.is_none() && rows.is_empty() {
-        csv::push_record(&mut text, REJECTED_HEADS);
+        csv::push_record(&mut text, REJECTED_HEADERS);
     }
     for (line, reason, row) in &rows {
         text.push_str(row);
         text.push(',');
         match line {
-            0 => csv::push_record(&mut text, REJECTED_HEADS),
+            0 => csv::push_record(&mut text, REJECTED_HEADERS),
             line => csv::push_record(
                 &mut text,
-                [words::translate(reason, lang).as_str(), line.to_string().as_str()],
+                [i18n::translate(reason, lang).as_str(), line.to_string().as_str()],
             ),
         }
     }
-    Ok(Stretch { text, after: rows.last().map(|(line, ..)| *line) })
+    Ok(CsvChunk { text, after: rows.last().map(|(line, ..)| *line) })
 }

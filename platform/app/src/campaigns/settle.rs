@@ -1,58 +1,59 @@
-//! Takes numbers back from their calls, and closes those of a cancelled campaign.
+//! Applies ended calls' results to their numbers, and closes the numbers of a cancelled campaign.
 
-use super::FINISHED_URL;
+use super::FINISHED_URL_KEY;
 use crate::App;
 use yunling_domain::campaign::{
-    CallResult, FinishedCallback, FinishedFacts, NumberResult, Rule, Rules, Tries,
+    CallResult, FinishedCallback, FinishedFacts, NumberResult, RetryCounts, Rule, Rules,
 };
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::platform_side::{
-    Back, Counts, Settled, add_counts, close_waiting, finish, has_ended, take_ended,
+    CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish, has_unsettled,
+    take_ended,
 };
 use yunling_store::campaigns::{self, Campaign, CampaignState};
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError, requests};
 
-/// When a number is asked about again whose call was not dialled, milliseconds.
-const PUT_BACK_MS: i64 = 1_000;
+/// The delay before a number whose call was not dialled is evaluated again.
+const PUT_BACK_DELAY_MS: i64 = 1_000;
 
-/// Settles what is over, and finishes the campaign where nothing is left.
-pub(super) async fn run(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
-    let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
+/// Settles ended calls, and finishes the campaign if nothing is left.
+pub(super) async fn settle(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
+    let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let mut changed = false;
-    while has_ended(app.store().reader(), &campaign.id).await? {
+    while has_unsettled(app.store().reader(), &campaign.id).await? {
         changed = true;
-        if settle_some(app, campaign, turn).await? < BULK_ROWS {
+        if settle_chunk(app, campaign, max_rows).await? < BULK_ROWS {
             break;
         }
     }
     if campaign.state == CampaignState::Cancelled {
         changed = true;
-        close_some(app, campaign, turn).await?;
+        close_chunk(app, campaign, max_rows).await?;
     }
-    // A recurring one has none that are done, and is over when it comes round no more.
+    // A recurring campaign finishes no numbers itself; it ends when it has no further fire time.
     if changed || (campaign.cron.is_none() && campaign.done() >= campaign.total) {
-        finish_it(app, campaign).await?;
+        finish_if_done(app, campaign).await?;
     }
     Ok(())
 }
 
-async fn settle_some(app: &App, campaign: &Campaign, turn: u32) -> Result<usize, StoreError> {
+async fn settle_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<usize, StoreError> {
     let (id, rules) = (campaign.id.clone(), campaign.rules.clone());
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                let calls = take_ended(tx, &id, turn).await?;
-                let mut counts = Counts::default();
+                let calls = take_ended(tx, &id, max_rows).await?;
+                let mut counts = CountDelta::default();
                 for call in &calls {
                     let mut tries = call.tries;
-                    tries.count(call.result, rules.has_key);
+                    tries.record(call.result, rules.has_key);
                     let dialled = call.result.was_dialled();
-                    let back = back(&rules, call, tries);
-                    back.store(tx, &id, call.n, tries, dialled).await?;
-                    if let Back::Done { result, .. } = back {
-                        counts.done(result);
+                    let next = next_state(&rules, call, tries);
+                    next.store(tx, &id, call.n, tries, dialled).await?;
+                    if let NumberUpdate::Done { result, .. } = next {
+                        counts.add_result(result);
                     }
                     counts.calls += u32::from(dialled);
                     counts.talk_s += call.talk_s;
@@ -64,50 +65,50 @@ async fn settle_some(app: &App, campaign: &Campaign, turn: u32) -> Result<usize,
         .await
 }
 
-/// How a number comes back from a call.
-fn back(rules: &Rules, call: &Settled, tries: Tries) -> Back {
-    let Some(result) = NumberResult::of_last_call(call.result) else {
+/// Returns a number's state after a call.
+fn next_state(rules: &Rules, call: &SettledCall, tries: RetryCounts) -> NumberUpdate {
+    let Some(result) = NumberResult::from_last_call(call.result) else {
         debug_assert_eq!(call.result, CallResult::PutBack);
-        return Back::Undialled(call.ended_at.plus_ms(PUT_BACK_MS));
+        return NumberUpdate::Undialled(call.ended_at.plus_ms(PUT_BACK_DELAY_MS));
     };
-    match tries.next(&rules.retries, call.result, rules.has_key, call.ended_at) {
-        Some(retry) => Back::Waits {
+    match tries.next_retry(&rules.retries, call.result, rules.has_key, call.ended_at) {
+        Some(retry) => NumberUpdate::Retry {
             due_at: retry.at,
             rule: Rule::RetryPause.name(),
-            avoid: call.from_number.clone().filter(|_| retry.other_caller_id),
-            last: result,
+            avoid_caller_id: call.from_number.clone().filter(|_| retry.other_caller_id),
+            last_result: result,
         },
         None => {
             let rule = call.rule.clone().filter(|_| result == NumberResult::Refused);
-            Back::Done { result, rule }
+            NumberUpdate::Done { result, rule }
         }
     }
 }
 
-async fn close_some(app: &App, campaign: &Campaign, turn: u32) -> Result<(), StoreError> {
+async fn close_chunk(app: &App, campaign: &Campaign, max_rows: u32) -> Result<(), StoreError> {
     let id = campaign.id.clone();
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { close_waiting(tx, &id, turn).await })
+        .write_with_backpressure(Lane::Bulk, move |tx| {
+            Box::pin(async move { close_waiting(tx, &id, max_rows).await })
         })
         .await
         .map(drop)
 }
 
-/// Finishes it where every number is done, and tells so in the same transaction.
-async fn finish_it(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
+/// Finishes the campaign if every number is done, and queues its callback in the same transaction.
+async fn finish_if_done(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
     let now = app.clock().now();
     let (account, id) = (campaign.account.clone(), campaign.id.clone());
     let finished = app
         .store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
                 if !finish(tx, &id, now).await? {
                     return Ok(false);
                 }
-                if let Some(callback) = told(tx, &account, &id, now).await? {
+                if let Some(callback) = finished_callback(tx, &account, &id, now).await? {
                     deliveries::insert(tx, &account, &callback).await?;
                 }
                 Ok::<_, StoreError>(true)
@@ -116,13 +117,13 @@ async fn finish_it(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
         .await?;
     if finished {
         tracing::info!(request = %campaign.id, "campaign finished");
-        app.poke().deliveries();
+        app.wake().deliveries();
     }
     Ok(())
 }
 
-/// The callback that a campaign is over, where somebody wants one.
-async fn told(
+/// Builds the campaign-finished callback, if the campaign has a URL for it.
+async fn finished_callback(
     tx: &DatabaseTransaction,
     account: &AccountId,
     id: &RequestId,
@@ -131,7 +132,7 @@ async fn told(
     let progress = campaigns::get(tx, account, id).await?;
     let request = requests::get(tx, account, id).await?;
     let (Some(progress), Some(request)) = (progress, request) else { return Ok(None) };
-    let url = request.accepted.urls.get(FINISHED_URL).and_then(|url| url.as_str());
+    let url = request.accepted.urls.get(FINISHED_URL_KEY).and_then(|url| url.as_str());
     let Some(url) = url else { return Ok(None) };
     let campaign = &progress.campaign;
     let body = FinishedCallback::new(&FinishedFacts {
@@ -149,7 +150,7 @@ async fn told(
         userdata: request.accepted.userdata.as_deref(),
     });
     Ok(Some(NewDelivery {
-        // One event a campaign: the id follows from the campaign's.
+        // There is one such event per campaign, so its ID derives from the campaign's.
         id: format!("msg_{id}"),
         application: campaign.application.clone(),
         conversation_id: None,

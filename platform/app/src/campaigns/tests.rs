@@ -1,10 +1,12 @@
-//! Long because it is one table of a campaign's life, with what makes one.
+//! Campaign life-cycle tests.
+//!
+//! Long because it covers the whole life cycle and holds the shared helpers.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::change::{self, Change};
-use super::feed::{self, Fed};
+use super::change::{self, CampaignAction};
+use super::feed::{self, CampaignFeedReport};
 use super::get::CampaignView;
-use super::plan::Fate;
+use super::plan::DryRunOutcome;
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::cdrs;
@@ -19,26 +21,26 @@ use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::error_code::{BAD_PARAMETER, CALLER_ID_NOT_FOR_APPLICATION, CONFLICT};
 use yunling_domain::{AccountId, EndKind, Fault, Lang, Micros, Termination};
 use yunling_store::attempts;
-use yunling_store::attempts::{Attempt, AttemptLane, of_request};
-use yunling_store::campaigns::{CampaignState, ListCounts, ListKind};
+use yunling_store::attempts::{Attempt, AttemptLane, for_request};
+use yunling_store::campaigns::{CampaignState, ListCounts, ListMode};
 
 pub(super) const DAY_MS: i64 = 24 * 3_600_000;
 
-pub(super) fn definition() -> Definition {
-    Definition {
+pub(super) fn definition() -> CampaignDefinition {
+    CampaignDefinition {
         name: "spring".to_owned(),
         appid: APPID.to_owned(),
         contents: vec![
-            ItemText { kind: "voice".into(), content: "prompt1.wav".into(), lang: None },
-            ItemText { kind: "money".into(), content: "{amount}".into(), lang: None },
+            ContentInput { kind: "voice".into(), content: "prompt1.wav".into(), lang: None },
+            ContentInput { kind: "money".into(), content: "{amount}".into(), lang: None },
         ],
         finishkey: Some("1".to_owned()),
-        ..Definition::default()
+        ..CampaignDefinition::default()
     }
 }
 
-pub(super) fn retry(on: &str, after_min: &[u32]) -> RetryText {
-    RetryText { on: on.to_owned(), after_min: after_min.to_vec(), other_caller_id: false }
+pub(super) fn retry(on: &str, after_min: &[u32]) -> RetryInput {
+    RetryInput { on: on.to_owned(), after_min: after_min.to_vec(), other_caller_id: false }
 }
 
 pub(super) fn list_of(count: u32) -> String {
@@ -47,57 +49,70 @@ pub(super) fn list_of(count: u32) -> String {
 }
 
 async fn upload(world: &World, id: &RequestId, file: &[u8]) -> Result<ListCounts, AppError> {
-    Ok(take(world, id, ListKind::Whole, file).await?.now)
+    Ok(upload_as(world, id, ListMode::Replace, file).await?.counts)
 }
 
-pub(super) async fn take(
+pub(super) async fn upload_as(
     world: &World,
     id: &RequestId,
-    kind: ListKind,
+    kind: ListMode,
     file: &[u8],
-) -> Result<upload_list::Taken, AppError> {
+) -> Result<upload_list::ImportedList, AppError> {
     let caller = world.caller::<SendNotices>();
-    let place = world.app.batch_room().enter(caller.account())?;
-    upload_list::run(&world.app, &caller, id, kind, file.into(), place).await
+    let permit = world.app.batch_capacity().acquire(caller.account())?;
+    upload_list::upload_list(&world.app, &caller, id, kind, file.into(), permit).await
 }
 
-pub(super) async fn made(world: &World, definition: &Definition, list: &str) -> RequestId {
+pub(super) async fn create_draft(
+    world: &World,
+    definition: &CampaignDefinition,
+    list: &str,
+) -> RequestId {
     let caller = world.caller::<SendNotices>();
-    let view = create::run(&world.app, &caller, definition, None).await.unwrap().outcome;
+    let view =
+        create::create_campaign(&world.app, &caller, definition, None).await.unwrap().outcome;
     let id = view.progress.campaign.id;
     upload(world, &id, list.as_bytes()).await.unwrap();
     id
 }
 
-pub(super) async fn started(world: &World, definition: &Definition, list: &str) -> RequestId {
-    let id = made(world, definition, list).await;
-    changed(world, &id, Change::Start).await;
+pub(super) async fn start_campaign(
+    world: &World,
+    definition: &CampaignDefinition,
+    list: &str,
+) -> RequestId {
+    let id = create_draft(world, definition, list).await;
+    apply_action(world, &id, CampaignAction::Start).await;
     id
 }
 
-pub(super) async fn changed(world: &World, id: &RequestId, change: Change) -> CampaignView {
-    change::run(&world.app, &world.caller::<SendNotices>(), id, change).await.unwrap()
+pub(super) async fn apply_action(
+    world: &World,
+    id: &RequestId,
+    change: CampaignAction,
+) -> CampaignView {
+    change::change_campaign(&world.app, &world.caller::<SendNotices>(), id, change).await.unwrap()
 }
 
-pub(super) async fn read(world: &World, id: &RequestId) -> CampaignView {
-    get::run(&world.app, &world.caller::<ReadCalls>(), id).await.unwrap()
+pub(super) async fn view_of(world: &World, id: &RequestId) -> CampaignView {
+    get::get_campaign(&world.app, &world.caller::<ReadCalls>(), id).await.unwrap()
 }
 
-pub(super) async fn fed(world: &World) -> Fed {
-    // As in production: only accounts that are due get a turn.
-    let live = yunling_store::campaigns::platform_side::live(world.app.store().reader(), None);
-    let mut fed = Fed { live: live.await.unwrap().len(), queued: 0 };
+pub(super) async fn run_feed(world: &World) -> CampaignFeedReport {
+    // As in production, only accounts that are due are fed.
+    let live = yunling_store::campaigns::platform_side::list_live(world.app.store().reader(), None);
+    let mut total = CampaignFeedReport { live: live.await.unwrap().len(), queued: 0 };
     for account in feed::accounts_due(&world.app).await.unwrap() {
-        fed.queued += feed::run(&world.app, Some(&account)).await.unwrap().queued;
+        total.queued += feed::feed_campaigns(&world.app, Some(&account)).await.unwrap().queued;
     }
-    fed
+    total
 }
 
-/// Attempts that are not over.
-pub(super) async fn queued(world: &World, id: &RequestId) -> Vec<Attempt> {
+/// Returns the attempts that have not ended.
+pub(super) async fn open_attempts(world: &World, id: &RequestId) -> Vec<Attempt> {
     let reader = world.app.store().reader();
-    let all = of_request(reader, &AccountId::new(ACCOUNT), id).await.unwrap();
-    all.into_iter().filter(|one| one.state != attempts::AttemptState::Ended).collect()
+    let all = for_request(reader, &AccountId::new(ACCOUNT), id).await.unwrap();
+    all.into_iter().filter(|item| item.state != attempts::AttemptState::Ended).collect()
 }
 
 fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
@@ -133,8 +148,13 @@ fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
     }
 }
 
-/// Lets a call end as the dispatcher would: after 30 s, answered calls after 20 s of talk.
-pub(super) async fn end(world: &World, attempt: Attempt, result: CallResult, rule: Option<&str>) {
+/// Ends a call as the dispatcher would: after 30 s, with 20 s of talk time if answered.
+pub(super) async fn end_call(
+    world: &World,
+    attempt: Attempt,
+    result: CallResult,
+    rule: Option<&str>,
+) {
     let mut leg = leg(&attempt, result, world.app.clock().now());
     leg.rule = rule.map(str::to_owned).or(leg.rule);
     let input_key = (result == CallResult::Confirmed).then_some('1');
@@ -143,16 +163,16 @@ pub(super) async fn end(world: &World, attempt: Attempt, result: CallResult, rul
 }
 
 /// Ends calls together. One by one, each would wait for its own delayed commit.
-pub(super) async fn end_together(
+pub(super) async fn end_calls(
     world: &World,
     attempts: Vec<Attempt>,
     result: CallResult,
     rule: Option<&str>,
 ) {
-    join_all(attempts.into_iter().map(|attempt| end(world, attempt, result, rule))).await;
+    join_all(attempts.into_iter().map(|attempt| end_call(world, attempt, result, rule))).await;
 }
 
-/// The world's clock begins at 14:00 on Tuesday, 2026-11-24, in Shanghai.
+/// The test clock starts at 14:00 on Tuesday, 2026-11-24, in Shanghai.
 fn advance_hours(world: &World, hours: i64) {
     world.clock.advance_ms(hours * 3_600_000);
 }
@@ -169,52 +189,52 @@ fn counts(view: &CampaignView) -> BTreeMap<&'static str, u32> {
 #[tokio::test]
 async fn a_list_is_called_by_its_rules_and_counted() {
     let world = World::open().await;
-    let rules = Definition { retries: vec![retry("busy", &[10])], ..definition() };
-    let id = started(&world, &rules, &list_of(4)).await;
-    assert_eq!(fed(&world).await, Fed { live: 1, queued: 4 });
-    assert_eq!(fed(&world).await.queued, 0, "they are out");
-    let view = read(&world, &id).await;
-    assert_eq!((view.progress.waiting(), view.progress.out), (0, 4));
+    let rules = CampaignDefinition { retries: vec![retry("busy", &[10])], ..definition() };
+    let id = start_campaign(&world, &rules, &list_of(4)).await;
+    assert_eq!(run_feed(&world).await, CampaignFeedReport { live: 1, queued: 4 });
+    assert_eq!(run_feed(&world).await.queued, 0, "they are out");
+    let view = view_of(&world, &id).await;
+    assert_eq!((view.progress.waiting(), view.progress.dispatched), (0, 4));
 
-    let out = queued(&world, &id).await;
-    let first = &out[0].queued;
+    let attempts = open_attempts(&world, &id).await;
+    let first = &attempts[0].queued;
     assert_eq!((first.lane, first.to_shown.as_str()), (AttemptLane::Batch, "13800000000"));
     let nine_in_the_evening = world.app.clock().now().plus_ms(7 * 3_600_000);
     assert_eq!(first.deadline_at, nine_in_the_evening, "no call after the hours");
     let spec = serde_json::to_value(&view.contents).unwrap();
-    let briefed = brief::run(&world.app, &out[3].queued, spec).await.unwrap();
-    let brief::Brief::Say(spec) = briefed else { panic!("{briefed:?}") };
+    let prepared = prepare_call::prepare_call(&world.app, &attempts[3].queued, spec).await.unwrap();
+    let prepare_call::PreparedCall::Notice(spec) = prepared else { panic!("{prepared:?}") };
     assert_eq!(spec.contents[1].0.text(), "3.50", "each hears its own amount");
 
     let results =
         [CallResult::Confirmed, CallResult::Answered, CallResult::Busy, CallResult::NoSuchNumber];
-    for (attempt, result) in out.into_iter().zip(results) {
-        end(&world, attempt, result, None).await;
+    for (attempt, result) in attempts.into_iter().zip(results) {
+        end_call(&world, attempt, result, None).await;
     }
-    assert_eq!(fed(&world).await.queued, 0);
-    let view = read(&world, &id).await;
+    assert_eq!(run_feed(&world).await.queued, 0);
+    let view = view_of(&world, &id).await;
     assert_eq!(
         counts(&view),
         BTreeMap::from([("confirmed", 1), ("answered", 1), ("no_such_number", 1)])
     );
     assert_eq!((view.progress.waiting(), view.progress.campaign.calls), (1, 4));
 
-    // The busy one again, ten minutes after the end of its call.
+    // The busy number is retried ten minutes after its call ended.
     world.clock.advance_ms(10 * 60_000);
-    assert_eq!(fed(&world).await.queued, 0, "its call ended half a minute after it began");
+    assert_eq!(run_feed(&world).await.queued, 0, "its call ended half a minute after it began");
     world.clock.advance_ms(30_000);
-    assert_eq!(fed(&world).await.queued, 1);
-    let again = queued(&world, &id).await.pop().unwrap();
+    assert_eq!(run_feed(&world).await.queued, 1);
+    let again = open_attempts(&world, &id).await.pop().unwrap();
     assert_eq!(again.queued.to_shown, "13800000002");
-    end(&world, again, CallResult::Busy, None).await;
-    assert_eq!(fed(&world).await.live, 1);
-    assert_eq!(fed(&world).await.live, 0, "it is finished");
-    let view = read(&world, &id).await;
+    end_call(&world, again, CallResult::Busy, None).await;
+    assert_eq!(run_feed(&world).await.live, 1);
+    assert_eq!(run_feed(&world).await.live, 0, "it is finished");
+    let view = view_of(&world, &id).await;
     assert_eq!(view.progress.campaign.state, CampaignState::Finished);
     assert_eq!(view.progress.campaign.count(NumberResult::Busy), 1);
 
-    let report = report::run(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
-    assert_eq!((report.all_calls(), report.answered(), report.talk_s()), (5, 2, 40));
+    let report = report::get_report(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    assert_eq!((report.total_calls(), report.answered(), report.talk_s()), (5, 2, 40));
     assert_eq!(report.hours.len(), 1);
     let csv = report.to_csv(chrono_tz::Asia::Shanghai);
     assert!(csv.contains("14:00:00.000000+08:00,5,2,1,40\r\n"), "{csv}");
@@ -222,42 +242,43 @@ async fn a_list_is_called_by_its_rules_and_counted() {
 }
 
 #[tokio::test]
-async fn rows_that_cannot_be_called_come_back_with_their_reasons() {
+async fn rejected_rows_are_returned_with_their_reasons() {
     let world = World::open().await;
     let caller = world.caller::<SendNotices>();
-    let id = made(&world, &definition(), "number,amount\n1,1\n13800000001,much\n").await;
-    let empty = change::run(&world.app, &caller, &id, Change::Start).await.unwrap_err();
+    let id = create_draft(&world, &definition(), "number,amount\n1,1\n13800000001,much\n").await;
+    let empty =
+        change::change_campaign(&world.app, &caller, &id, CampaignAction::Start).await.unwrap_err();
     assert_eq!(empty.code, CONFLICT);
     let list = "number,amount,userdata\n13800000001,1,a\n13800000001,2,b\nx,3,c\n";
     let counts = upload(&world, &id, list.as_bytes()).await.unwrap();
     assert_eq!((counts.total, counts.rejected, counts.duplicates), (1, 1, 1));
-    let reading = world.caller::<ReadCalls>();
-    let first = report::rejected_csv(&world.app, &reading, &id, None, Lang::En).await.unwrap();
-    let head = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
-    assert!(first.text.starts_with(&format!("{head}x,3,c,")), "{}", first.text);
+    let read_caller = world.caller::<ReadCalls>();
+    let first = report::rejected_csv(&world.app, &read_caller, &id, None, Lang::En).await.unwrap();
+    let header = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
+    assert!(first.text.starts_with(&format!("{header}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
     assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
     let rest =
-        report::rejected_csv(&world.app, &reading, &id, first.after, Lang::En).await.unwrap();
+        report::rejected_csv(&world.app, &read_caller, &id, first.after, Lang::En).await.unwrap();
     assert_eq!((rest.text.as_str(), rest.after), ("", None));
 
     let bad = [&b"number\n1\n"[..], b"", b"number,amount\n\xff\n"];
     for file in bad {
-        let refusal = upload(&world, &id, file).await.unwrap_err();
-        assert_eq!((refusal.code, refusal.field.as_deref()), (BAD_PARAMETER, Some("body")));
+        let error = upload(&world, &id, file).await.unwrap_err();
+        assert_eq!((error.code, error.field.as_deref()), (BAD_PARAMETER, Some("body")));
     }
-    assert_eq!(read(&world, &id).await.progress.campaign.total, 1, "the list before stays");
+    assert_eq!(view_of(&world, &id).await.progress.campaign.total, 1, "the list before stays");
     let gbk = b"\xba\xc5\xc2\xeb,amount\n13800000001,1\n13800000002,2\n";
     assert_eq!(upload(&world, &id, gbk).await.unwrap().total, 2, "as Excel saves it in Chinese");
-    changed(&world, &id, Change::Start).await;
+    apply_action(&world, &id, CampaignAction::Start).await;
     let late = upload(&world, &id, list.as_bytes()).await;
     assert_eq!(late.unwrap_err().code, CONFLICT);
 }
 
 #[tokio::test]
-async fn a_campaign_whose_node_died_with_its_list_takes_another_one() {
+async fn accepts_a_new_list_after_the_loading_node_died() {
     let world = World::open().await;
-    let id = made(&world, &definition(), &list_of(2)).await;
+    let id = create_draft(&world, &definition(), &list_of(2)).await;
     world.execute("UPDATE campaign SET state = 'loading', node = '10009'").await;
     assert_eq!(upload(&world, &id, list_of(3).as_bytes()).await.unwrap_err().code, CONFLICT);
     assert_eq!(reset_lost_lists(&world.app).await.unwrap(), 1);
@@ -265,82 +286,84 @@ async fn a_campaign_whose_node_died_with_its_list_takes_another_one() {
 }
 
 #[tokio::test]
-async fn a_list_that_loads_tells_how_many_numbers_are_stored() {
+async fn a_loading_list_reports_its_stored_numbers() {
     let world = World::open().await;
-    let id = made(&world, &definition(), &list_of(5)).await;
-    assert_eq!(read(&world, &id).await.stored_numbers, None);
+    let id = create_draft(&world, &definition(), &list_of(5)).await;
+    assert_eq!(view_of(&world, &id).await.stored_numbers, None);
     world.execute("UPDATE campaign SET state = 'loading', total = 2").await;
-    assert_eq!(read(&world, &id).await.stored_numbers, Some(3));
+    assert_eq!(view_of(&world, &id).await.stored_numbers, Some(3));
     world.execute("DELETE FROM campaign_number WHERE n = 2").await;
-    assert_eq!(read(&world, &id).await.stored_numbers, Some(0), "the old list is being dropped");
+    assert_eq!(view_of(&world, &id).await.stored_numbers, Some(0), "the old list is being dropped");
 }
 
 #[tokio::test]
-async fn the_list_that_is_replaced_takes_no_room_of_the_new_one() {
+async fn a_replaced_list_does_not_count_towards_the_limit() {
     let world = World::open().await;
-    let id = made(&world, &definition(), &list_of(3)).await;
+    let id = create_draft(&world, &definition(), &list_of(3)).await;
     let mut settings = world.app.settings().clone();
     settings.calls.batch_max_waiting = 4;
-    let app = world.reopened_under(settings).await;
+    let app = world.reopen_with_settings(settings).await;
     let caller = world.caller::<SendNotices>();
-    for (rows, is_taken) in [(4, true), (5, false)] {
-        let place = app.batch_room().enter(caller.account()).unwrap();
+    for (rows, is_accepted) in [(4, true), (5, false)] {
+        let permit = app.batch_capacity().acquire(caller.account()).unwrap();
         let file = list_of(rows).into_bytes().into();
-        let uploaded = upload_list::run(&app, &caller, &id, ListKind::Whole, file, place).await;
-        assert_eq!(uploaded.is_ok(), is_taken, "{rows}");
+        let uploaded =
+            upload_list::upload_list(&app, &caller, &id, ListMode::Replace, file, permit).await;
+        assert_eq!(uploaded.is_ok(), is_accepted, "{rows}");
     }
 }
 
 #[tokio::test]
-async fn a_number_without_a_line_goes_back_and_nothing_is_told() {
+async fn a_number_without_a_line_is_put_back_without_a_record() {
     let world = World::open().await;
-    let id = started(&world, &definition(), &list_of(1)).await;
-    fed(&world).await;
-    let out = queued(&world, &id).await.pop().unwrap();
-    end(&world, out, CallResult::PutBack, Some("queue_max_wait")).await;
-    let reading = world.caller::<ReadCalls>();
+    let id = start_campaign(&world, &definition(), &list_of(1)).await;
+    run_feed(&world).await;
+    let attempts = open_attempts(&world, &id).await.pop().unwrap();
+    end_call(&world, attempts, CallResult::PutBack, Some("queue_max_wait")).await;
+    let read_caller = world.caller::<ReadCalls>();
     let page = yunling_store::PageRequest { after: None, limit: 10 };
-    let calls = crate::notices::list_calls(&world.app, &reading, &id, &page).await.unwrap();
+    let calls = crate::notices::list_calls(&world.app, &read_caller, &id, &page).await.unwrap();
     assert!(calls.rows.is_empty(), "no record of a call that was none");
     world.clock.advance_ms(60_000);
-    assert_eq!(fed(&world).await.queued, 1, "it is called after all");
-    let again = queued(&world, &id).await.pop().unwrap();
-    end(&world, again, CallResult::Refused, Some("destination_class")).await;
-    fed(&world).await;
-    assert_eq!(counts(&read(&world, &id).await), BTreeMap::from([("refused", 1)]));
-    let calls = crate::notices::list_calls(&world.app, &reading, &id, &page).await.unwrap();
+    assert_eq!(run_feed(&world).await.queued, 1, "it is called after all");
+    let again = open_attempts(&world, &id).await.pop().unwrap();
+    end_call(&world, again, CallResult::Refused, Some("destination_class")).await;
+    run_feed(&world).await;
+    assert_eq!(counts(&view_of(&world, &id).await), BTreeMap::from([("refused", 1)]));
+    let calls = crate::notices::list_calls(&world.app, &read_caller, &id, &page).await.unwrap();
     assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
-    let rows =
-        report::numbers(&world.app, &reading, &id, &Default::default(), None, 10).await.unwrap();
+    let rows = report::list_numbers(&world.app, &read_caller, &id, &Default::default(), None, 10)
+        .await
+        .unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("destination_class"), "and stands with the number");
 }
 
 #[tokio::test]
-async fn what_may_have_been_dialled_is_not_just_put_back() {
+async fn a_possibly_dialled_number_is_not_put_back() {
     let world = World::open().await;
-    let id = started(&world, &definition(), &list_of(1)).await;
-    fed(&world).await;
-    let mut out = queued(&world, &id).await.pop().unwrap();
-    // As a restored row is marked whose call may have been made after the backup.
-    out.invited_at = Some(world.app.clock().now());
-    end(&world, out, CallResult::PutBack, None).await;
+    let id = start_campaign(&world, &definition(), &list_of(1)).await;
+    run_feed(&world).await;
+    let mut attempts = open_attempts(&world, &id).await.pop().unwrap();
+    // A restored row is marked like this if its call may have been made after the backup.
+    attempts.invited_at = Some(world.app.clock().now());
+    end_call(&world, attempts, CallResult::PutBack, None).await;
     world.clock.advance_ms(60_000);
-    assert_eq!(fed(&world).await.queued, 0);
-    assert_eq!(counts(&read(&world, &id).await), BTreeMap::from([("failed", 1)]));
+    assert_eq!(run_feed(&world).await.queued, 0);
+    assert_eq!(counts(&view_of(&world, &id).await), BTreeMap::from([("failed", 1)]));
 }
 
 #[tokio::test]
 async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
     let world = World::open().await;
-    let echoing = Definition { userdata: Some("spring".to_owned()), ..definition() };
+    let echoing = CampaignDefinition { userdata: Some("spring".to_owned()), ..definition() };
     let list = "number,amount,userdata\n13800000000,1,order 7\n13800000001,1,\n";
-    let id = started(&world, &echoing, list).await;
-    fed(&world).await;
+    let id = start_campaign(&world, &echoing, list).await;
+    run_feed(&world).await;
     let cases = [("order 7", CallResult::Refused), ("spring", CallResult::Answered)];
-    for (attempt, (expected, result)) in queued(&world, &id).await.into_iter().zip(cases) {
+    for (attempt, (expected, result)) in open_attempts(&world, &id).await.into_iter().zip(cases) {
         let call = attempt.queued.call_id.clone();
-        end(&world, attempt, result, Some("destination_class")).await;
-        fed(&world).await;
+        end_call(&world, attempt, result, Some("destination_class")).await;
+        run_feed(&world).await;
         let record = cdrs::get(&world.app, &world.caller::<ReadCalls>(), call.as_str()).await;
         assert_eq!(record.unwrap().user_data, expected);
     }
@@ -349,34 +372,39 @@ async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
 #[tokio::test]
 async fn a_campaign_is_paused_resumed_and_cancelled() {
     let world = World::open().await;
-    let id = started(&world, &definition(), &list_of(300)).await;
-    assert_eq!(fed(&world).await.queued, 256, "a window of them");
-    changed(&world, &id, Change::Pause).await;
-    let out = queued(&world, &id).await;
+    let id = start_campaign(&world, &definition(), &list_of(300)).await;
+    assert_eq!(run_feed(&world).await.queued, 256, "a window of them");
+    apply_action(&world, &id, CampaignAction::Pause).await;
+    let attempts = open_attempts(&world, &id).await;
     let now = world.app.clock().now();
-    assert!(out.iter().all(|one| one.queued.deadline_at == now), "their time is up");
-    let spec = serde_json::to_value(read(&world, &id).await.contents).unwrap();
-    let briefed = brief::run(&world.app, &out[0].queued, spec).await.unwrap();
-    assert_eq!(briefed, brief::Brief::Withhold("campaign_paused"));
-    end_together(&world, out, CallResult::PutBack, Some("campaign_paused")).await;
+    assert!(attempts.iter().all(|item| item.queued.deadline_at == now), "their time is up");
+    let spec = serde_json::to_value(view_of(&world, &id).await.contents).unwrap();
+    let prepared = prepare_call::prepare_call(&world.app, &attempts[0].queued, spec).await.unwrap();
+    assert_eq!(prepared, prepare_call::PreparedCall::Withhold("campaign_paused"));
+    end_calls(&world, attempts, CallResult::PutBack, Some("campaign_paused")).await;
     world.clock.advance_ms(60_000);
-    let rule = feed::halt_rule(&read(&world, &id).await.progress.campaign);
-    assert_eq!((fed(&world).await.queued, rule), (0, Some("campaign_paused")));
-    assert_eq!(read(&world, &id).await.progress.waiting(), 300);
-    changed(&world, &id, Change::Resume).await;
-    assert_eq!(fed(&world).await.queued, 256);
-    changed(&world, &id, Change::Cancel).await;
-    fed(&world).await;
-    let view = read(&world, &id).await;
-    assert_eq!((view.progress.out, counts(&view)), (256, BTreeMap::from([("cancelled", 44)])));
-    let mut out = queued(&world, &id).await;
-    end(&world, out.remove(0), CallResult::Confirmed, None).await;
-    end_together(&world, out, CallResult::PutBack, Some("campaign_cancelled")).await;
-    while fed(&world).await.live > 0 {}
-    let view = read(&world, &id).await;
+    let rule = feed::halt_rule(&view_of(&world, &id).await.progress.campaign);
+    assert_eq!((run_feed(&world).await.queued, rule), (0, Some("campaign_paused")));
+    assert_eq!(view_of(&world, &id).await.progress.waiting(), 300);
+    apply_action(&world, &id, CampaignAction::Resume).await;
+    assert_eq!(run_feed(&world).await.queued, 256);
+    apply_action(&world, &id, CampaignAction::Cancel).await;
+    run_feed(&world).await;
+    let view = view_of(&world, &id).await;
+    assert_eq!(
+        (view.progress.dispatched, counts(&view)),
+        (256, BTreeMap::from([("cancelled", 44)]))
+    );
+    let mut attempts = open_attempts(&world, &id).await;
+    end_call(&world, attempts.remove(0), CallResult::Confirmed, None).await;
+    end_calls(&world, attempts, CallResult::PutBack, Some("campaign_cancelled")).await;
+    while run_feed(&world).await.live > 0 {}
+    let view = view_of(&world, &id).await;
     assert_eq!(counts(&view), BTreeMap::from([("cancelled", 299), ("confirmed", 1)]));
     assert_eq!(view.progress.campaign.state, CampaignState::Cancelled);
-    let late = change::run(&world.app, &world.caller(), &id, Change::Resume).await.unwrap_err();
+    let late = change::change_campaign(&world.app, &world.caller(), &id, CampaignAction::Resume)
+        .await
+        .unwrap_err();
     assert_eq!(late.code, CONFLICT);
 }
 
@@ -386,181 +414,212 @@ async fn a_caller_id_that_was_taken_away_is_replaced_by_the_others() {
     let both = TENANT.replace(", applications: [\"22\"]", "");
     world.apply(&both).await.unwrap();
     let caller_ids = ["01080001002", "01080001001"].map(str::to_owned).to_vec();
-    let id = started(&world, &Definition { caller_ids, ..definition() }, &list_of(2)).await;
+    let id =
+        start_campaign(&world, &CampaignDefinition { caller_ids, ..definition() }, &list_of(2))
+            .await;
     world.apply(TENANT).await.unwrap();
-    assert_eq!(fed(&world).await.queued, 2);
+    assert_eq!(run_feed(&world).await.queued, 2);
     let shown: Vec<_> =
-        queued(&world, &id).await.into_iter().map(|row| row.queued.from_number).collect();
+        open_attempts(&world, &id).await.into_iter().map(|row| row.queued.from_number).collect();
     assert_eq!(shown, [Some("+861080001001".to_owned()), Some("+861080001001".to_owned())]);
 }
 
 #[tokio::test]
-async fn caps_hold_across_campaigns_and_the_list_across_all() {
+async fn caps_and_do_not_call_apply_across_campaigns() {
     let world = World::open().await;
-    let capped = Definition { caps: Caps { a_day: Some(1), a_week: None }, ..definition() };
-    let first = started(&world, &capped, &list_of(2)).await;
-    assert_eq!(fed(&world).await.queued, 2);
-    let second = started(&world, &capped, &list_of(3)).await;
-    assert_eq!(fed(&world).await.queued, 1, "two of them have had their call of the day");
-    let changing = world.caller::<SendNotices>();
-    crate::compliance::do_not_call::add::run(&world.app, &changing, "13800000002", "")
+    let capped = CampaignDefinition { caps: Caps { a_day: Some(1), a_week: None }, ..definition() };
+    let first = start_campaign(&world, &capped, &list_of(2)).await;
+    assert_eq!(run_feed(&world).await.queued, 2);
+    let second = start_campaign(&world, &capped, &list_of(3)).await;
+    assert_eq!(run_feed(&world).await.queued, 1, "two of them have had their call of the day");
+    let write_caller = world.caller::<SendNotices>();
+    crate::compliance::do_not_call::add::add_number(&world.app, &write_caller, "13800000002", "")
         .await
         .unwrap();
-    let out = queued(&world, &second).await.pop().unwrap();
-    assert_eq!(out.queued.rule.as_deref(), Some("do_not_call"), "what waits for a line is stopped");
-    end(&world, out, CallResult::PutBack, Some("do_not_call")).await;
+    let attempts = open_attempts(&world, &second).await.pop().unwrap();
+    assert_eq!(
+        attempts.queued.rule.as_deref(),
+        Some("do_not_call"),
+        "what waits for a line is stopped"
+    );
+    end_call(&world, attempts, CallResult::PutBack, Some("do_not_call")).await;
     world.clock.advance_ms(DAY_MS);
-    assert_eq!(fed(&world).await.queued, 2);
-    let view = read(&world, &second).await;
+    assert_eq!(run_feed(&world).await.queued, 2);
+    let view = view_of(&world, &second).await;
     assert_eq!(counts(&view), BTreeMap::from([("refused", 1)]));
-    let reading = world.caller::<ReadCalls>();
-    let rows = report::numbers(&world.app, &reading, &second, &Default::default(), None, 10)
-        .await
-        .unwrap();
+    let read_caller = world.caller::<ReadCalls>();
+    let rows =
+        report::list_numbers(&world.app, &read_caller, &second, &Default::default(), None, 10)
+            .await
+            .unwrap();
     assert_eq!(rows[2].rule.as_deref(), Some("do_not_call"));
-    assert_eq!(read(&world, &first).await.progress.out, 2);
+    assert_eq!(view_of(&world, &first).await.progress.dispatched, 2);
 }
 
 #[tokio::test]
-async fn a_dry_run_tells_what_would_happen_and_changes_nothing() {
+async fn a_dry_run_reports_outcomes_and_changes_nothing() {
     let world = World::open().await;
     let list = "number,amount\n13800000001,1\n13800000002,1\n+442071234567,1\n+85221234567,1\n";
-    let id = made(&world, &definition(), list).await;
-    let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
-    crate::compliance::do_not_call::add::run(&world.app, &changing, "13800000002", "")
+    let id = create_draft(&world, &definition(), list).await;
+    let (write_caller, read_caller) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    crate::compliance::do_not_call::add::add_number(&world.app, &write_caller, "13800000002", "")
         .await
         .unwrap();
-    let plan = plan::run(&world.app, &reading, &id).await.unwrap();
+    let plan = plan::plan_campaign(&world.app, &read_caller, &id).await.unwrap();
     assert_eq!((plan.waiting, plan.now), (4, 1));
     assert_eq!(plan.never, BTreeMap::from([("do_not_call", 1)]));
     assert_eq!(plan.refused, BTreeMap::from([("destination_class", 1)]));
     // It is six in the morning in London.
     let opens = world.app.clock().now().plus_ms(2 * 3_600_000);
     assert_eq!(plan.later, BTreeMap::from([(opens, 1)]));
-    let fates: Vec<&Fate> = plan.numbers.iter().map(|one| &one.fate).collect();
-    assert_eq!(fates[0], &Fate::Called { from: "01080001001".to_owned() });
-    assert_eq!(fates[2], &Fate::Later { at: opens, rule: Rule::CallingWindow });
-    assert_eq!(read(&world, &id).await.progress.campaign.state, CampaignState::Draft);
-    assert_eq!(fed(&world).await, Fed::default());
+    let outcomes: Vec<&DryRunOutcome> = plan.numbers.iter().map(|item| &item.outcome).collect();
+    assert_eq!(outcomes[0], &DryRunOutcome::Called { from: "01080001001".to_owned() });
+    assert_eq!(outcomes[2], &DryRunOutcome::Later { at: opens, rule: Rule::CallingWindow });
+    assert_eq!(view_of(&world, &id).await.progress.campaign.state, CampaignState::Draft);
+    assert_eq!(run_feed(&world).await, CampaignFeedReport::default());
 }
 
 #[tokio::test]
 async fn a_recurring_campaign_calls_its_list_each_time() {
     let world = World::open().await;
     let caller = world.caller::<SendNotices>();
-    let never = Definition { cron: Some("0 9 30 2 *".to_owned()), ..definition() };
-    let id = made(&world, &never, &list_of(1)).await;
-    let refusal = change::run(&world.app, &caller, &id, Change::Start).await.unwrap_err();
-    assert_eq!(refusal.field.as_deref(), Some("cron"));
+    let never = CampaignDefinition { cron: Some("0 9 30 2 *".to_owned()), ..definition() };
+    let id = create_draft(&world, &never, &list_of(1)).await;
+    let error =
+        change::change_campaign(&world.app, &caller, &id, CampaignAction::Start).await.unwrap_err();
+    assert_eq!(error.field.as_deref(), Some("cron"));
 
-    let daily = Definition { cron: Some("0 9 * * *".to_owned()), ..definition() };
-    let id = started(&world, &daily, &list_of(700)).await;
-    assert_eq!(fed(&world).await, Fed { live: 1, queued: 0 }, "it calls nobody itself");
+    let daily = CampaignDefinition { cron: Some("0 9 * * *".to_owned()), ..definition() };
+    let id = start_campaign(&world, &daily, &list_of(700)).await;
+    assert_eq!(
+        run_feed(&world).await,
+        CampaignFeedReport { live: 1, queued: 0 },
+        "it calls nobody itself"
+    );
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     let runs = async |count: usize| {
-        let reading = world.caller::<ReadCalls>();
-        let found = list::run(&world.app, &reading, Some(&id), &page).await.unwrap().rows;
+        let read_caller = world.caller::<ReadCalls>();
+        let found =
+            list::list_campaigns(&world.app, &read_caller, Some(&id), &page).await.unwrap().rows;
         assert_eq!(found.len(), count);
         found
     };
     runs(0).await;
     advance_hours(&world, 19);
-    fed(&world).await;
-    let begun = runs(1).await.pop().unwrap().campaign;
-    assert_eq!(begun.state, CampaignState::Loading);
-    assert_eq!(fed(&world).await.live, 2);
-    assert_eq!(fed(&world).await.queued, 256, "all seven hundred are there");
-    let run = read(&world, &begun.id).await;
-    assert_eq!((run.progress.campaign.total, run.progress.out), (700, 256));
+    run_feed(&world).await;
+    let first_run = runs(1).await.pop().unwrap().campaign;
+    assert_eq!(first_run.state, CampaignState::Loading);
+    assert_eq!(run_feed(&world).await.live, 2);
+    assert_eq!(run_feed(&world).await.queued, 256, "all seven hundred are there");
+    let run = view_of(&world, &first_run.id).await;
+    assert_eq!((run.progress.campaign.total, run.progress.dispatched), (700, 256));
     let spec = serde_json::to_value(&run.contents).unwrap();
-    let out = queued(&world, &begun.id).await;
-    let briefed = brief::run(&world.app, &out[7].queued, spec).await.unwrap();
-    assert!(matches!(briefed, brief::Brief::Say(_)), "a run has its own rows: {briefed:?}");
+    let attempts = open_attempts(&world, &first_run.id).await;
+    let prepared = prepare_call::prepare_call(&world.app, &attempts[7].queued, spec).await.unwrap();
+    assert!(
+        matches!(prepared, prepare_call::PreparedCall::Notice(_)),
+        "a run has its own rows: {prepared:?}"
+    );
 
-    // The next day finds the run still going: that time is left out.
+    // The run is still active on the next day, so that fire time is skipped.
     advance_hours(&world, 24);
-    fed(&world).await;
+    run_feed(&world).await;
     runs(1).await;
-    changed(&world, &begun.id, Change::Cancel).await;
-    end_together(&world, out, CallResult::Confirmed, None).await;
-    while fed(&world).await.live > 1 {}
+    apply_action(&world, &first_run.id, CampaignAction::Cancel).await;
+    end_calls(&world, attempts, CallResult::Confirmed, None).await;
+    while run_feed(&world).await.live > 1 {}
     advance_hours(&world, 24);
-    fed(&world).await;
+    run_feed(&world).await;
     assert_eq!(runs(2).await.len(), 2, "and the day after it comes round");
-    assert!(read(&world, &id).await.progress.campaign.next_fire_at.is_some());
-    changed(&world, &id, Change::Cancel).await;
-    assert_eq!(read(&world, &id).await.progress.campaign.next_fire_at, None, "never again");
+    assert!(view_of(&world, &id).await.progress.campaign.next_fire_at.is_some());
+    apply_action(&world, &id, CampaignAction::Cancel).await;
+    assert_eq!(view_of(&world, &id).await.progress.campaign.next_fire_at, None, "never again");
     advance_hours(&world, 48);
-    fed(&world).await;
+    run_feed(&world).await;
     runs(2).await;
 }
 
 #[tokio::test]
-async fn a_recurring_campaign_leaves_out_what_came_while_it_was_paused() {
+async fn a_recurring_campaign_skips_runs_missed_while_paused() {
     let world = World::open().await;
-    let daily = Definition { cron: Some("0 9 * * *".to_owned()), ..definition() };
-    let id = started(&world, &daily, &list_of(1)).await;
-    changed(&world, &id, Change::Pause).await;
+    let daily = CampaignDefinition { cron: Some("0 9 * * *".to_owned()), ..definition() };
+    let id = start_campaign(&world, &daily, &list_of(1)).await;
+    apply_action(&world, &id, CampaignAction::Pause).await;
     advance_hours(&world, 48);
-    let resumed = changed(&world, &id, Change::Resume).await.progress.campaign;
+    let resumed = apply_action(&world, &id, CampaignAction::Resume).await.progress.campaign;
     let tomorrow = world.app.clock().now().plus_ms(19 * 3_600_000);
     assert_eq!(resumed.next_fire_at, Some(tomorrow), "at nine, and not at two in the afternoon");
-    assert_eq!(fed(&world).await.live, 1, "no run has begun");
+    assert_eq!(run_feed(&world).await.live, 1, "no run has begun");
     advance_hours(&world, 19);
-    fed(&world).await;
-    assert_eq!(fed(&world).await.live, 2);
+    run_feed(&world).await;
+    assert_eq!(run_feed(&world).await.live, 2);
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_a_definition_is_told_by_field() {
+async fn invalid_definitions_name_the_field() {
     let world = World::open().await;
     let window = |from: &str, to: &str| {
-        vec![WindowText { days: vec![], from: from.to_owned(), to: to.to_owned() }]
+        vec![WindowInput { days: vec![], from: from.to_owned(), to: to.to_owned() }]
     };
     let item = |kind: &str, content: &str| {
-        vec![ItemText { kind: kind.to_owned(), content: content.to_owned(), lang: None }]
+        vec![ContentInput { kind: kind.to_owned(), content: content.to_owned(), lang: None }]
     };
     let base = definition;
     let cases = [
-        (Definition { name: " ".into(), ..base() }, "name"),
-        (Definition { appid: "nobody's".into(), ..base() }, "appid"),
-        (Definition { contents: vec![], ..base() }, "contents"),
-        (Definition { contents: item("voice", "gone.wav"), ..base() }, "contents[0].content"),
-        (Definition { contents: item("money", "{"), ..base() }, "contents[0].content"),
-        (Definition { contents: item("money", "x"), ..base() }, "contents[0]"),
-        (Definition { finishvoice: Some("gone.wav".into()), ..base() }, "finishvoice"),
-        (Definition { finishkey: Some("x".into()), ..base() }, "finishkey"),
-        (Definition { times: Some(4), ..base() }, "times"),
-        (Definition { windows: window("9", "12:00"), ..base() }, "windows[0].from"),
-        (Definition { windows: window("07:00", "12:00"), ..base() }, "windows[0]"),
-        (Definition { holidays: vec!["1.10.2026".into()], ..base() }, "holidays[0]"),
-        (Definition { zone: Some("Beijing".into()), ..base() }, "zone"),
-        (Definition { zones: vec![("x".into(), "UTC".into())], ..base() }, "zones[0].prefix"),
-        (Definition { retries: vec![retry("never", &[1])], ..base() }, "retries[0].on"),
-        (Definition { retries: vec![retry("busy", &[0])], ..base() }, "retries[0].afterMin"),
-        (Definition { cron: Some("daily".into()), ..base() }, "cron"),
-        (Definition { caller_ids: vec!["01080009999".into()], ..base() }, "callerIds.numbers[0]"),
-        (Definition { starts_at: Some(Micros(2)), ends_at: Some(Micros(1)), ..base() }, "endsAt"),
+        (CampaignDefinition { name: " ".into(), ..base() }, "name"),
+        (CampaignDefinition { appid: "nobody's".into(), ..base() }, "appid"),
+        (CampaignDefinition { contents: vec![], ..base() }, "contents"),
+        (
+            CampaignDefinition { contents: item("voice", "gone.wav"), ..base() },
+            "contents[0].content",
+        ),
+        (CampaignDefinition { contents: item("money", "{"), ..base() }, "contents[0].content"),
+        (CampaignDefinition { contents: item("money", "x"), ..base() }, "contents[0]"),
+        (CampaignDefinition { finishvoice: Some("gone.wav".into()), ..base() }, "finishvoice"),
+        (CampaignDefinition { finishkey: Some("x".into()), ..base() }, "finishkey"),
+        (CampaignDefinition { times: Some(4), ..base() }, "times"),
+        (CampaignDefinition { windows: window("9", "12:00"), ..base() }, "windows[0].from"),
+        (CampaignDefinition { windows: window("07:00", "12:00"), ..base() }, "windows[0]"),
+        (CampaignDefinition { holidays: vec!["1.10.2026".into()], ..base() }, "holidays[0]"),
+        (CampaignDefinition { zone: Some("Beijing".into()), ..base() }, "zone"),
+        (
+            CampaignDefinition { zones: vec![("x".into(), "UTC".into())], ..base() },
+            "zones[0].prefix",
+        ),
+        (CampaignDefinition { retries: vec![retry("never", &[1])], ..base() }, "retries[0].on"),
+        (
+            CampaignDefinition { retries: vec![retry("busy", &[0])], ..base() },
+            "retries[0].afterMin",
+        ),
+        (CampaignDefinition { cron: Some("daily".into()), ..base() }, "cron"),
+        (
+            CampaignDefinition { caller_ids: vec!["01080009999".into()], ..base() },
+            "callerIds.numbers[0]",
+        ),
+        (
+            CampaignDefinition { starts_at: Some(Micros(2)), ends_at: Some(Micros(1)), ..base() },
+            "endsAt",
+        ),
     ];
     let caller = world.caller::<SendNotices>();
     for (definition, field) in cases {
-        let refusal = create::run(&world.app, &caller, &definition, None).await.unwrap_err();
-        assert_eq!(refusal.field.as_deref(), Some(field), "{refusal}");
+        let error =
+            create::create_campaign(&world.app, &caller, &definition, None).await.unwrap_err();
+        assert_eq!(error.field.as_deref(), Some(field), "{error}");
     }
-    let others = Definition { caller_ids: vec!["01080001002".into()], ..base() };
-    let refusal = create::run(&world.app, &caller, &others, None).await.unwrap_err();
-    assert_eq!(refusal.code, CALLER_ID_NOT_FOR_APPLICATION);
+    let others = CampaignDefinition { caller_ids: vec!["01080001002".into()], ..base() };
+    let error = create::create_campaign(&world.app, &caller, &others, None).await.unwrap_err();
+    assert_eq!(error.code, CALLER_ID_NOT_FOR_APPLICATION);
 }
 
-/// A month of one campaign over the real database: the clock goes from one due number to the next,
-/// and every call ends as chance has it.
+/// Simulates a month of one campaign on the real database, with random call results.
 #[tokio::test]
-async fn a_month_goes_by_in_the_rows() {
+async fn a_simulated_month_respects_hours_and_caps() {
     let world = World::open().await;
     let start = world.app.clock().now();
-    let rules = Definition {
+    let rules = CampaignDefinition {
         ends_at: Some(start.plus_ms(30 * DAY_MS)),
-        windows: vec![WindowText {
+        windows: vec![WindowInput {
             days: ["mon", "tue", "wed", "thu", "fri"].map(str::to_owned).to_vec(),
             from: "09:00".to_owned(),
             to: "18:00".to_owned(),
@@ -575,23 +634,23 @@ async fn a_month_goes_by_in_the_rows() {
         caps: Caps { a_day: Some(2), a_week: Some(3) },
         ..definition()
     };
-    let id = started(&world, &rules, &list_of(80)).await;
-    let mut dice = 20_261_124_u64;
+    let id = start_campaign(&world, &rules, &list_of(80)).await;
+    let mut rng = 20_261_124_u64;
     let mut calls: BTreeMap<String, Vec<Micros>> = BTreeMap::new();
     for step in 0.. {
         assert!(step < 4_000, "it comes to an end");
-        if fed(&world).await.live == 0 {
+        if run_feed(&world).await.live == 0 {
             break;
         }
-        let out = queued(&world, &id).await;
-        if out.is_empty() {
+        let attempts = open_attempts(&world, &id).await;
+        if attempts.is_empty() {
             world.clock.advance_ms(20 * 60_000);
             continue;
         }
         let mut ends = Vec::new();
-        for attempt in out {
-            dice = dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-            let result = match (dice >> 33) % 10 {
+        for attempt in attempts {
+            rng = rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+            let result = match (rng >> 33) % 10 {
                 0..3 => CallResult::Confirmed,
                 3 => CallResult::Answered,
                 4..6 => CallResult::Busy,
@@ -600,11 +659,11 @@ async fn a_month_goes_by_in_the_rows() {
             };
             let now = world.app.clock().now();
             calls.entry(attempt.queued.to_shown.clone()).or_default().push(now);
-            ends.push(end(&world, attempt, result, None));
+            ends.push(end_call(&world, attempt, result, None));
         }
         join_all(ends).await;
     }
-    let view = read(&world, &id).await;
+    let view = view_of(&world, &id).await;
     let campaign = &view.progress.campaign;
     assert_eq!((campaign.state, campaign.done()), (CampaignState::Finished, 80));
     assert_eq!(campaign.calls as usize, calls.values().map(Vec::len).sum::<usize>());
@@ -619,7 +678,7 @@ async fn a_month_goes_by_in_the_rows() {
             assert!(same <= 2, "{number} was called {same} times on {day}");
         }
     }
-    let report = report::run(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
-    assert_eq!(report.all_calls(), campaign.calls);
+    let report = report::get_report(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    assert_eq!(report.total_calls(), campaign.calls);
     assert_eq!(report.hours.iter().map(|hour| hour.calls).sum::<u32>(), campaign.calls);
 }

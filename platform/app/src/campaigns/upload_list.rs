@@ -1,53 +1,54 @@
-//! Takes a list of a campaign's numbers, a CSV file. It replaces the one before, or adds to it.
+//! Imports a campaign's list from a CSV file, replacing or extending the current list.
 
 use super::not_found;
 use crate::auth::{Granted, SendNotices};
-use crate::batches::submit::BatchPlace;
+use crate::batches::submit::BatchPermit;
 use crate::requests::list_text::ListFile;
 use crate::{App, AppError, background};
 use yunling_domain::campaign::{CampaignContents, Roster, read_roster};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::campaigns::{
-    self, CampaignState, ListCounts, ListKind, NewEntry, platform_side,
+    self, CampaignState, ListCounts, ListMode, NewEntry, platform_side,
 };
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
-/// A node whose number nobody has held for so long is gone. The database may have been away for a while, and
-/// clocks differ.
-const GONE_MS: i64 = 10 * 60 * 1_000;
+/// A node counts as dead once its number has not been held for this long. This allows for database
+/// outages and clock skew.
+const DEAD_NODE_AFTER_MS: i64 = 10 * 60 * 1_000;
 
-/// What came of a list.
+/// The result of a list import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Taken {
-    /// Numbers that are new.
+pub struct ImportedList {
+    /// The count of new numbers.
     pub added: u32,
-    /// What the campaign has now.
-    pub now: ListCounts,
+    /// The campaign's counts after the import.
+    pub counts: ListCounts,
 }
 
-/// Reads the list and stores it. What is wrong with a row is kept with it
-/// ([`rejected_csv`](super::report::rejected_csv)). `place` is held until the list is stored.
+/// Parses and stores a list. Rejected rows are stored with their reasons
+/// ([`rejected_csv`](super::report::rejected_csv)). `permit` is held until the list is stored.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too; `CONFLICT` where the campaign does not take it
-/// ([`campaigns::open_list`]); `BAD_PARAMETER` for a file that is not even read row by row; `QUEUE_FULL`
-/// where the account has too many numbers.
-pub async fn run(
+/// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if the campaign cannot take the
+/// list ([`campaigns::begin_list`]); `BAD_PARAMETER` for a file that cannot be split into rows;
+/// `QUEUE_FULL` if the account has too many numbers.
+pub async fn upload_list(
     app: &App,
     caller: &Granted<SendNotices>,
     id: &RequestId,
-    kind: ListKind,
+    kind: ListMode,
     file: ListFile,
-    place: BatchPlace,
-) -> Result<Taken, AppError> {
-    app.takes_requests()?;
-    let (roster, _) = read(app, caller, id, file).await?;
-    room_for(app, caller.account(), id, kind, narrow(roster.entries.len())).await?;
-    // Half a list is nothing: it goes on to its end even if nobody waits for the answer any more.
+    permit: BatchPermit,
+) -> Result<ImportedList, AppError> {
+    app.ensure_accepting_requests()?;
+    let (roster, _) = parse_list(app, caller, id, file).await?;
+    check_pending_limit(app, caller.account(), id, kind, saturating_u32(roster.entries.len()))
+        .await?;
+    // Spawned, so that the import completes even if the client disconnects.
     let (app, account, id) = (app.clone(), caller.account().clone(), id.clone());
     let storing = tokio::spawn(async move {
-        let _place = place;
+        let _permit = permit;
         store(&app, &account, &id, kind, roster).await
     });
     storing.await.unwrap_or_else(|error| {
@@ -56,12 +57,12 @@ pub async fn run(
     })
 }
 
-fn narrow(count: usize) -> u32 {
+fn saturating_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-/// Apart from the threads that serve calls: a hundred thousand rows take a while.
-pub(super) async fn read(
+/// Parses on a background thread, because 100,000 rows take a while.
+pub(super) async fn parse_list(
     app: &App,
     caller: &Granted<SendNotices>,
     id: &RequestId,
@@ -89,23 +90,23 @@ pub(super) async fn read(
     })
 }
 
-async fn room_for(
+async fn check_pending_limit(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListKind,
+    kind: ListMode,
     total: u32,
 ) -> Result<(), AppError> {
-    let (reader, most) = (app.store().reader(), app.settings().calls.batch_max_waiting);
-    let (_, mut waiting) = campaigns::unfinished_of(reader, account).await?;
-    if kind == ListKind::Whole {
+    let (reader, limit) = (app.store().reader(), app.settings().calls.batch_max_waiting);
+    let (_, mut waiting) = campaigns::count_unfinished(reader, account).await?;
+    if kind == ListMode::Replace {
         let replaced = campaigns::get(reader, account, id).await?;
         let replaced = replaced.map_or(0, |found| u64::from(found.campaign.total));
         waiting = waiting.saturating_sub(replaced);
     }
-    if waiting + u64::from(total) > u64::from(most) {
+    if waiting + u64::from(total) > u64::from(limit) {
         let detail = format!(
-            "the account's campaigns have {waiting} pending numbers and this list adds {total}: the limit is {most}"
+            "the account's campaigns have {waiting} pending numbers and this list adds {total}: the limit is {limit}"
         );
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
@@ -116,52 +117,52 @@ async fn store(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListKind,
+    kind: ListMode,
     roster: Roster,
-) -> Result<Taken, AppError> {
+) -> Result<ImportedList, AppError> {
     let (tenant, campaign, node) = (account.clone(), id.clone(), app.settings().node.0);
     let opened = app
         .store()
         .writer()
         .write(Lane::Live, move |tx| {
-            Box::pin(async move { campaigns::open_list(tx, &tenant, &campaign, kind, node).await })
+            Box::pin(async move { campaigns::begin_list(tx, &tenant, &campaign, kind, node).await })
         })
         .await?;
     if !opened {
-        return Err(not_taken(app, account, id, kind).await?);
+        return Err(rejection(app, account, id, kind).await?);
     }
-    let stored = take_in(app, account, id, roster).await;
+    let stored = import(app, account, id, roster).await;
     if let Err(error) = &stored {
         tracing::warn!(%error, request = %id, "failed to import a campaign's list");
-        give_up(app, account, id).await;
+        abort_import(app, account, id).await;
     }
     Ok(stored?)
 }
 
-/// Why a list cannot be taken in.
-async fn not_taken(
+/// Returns the error that explains why the campaign cannot take a list.
+async fn rejection(
     app: &App,
     account: &AccountId,
     id: &RequestId,
-    kind: ListKind,
+    kind: ListMode,
 ) -> Result<AppError, AppError> {
     let found = campaigns::get(app.store().reader(), account, id).await?;
     let Some(campaign) = found.map(|found| found.campaign) else { return Ok(not_found(id)) };
-    let takes_it = match kind {
-        ListKind::Whole => campaign.state == CampaignState::Draft || campaign.cron.is_some(),
-        ListKind::More => true,
+    let accepts_kind = match kind {
+        ListMode::Replace => campaign.state == CampaignState::Draft || campaign.cron.is_some(),
+        ListMode::Append => true,
     };
-    if campaign.parent.is_none() && campaign.state.takes_changes() && takes_it {
+    if campaign.parent.is_none() && campaign.state.is_editable() && accepts_kind {
         let detail = "the list is being copied for a run: try again shortly";
         return Ok(AppError::new(CONFLICT).with_detail(detail));
     }
     let state = campaign.state.as_str();
     let detail = match (&campaign.parent, kind) {
         (Some(parent), _) => format!("a run uses the list of its recurring campaign, {parent}"),
-        (None, ListKind::Whole) => format!(
+        (None, ListMode::Replace) => format!(
             "only a draft or a paused recurring campaign can have its list replaced, and this one is {state}"
         ),
-        (None, ListKind::More) => {
+        (None, ListMode::Append) => {
             format!(
                 "numbers can be added only to a draft or paused campaign, and this one is {state}"
             )
@@ -170,16 +171,16 @@ async fn not_taken(
     Ok(AppError::new(CONFLICT).with_detail(detail))
 }
 
-/// Drops what is not of the list, in turns.
-async fn tidy(app: &App, id: &RequestId) -> Result<(), StoreError> {
-    let turn = narrow(BULK_ROWS);
+/// Deletes, in chunks, the rows that are not part of the list.
+async fn drop_stale_rows(app: &App, id: &RequestId) -> Result<(), StoreError> {
+    let max_rows = saturating_u32(BULK_ROWS);
     loop {
         let campaign = id.clone();
         let dropped = app
             .store()
             .writer()
-            .write_patiently(Lane::Bulk, move |tx| {
-                Box::pin(async move { campaigns::drop_entries(tx, &campaign, turn).await })
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { campaigns::drop_entries(tx, &campaign, max_rows).await })
             })
             .await?;
         if dropped == 0 {
@@ -188,25 +189,25 @@ async fn tidy(app: &App, id: &RequestId) -> Result<(), StoreError> {
     }
 }
 
-async fn take_in(
+async fn import(
     app: &App,
     account: &AccountId,
     id: &RequestId,
     mut roster: Roster,
-) -> Result<Taken, StoreError> {
+) -> Result<ImportedList, StoreError> {
     let writer = app.store().writer();
-    tidy(app, id).await?;
-    // Nobody else changes the list while it loads. Of one that is replaced nothing is left.
+    drop_stale_rows(app, id).await?;
+    // Nothing else changes the list while it loads. A replaced list has been deleted by now.
     let listed = campaigns::listed_numbers(app.store().reader(), id).await?;
-    let read = roster.entries.len();
+    let parsed_count = roster.entries.len();
     roster.entries.retain(|entry| !listed.contains(&entry.number.stored()));
-    let (before, added) = (narrow(listed.len()), narrow(roster.entries.len()));
-    let taken = Taken {
+    let (before, added) = (saturating_u32(listed.len()), saturating_u32(roster.entries.len()));
+    let imported = ImportedList {
         added,
-        now: ListCounts {
+        counts: ListCounts {
             total: before + added,
-            rejected: narrow(roster.rejected.len()),
-            duplicates: roster.duplicates + narrow(read) - added,
+            rejected: saturating_u32(roster.rejected.len()),
+            duplicates: roster.duplicates + saturating_u32(parsed_count) - added,
         },
     };
     let entries = roster.entries.into_iter().zip(before..).map(|(entry, n)| NewEntry {
@@ -225,9 +226,9 @@ async fn take_in(
         })
         .await
         .map_err(|stopped| stopped.error)?;
-    let head = (0, String::new(), roster.head);
+    let header = (0, String::new(), roster.header);
     let rows = roster.rejected.into_iter().map(|row| (row.line, row.reason, row.row));
-    let rejected = std::iter::once(head).chain(rows);
+    let rejected = std::iter::once(header).chain(rows);
     let campaign = id.clone();
     writer
         .write_rows(rejected.collect(), move |tx, rows: Vec<(u32, String, String)>| {
@@ -238,54 +239,58 @@ async fn take_in(
         .map_err(|stopped| stopped.error)?;
     let (tenant, campaign) = (account.clone(), id.clone());
     writer
-        .write_patiently(Lane::Live, move |tx| {
-            Box::pin(async move { campaigns::list_done(tx, &tenant, &campaign, taken.now).await })
+        .write_with_backpressure(Lane::Live, move |tx| {
+            Box::pin(async move {
+                campaigns::complete_list(tx, &tenant, &campaign, imported.counts).await
+            })
         })
         .await?;
-    Ok(taken)
+    Ok(imported)
 }
 
-/// Drops the half of a list; one that it was to replace is gone already. Where that fails too, the next
-/// start does it.
-async fn give_up(app: &App, account: &AccountId, id: &RequestId) {
-    let given_up = async {
-        tidy(app, id).await?;
+/// Discards a partial import. A list that it was replacing is already gone. If this fails too, the
+/// next start does it.
+async fn abort_import(app: &App, account: &AccountId, id: &RequestId) {
+    let aborted = async {
+        drop_stale_rows(app, id).await?;
         let (tenant, campaign) = (account.clone(), id.clone());
         let writer = app.store().writer();
         writer
-            .write_patiently(Lane::Live, move |tx| {
-                Box::pin(async move { campaigns::list_failed(tx, &tenant, &campaign).await })
+            .write_with_backpressure(Lane::Live, move |tx| {
+                Box::pin(async move { campaigns::abort_list(tx, &tenant, &campaign).await })
             })
             .await
     };
-    if let Err(error) = given_up.await {
+    if let Err(error) = aborted.await {
         tracing::warn!(%error, request = %id, "a campaign stays in the loading state until the node restarts");
     }
 }
 
-/// Gives up the lists that this node was taking in when it ended. To be called at the start, before
-/// anything is taken in. Gives how many.
+/// Aborts the imports that this node was running when it stopped, and returns their count. Call it
+/// at start-up, before accepting lists.
 ///
 /// # Errors
 /// The database cannot be read.
 pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
-    let left = platform_side::lists_of(app.store().reader(), app.settings().node.0).await?;
-    for (account, id) in &left {
-        give_up(app, account, id).await;
+    let interrupted =
+        platform_side::loading_on_node(app.store().reader(), app.settings().node.0).await?;
+    for (account, id) in &interrupted {
+        abort_import(app, account, id).await;
     }
-    Ok(left.len())
+    Ok(interrupted.len())
 }
 
-/// The same of nodes that are gone: such a campaign would load for ever. Gives how many.
+/// Aborts the imports of dead nodes, whose campaigns would otherwise stay loading. Returns their
+/// count.
 ///
 /// # Errors
 /// The database cannot be read.
 pub async fn reset_lost_lists(app: &App) -> Result<usize, StoreError> {
-    let before = app.clock().now().plus_ms(-GONE_MS);
-    let left = platform_side::lists_of_gone(app.store().reader(), before).await?;
-    for (account, id) in &left {
+    let before = app.clock().now().plus_ms(-DEAD_NODE_AFTER_MS);
+    let interrupted = platform_side::loading_on_lost_nodes(app.store().reader(), before).await?;
+    for (account, id) in &interrupted {
         tracing::info!(request = %id, "dropped a campaign list that a dead node was importing");
-        give_up(app, account, id).await;
+        abort_import(app, account, id).await;
     }
-    Ok(left.len())
+    Ok(interrupted.len())
 }

@@ -1,5 +1,4 @@
-//! From rows to the published call detail record: a page's worth at a time, in a few reads whatever
-//! its length.
+//! Builds published CDRs from rows, a page at a time, in a few queries regardless of the page size.
 
 use crate::App;
 use crate::auth::{Granted, ReadCalls, Scope, Scopes};
@@ -13,39 +12,39 @@ use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::calls::{self, Cdr};
 use yunling_store::centre::dispositions::{self, Dispositions};
 use yunling_store::recordings::Recording;
-use yunling_store::{RequestKind, StoreError, campaigns, clicks, requests, talks};
+use yunling_store::{
+    RequestKind, StoreError, campaigns, conversation_ends, conversation_starts, requests,
+};
 
-/// How much of a record its reader may see.
+/// The parts of a record that its reader may see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Visibility {
-    /// Numbers of masked conversations whole.
+    /// The full numbers of masked conversations.
     pub(crate) numbers: bool,
     /// Links to recordings.
     pub(crate) recordings: bool,
 }
 
 impl Visibility {
-    /// Of whoever reads.
-    pub(crate) fn of(caller: &Granted<ReadCalls>) -> Self {
-        Self::of_scopes(caller.scopes())
+    pub(crate) fn for_caller(caller: &Granted<ReadCalls>) -> Self {
+        Self::for_scopes(caller.scopes())
     }
 
-    /// Of whoever has these scopes.
-    pub(crate) fn of_scopes(scopes: &Scopes) -> Self {
+    pub(crate) fn for_scopes(scopes: &Scopes) -> Self {
         Self {
-            numbers: scopes.include(Scope::ReadNumbers),
-            recordings: scopes.include(Scope::ReadRecordings),
+            numbers: scopes.includes(Scope::ReadNumbers),
+            recordings: scopes.includes(Scope::ReadRecordings),
         }
     }
 
-    /// Of what callbacks show: the link, and masked numbers masked.
+    /// Callbacks include the recording link, but not masked numbers.
     pub(crate) const CALLBACK: Self = Self { numbers: false, recordings: true };
 }
 
-/// What the records need besides the legs that stand for them.
+/// The data that records need in addition to their rows.
 #[derive(Default)]
-pub(crate) struct Around {
-    /// Of clicks, by `callSeq`.
+pub(crate) struct CdrDetails {
+    /// The legs of multi-leg conversations, ordered by `callSeq`.
     legs: HashMap<ConversationId, Vec<Cdr>>,
     /// `endedBy` and `hangupReason`.
     reasons: HashMap<String, (String, String)>,
@@ -53,54 +52,57 @@ pub(crate) struct Around {
     /// The caller's call of each masked conversation.
     masked: HashMap<ConversationId, CallId>,
     user_data: HashMap<RequestId, String>,
-    /// Of calls of campaigns whose rows have their own.
+    /// The user data of campaign calls whose list rows have their own.
     own_user_data: HashMap<CallId, String>,
     dispositions: HashMap<ConversationId, Dispositions>,
 }
 
-/// The records of the conversations for which `rows` stand, in their order.
+/// Returns the record of each row's conversation, in order.
 ///
 /// # Errors
-/// Those of a read.
+/// The database cannot be read.
 pub(crate) async fn compose(
     app: &App,
     account: &AccountId,
-    sight: Visibility,
+    visibility: Visibility,
     rows: &[Cdr],
 ) -> Result<Vec<CdrObject>, StoreError> {
-    Ok(records(app, account, rows, &look_around(app, account, sight, rows).await?))
+    Ok(build_records(app, account, rows, &load_details(app, account, visibility, rows).await?))
 }
 
-/// The second half of [`compose`], which reads nothing.
-pub(crate) fn records(
+/// The second half of [`compose`]: builds the records without reading the database.
+pub(crate) fn build_records(
     app: &App,
     account: &AccountId,
     rows: &[Cdr],
-    around: &Around,
+    details: &CdrDetails,
 ) -> Vec<CdrObject> {
     let directory = app.directory();
     let zone = directory.account(account).map_or(app.settings().zone.0, |account| account.zone);
     let compose = |row: &Cdr| {
         let conversation = &row.conversation_id;
-        let legs = around.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
-        let caller_only = around.masked.get(conversation);
+        let legs = details.legs.get(conversation).map_or(std::slice::from_ref(row), Vec::as_slice);
+        let caller_only = details.masked.get(conversation);
         let numbers: Vec<(String, String)> = legs
             .iter()
             .map(|leg| {
                 let is_hidden = caller_only.is_some_and(|caller| *caller != leg.call_id);
                 let to = match is_hidden {
-                    true => number_privacy::hidden(&leg.to_number),
+                    true => number_privacy::mask_stored(&leg.to_number),
                     false => national(&leg.to_number),
                 };
                 let from = match caller_only.is_some() && leg.is_inbound() {
-                    true => number_privacy::hidden(&leg.from_number),
+                    true => number_privacy::mask_stored(&leg.from_number),
                     false => national(&leg.from_number),
                 };
                 (from, to)
             })
             .collect();
-        let recording = around.recordings.get(conversation).map(|one| recordings::facts(app, one));
-        let reasons = around.reasons.get(conversation.as_str());
+        let recording = details
+            .recordings
+            .get(conversation)
+            .map(|recording| recordings::summarise(app, recording));
+        let reasons = details.reasons.get(conversation.as_str());
         let ending = row.bye_type.map(|bye_type| CdrEnding {
             bye_type: bye_type.number(),
             by: reasons.map_or("", |(by, _)| by),
@@ -114,20 +116,22 @@ pub(crate) fn records(
             kind: row.kind.as_str(),
             recording_url: recording.as_ref().and_then(|recording| recording.url.as_deref()),
             recording_duration_s: recording.as_ref().and_then(|recording| recording.duration_s),
-            user_data: around
+            user_data: details
                 .own_user_data
                 .get(&legs[0].call_id)
-                .or_else(|| around.user_data.get(&row.request_id))
+                .or_else(|| details.user_data.get(&row.request_id))
                 .map(String::as_str),
             ending,
-            result: row.bye_type.map_or(row.result, |bye_type| u8::from(!answered(bye_type))),
+            result: row
+                .bye_type
+                .map_or(row.result, |bye_type| u8::from(!callee_answered(bye_type))),
             reason: row.reason.filter(|_| row.bye_type.is_none()),
             input_key: row.input_key.as_deref(),
             legs: legs
                 .iter()
                 .zip(&numbers)
                 .map(|(leg, (from, to))| {
-                    leg_facts(leg, from, to, around.dispositions.get(conversation))
+                    leg_facts(leg, from, to, details.dispositions.get(conversation))
                 })
                 .collect(),
             zone,
@@ -137,15 +141,16 @@ pub(crate) fn records(
     rows.iter().map(compose).collect()
 }
 
-/// The callee's answer is what a click-to-call conversation is about (RESOLUTIONS, byeType).
-pub(crate) const fn answered(bye_type: ByeType) -> bool {
+/// Whether the callee answered, which decides a multi-leg conversation's result (RESOLUTIONS,
+/// byeType).
+pub(crate) const fn callee_answered(bye_type: ByeType) -> bool {
     match bye_type {
         ByeType::CallerNotAnswered | ByeType::CallerLeftEarly | ByeType::CalleeNotAnswered => false,
         ByeType::CallerHungUp | ByeType::CalleeHungUp | ByeType::TimeLimit => true,
     }
 }
 
-/// What a record tells of a leg, with its numbers as the reader may see them.
+/// Returns a leg's fields for a record. `from` and `to` are already masked for the reader.
 pub(crate) fn leg_facts<'a>(
     leg: &'a Cdr,
     from: &'a str,
@@ -173,61 +178,66 @@ pub(crate) fn leg_facts<'a>(
     }
 }
 
-/// The first half of [`compose`].
-pub(crate) async fn look_around(
+/// The first half of [`compose`]: loads the details of the rows.
+pub(crate) async fn load_details(
     app: &App,
     account: &AccountId,
-    sight: Visibility,
+    visibility: Visibility,
     rows: &[Cdr],
-) -> Result<Around, StoreError> {
+) -> Result<CdrDetails, StoreError> {
     let reader = app.store().reader();
-    let asked: BTreeSet<RequestId> = rows.iter().map(|row| row.request_id.clone()).collect();
-    let asked: Vec<RequestId> = asked.into_iter().collect();
+    let request_ids: BTreeSet<RequestId> = rows.iter().map(|row| row.request_id.clone()).collect();
+    let request_ids: Vec<RequestId> = request_ids.into_iter().collect();
     let campaigns = rows.iter().filter(|row| row.kind == RequestKind::Campaign);
     let campaigns: Vec<&CallId> = campaigns.map(|row| &row.call_id).collect();
-    let mut around = Around {
-        user_data: requests::user_data(reader, account, &asked).await?.into_iter().collect(),
+    let mut details = CdrDetails {
+        user_data: requests::user_data(reader, account, &request_ids).await?.into_iter().collect(),
         own_user_data: campaigns::user_data(reader, account, &campaigns).await?,
-        ..Around::default()
+        ..CdrDetails::default()
     };
-    let talked: BTreeSet<ConversationId> = rows
+    let multi_leg: BTreeSet<ConversationId> = rows
         .iter()
         .filter(|row| row.bye_type.is_some())
         .map(|row| row.conversation_id.clone())
         .collect();
-    if talked.is_empty() {
-        return Ok(around);
+    if multi_leg.is_empty() {
+        return Ok(details);
     }
-    let ids: Vec<ConversationId> = talked.iter().cloned().collect();
+    let ids: Vec<ConversationId> = multi_leg.iter().cloned().collect();
     // Without a filter on legs, each row is its conversation's first leg and need not be read again.
-    let has_firsts = rows.iter().all(|row| row.leg == 0);
-    for row in rows.iter().filter(|row| has_firsts && row.bye_type.is_some()) {
-        around.legs.insert(row.conversation_id.clone(), vec![row.clone()]);
+    let has_first_legs = rows.iter().all(|row| row.leg == 0);
+    for row in rows.iter().filter(|row| has_first_legs && row.bye_type.is_some()) {
+        details.legs.insert(row.conversation_id.clone(), vec![row.clone()]);
     }
-    for leg in calls::of_conversations(reader, account, &ids, has_firsts.into()).await? {
-        around.legs.entry(leg.conversation_id.clone()).or_default().push(leg);
+    for leg in calls::for_conversations(reader, account, &ids, has_first_legs.into()).await? {
+        details.legs.entry(leg.conversation_id.clone()).or_default().push(leg);
     }
     // A search by agent finds a campaign call at a later leg, but its user data belongs to leg 0.
-    let firsts = around.legs.values().filter_map(|legs| legs.first());
-    let firsts: Vec<&CallId> =
-        firsts.filter(|leg| leg.kind == RequestKind::Campaign).map(|leg| &leg.call_id).collect();
-    around.own_user_data.extend(campaigns::user_data(reader, account, &firsts).await?);
+    let first_legs = details.legs.values().filter_map(|legs| legs.first());
+    let first_legs: Vec<&CallId> = first_legs
+        .filter(|leg| leg.kind == RequestKind::Campaign)
+        .map(|leg| &leg.call_id)
+        .collect();
+    details.own_user_data.extend(campaigns::user_data(reader, account, &first_legs).await?);
     let with_agents =
-        around.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
+        details.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
     let with_agents: Vec<&ConversationId> = with_agents.map(|(id, _)| id).collect();
-    around.dispositions = dispositions::of_conversations(reader, account, &with_agents).await?;
-    let reasons = talks::reasons(reader, account, &ids).await?;
-    around.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
-    if sight.recordings {
-        let found = yunling_store::recordings::of_conversations(reader, account, &ids).await?;
+    details.dispositions = dispositions::for_conversations(reader, account, &with_agents).await?;
+    let reasons = conversation_ends::reasons(reader, account, &ids).await?;
+    details.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
+    if visibility.recordings {
+        let found = yunling_store::recordings::for_conversations(reader, account, &ids).await?;
         // Reversed, so that the first recording of each conversation stays in the map.
-        around.recordings =
-            found.into_iter().rev().map(|one| (one.begun.conversation.clone(), one)).collect();
+        details.recordings = found
+            .into_iter()
+            .rev()
+            .map(|recording| (recording.initial.conversation.clone(), recording))
+            .collect();
     }
-    if !sight.numbers {
-        let masked = clicks::masked(reader, account, &talked).await?;
-        around.masked =
-            masked.into_iter().map(|click| (click.conversation, click.caller_call)).collect();
+    if !visibility.numbers {
+        let masked = conversation_starts::list_masked(reader, account, &multi_leg).await?;
+        details.masked =
+            masked.into_iter().map(|start| (start.conversation, start.caller_call)).collect();
     }
-    Ok(around)
+    Ok(details)
 }

@@ -1,33 +1,34 @@
-//! Adds up what the ends of calls have left for the overview, and forgets counts that nobody looks at.
+//! Adds ended calls to the overview's counts, and deletes old counts.
 
 use crate::App;
-use yunling_store::call_counts::platform_side::{add_up, purge};
+use yunling_store::call_counts::platform_side::{purge, roll_up};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
-/// How long counts are kept.
-const KEEP_DAYS: i64 = 400;
+const RETENTION_DAYS: i64 = 400;
 
-/// Adds everything up, in bulk turns, so that no call waits for it. Gives how many rows.
+/// Adds up all pending rows and returns their count. Works in bulk chunks, so that no call waits.
 ///
 /// # Errors
 /// The database cannot be written.
 pub async fn count(app: &App) -> Result<u64, StoreError> {
-    let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
+    let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let writer = app.store().writer();
     let mut counted = 0;
     loop {
-        let some = writer
-            .write_patiently(Lane::Bulk, move |tx| Box::pin(async move { add_up(tx, turn).await }))
+        let added = writer
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { roll_up(tx, max_rows).await })
+            })
             .await?;
-        counted += some;
-        if some < u64::from(turn) {
+        counted += added;
+        if added < u64::from(max_rows) {
             break;
         }
     }
-    let before = app.clock().now().plus_days(-KEEP_DAYS);
+    let before = app.clock().now().plus_days(-RETENTION_DAYS);
     writer
-        .write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { purge(tx, before, turn).await })
+        .write_with_backpressure(Lane::Bulk, move |tx| {
+            Box::pin(async move { purge(tx, before, max_rows).await })
         })
         .await?;
     Ok(counted)

@@ -1,4 +1,4 @@
-//! One call detail record, by its conversation or by any of its calls.
+//! Reads one CDR, by its conversation or by any of its calls.
 
 use super::compose::Visibility;
 use crate::auth::{Granted, ReadCalls};
@@ -10,22 +10,22 @@ use yunling_domain::{AccountId, CallId, ConversationId};
 use yunling_store::StoreError;
 use yunling_store::calls::{self, Cdr};
 
-/// The record that a `conversationSid`, a `callSid` or a `callid` names.
+/// Returns the record for a `conversationSid`, `callSid` or `callid`.
 ///
 /// # Errors
-/// `NOT_FOUND`: none of the account's, or not over yet.
+/// `NOT_FOUND` if the account has no such conversation, or it has not ended.
 pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<CdrObject, AppError> {
     let account = caller.account();
-    let row = find(app, account, id).await?.ok_or_else(|| unknown(id))?;
-    let composed = cdrs::compose(app, account, Visibility::of(caller), &[row]).await?;
-    composed.into_iter().next().ok_or_else(|| unknown(id))
+    let row = find_first_leg(app, account, id).await?.ok_or_else(|| record_not_found(id))?;
+    let composed = cdrs::compose(app, account, Visibility::for_caller(caller), &[row]).await?;
+    composed.into_iter().next().ok_or_else(|| record_not_found(id))
 }
 
-/// The first leg of the conversation that an identifier means.
+/// Returns the first leg of the conversation that a call or conversation ID refers to.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn find(
+/// The database cannot be read.
+pub(crate) async fn find_first_leg(
     app: &App,
     account: &AccountId,
     id: &str,
@@ -35,10 +35,10 @@ pub(crate) async fn find(
         Some(call) => call.conversation_id,
         None => ConversationId::new(id),
     };
-    let legs = calls::of_conversation(reader, account, &conversation).await?;
+    let legs = calls::for_conversation(reader, account, &conversation).await?;
     Ok(legs.into_iter().min_by_key(|leg| leg.leg))
 }
 
-pub(crate) fn unknown(id: &str) -> AppError {
+pub(crate) fn record_not_found(id: &str) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("call record {id} not found"))
 }

@@ -1,4 +1,4 @@
-//! One call of an account, waiting, live or over.
+//! Reads one call: queued, live or ended.
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
@@ -10,45 +10,43 @@ use yunling_store::attempts::{self, Attempt};
 use yunling_store::calls::{self, Cdr};
 use yunling_store::conversations;
 
-/// How far a call is.
 #[derive(Debug, Clone, PartialEq)]
 pub enum CallView {
-    /// It waits, or is under way.
+    /// The call is queued or in progress.
     Live(Box<Attempt>),
-    /// It is over.
     Ended(Box<Cdr>),
 }
 
-/// The call with this identifier.
+/// Returns a call.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's call.
 pub async fn get_call(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &CallId,
 ) -> Result<CallView, AppError> {
     let reader = app.store().reader();
-    // In this order: a call that ends between both reads has its record in the second one.
-    let attempt = attempts::of_call(reader, caller.account(), id).await?;
+    // The order matters: a call that ends between the two reads is found by the second.
+    let attempt = attempts::for_call(reader, caller.account(), id).await?;
     if let Some(mut record) = calls::get(reader, caller.account(), id).await? {
-        number_privacy::of_records(app, caller, std::slice::from_mut(&mut record)).await?;
+        number_privacy::mask_cdrs(app, caller, std::slice::from_mut(&mut record)).await?;
         return Ok(CallView::Ended(Box::new(record)));
     }
     match attempt {
         Some(mut attempt) => {
-            number_privacy::of_attempt(app, caller, &mut attempt).await?;
+            number_privacy::mask_attempt(app, caller, &mut attempt).await?;
             Ok(CallView::Live(Box::new(attempt)))
         }
         None => Err(AppError::new(NOT_FOUND).with_detail(format!("call {id} not found"))),
     }
 }
 
-/// The whole story of a conversation that is over, event by event.
+/// Returns the event log of an ended conversation.
 ///
 /// # Errors
-/// `NOT_FOUND`: there is none yet, or it is another account's.
-pub async fn story(
+/// `NOT_FOUND` if it has not ended, or belongs to another account.
+pub async fn event_log(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &ConversationId,
@@ -58,9 +56,9 @@ pub async fn story(
         AppError::new(NOT_FOUND)
             .with_detail(format!("conversation {id} was not found or has not ended"))
     })?;
-    let mut events: Vec<ConversationEvent> = conversation.story.unpack()?;
+    let mut events: Vec<ConversationEvent> = conversation.event_log.unpack()?;
     if number_privacy::is_masked(app, caller, id).await? {
-        number_privacy::of_events(&mut events);
+        number_privacy::mask_events(&mut events);
     }
     Ok(events)
 }

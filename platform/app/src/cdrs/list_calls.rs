@@ -1,4 +1,4 @@
-//! Call records of an account, newest first.
+//! Lists an account's call records, newest first.
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
@@ -6,18 +6,19 @@ use crate::{App, AppError};
 use yunling_store::calls::{self, CallFilter, Cdr};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the records that the filter picks.
+/// Returns one page of the records that match the filter.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a cursor that is none of ours.
+/// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_calls(
     app: &App,
     caller: &Granted<ReadCalls>,
     filter: &CallFilter,
     page: &PageRequest,
 ) -> Result<Page<Cdr>, AppError> {
-    let filter = CallFilter { masked_numbers: !number_privacy::sees_all(caller), ..filter.clone() };
+    let filter =
+        CallFilter { masked_numbers: !number_privacy::can_see_numbers(caller), ..filter.clone() };
     let mut found = calls::list(app.store().reader(), caller.account(), &filter, page).await?;
-    number_privacy::of_records(app, caller, &mut found.rows).await?;
+    number_privacy::mask_cdrs(app, caller, &mut found.rows).await?;
     Ok(found)
 }

@@ -1,11 +1,11 @@
-//! Pushes call detail records again, through the one delivery of callbacks: one as it was sent, or
-//! up to 500 in a callback. Ranges are exports of the format `push`.
+//! Pushes CDRs again as callbacks: one as it was originally sent, or up to 500 in one callback. A
+//! range is pushed by an export with the format `push`.
 
 use super::compose::Visibility;
 use super::exports::{MAX_RECORDS, batch, by_application, push_url};
 use crate::auth::{Granted, ResendDeliveries};
 use crate::cdrs;
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -16,64 +16,66 @@ use yunling_store::calls::Cdr;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::{Lane, RequestKind, StoreError};
 
-/// The operation, as idempotency keys are stored for it; that of a range too, which is an export.
+/// The operation name under which idempotency keys are stored. Push exports use it too.
 pub(crate) const ROUTE: &str = "pushCdrs";
 
-/// What a push came to: the `webhook-id` of each callback.
-pub type Pushed = Vec<String>;
+/// The `webhook-id` of each callback in a push.
+pub type PushedIds = Vec<String>;
 
-/// Pushes one record. What was sent of it before is sent again, with the same `webhook-id` and body;
-/// where nothing was, for there was no address then, its record goes to the application's `cdr_url`.
+/// Pushes one record. An earlier callback is resent with the same `webhook-id` and body. If there
+/// was none, because no URL was set, the record goes to the application's `cdr_url`.
 ///
 /// # Errors
-/// `NOT_FOUND`; `NO_CDR_URL` where there is no address now either.
-pub async fn one(
+/// `NOT_FOUND`; `NO_CDR_URL` if there is still no URL.
+pub async fn push_one(
     app: &App,
     caller: &Granted<ResendDeliveries>,
     id: &str,
-) -> Result<Pushed, AppError> {
+) -> Result<PushedIds, AppError> {
     let account = caller.account();
-    let row = cdrs::get::find(app, account, id).await?.ok_or_else(|| cdrs::get::unknown(id))?;
-    let sent = sent_as(&row);
-    let (tenant, again, now) = (account.clone(), sent.clone(), app.clock().now());
-    let entry = entry(app, caller, format!("delivery/{sent}"), 1);
+    let row = cdrs::get::find_first_leg(app, account, id)
+        .await?
+        .ok_or_else(|| cdrs::get::record_not_found(id))?;
+    let webhook_id = original_webhook_id(&row);
+    let (tenant, resend_id, now) = (account.clone(), webhook_id.clone(), app.clock().now());
+    let entry = audit_entry(app, caller, format!("delivery/{webhook_id}"), 1);
     let resent = app
         .store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                deliveries::resend_one(tx, &tenant, &again, now).await?;
+                deliveries::resend_one(tx, &tenant, &resend_id, now).await?;
                 audit::append(tx, &entry).await
             })
         })
         .await;
     match resent {
         Ok(()) => {
-            app.poke().deliveries();
-            Ok(vec![sent])
+            app.wake().deliveries();
+            Ok(vec![webhook_id])
         }
         Err(StoreError::NotFound(_)) => {
-            let unrepeatable = Repeatable::new(app, caller, ROUTE, None);
-            Ok(rows(app, caller, vec![row], unrepeatable).await?.outcome)
+            let unrepeatable = IdempotentRequest::new(app, caller, ROUTE, None);
+            Ok(push_rows(app, caller, vec![row], unrepeatable).await?.outcome)
         }
         Err(error) => Err(error.into()),
     }
 }
 
-/// Pushes up to 500 records, those of each application in one callback to its `cdr_url`.
+/// Pushes up to 500 records, in one callback per application to its `cdr_url`.
 ///
 /// # Errors
-/// `MISSING_PARAMETER`, `BAD_PARAMETER` for none or too many; `NOT_FOUND` for one that the account
-/// does not have; `NO_CDR_URL` where an application has no address; those of the `Idempotency-Key`.
-/// Nothing is pushed then.
-pub async fn these(
+/// `MISSING_PARAMETER` for no IDs; `BAD_PARAMETER` for too many; `NOT_FOUND` for an unknown record;
+/// `NO_CDR_URL` if an application has no URL; `Idempotency-Key` errors. On an error, nothing is
+/// pushed.
+pub async fn push_many(
     app: &App,
     caller: &Granted<ResendDeliveries>,
     ids: &[String],
     idempotency: Option<Idempotency>,
-) -> Result<Once<Pushed>, AppError> {
-    let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<PushedIds>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
     if ids.is_empty() {
@@ -83,20 +85,20 @@ pub async fn these(
         let detail = format!("expected at most {MAX_RECORDS} records, found {}", ids.len());
         return Err(AppError::field(BAD_PARAMETER, "ids", detail));
     }
-    let (mut found, mut known) = (Vec::new(), BTreeSet::new());
+    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
     for id in ids {
-        let row = cdrs::get::find(app, caller.account(), id).await?;
-        let row = row.ok_or_else(|| cdrs::get::unknown(id))?;
-        // Its conversation may be named twice, by two of its calls.
-        if known.insert(row.conversation_id.clone()) {
+        let row = cdrs::get::find_first_leg(app, caller.account(), id).await?;
+        let row = row.ok_or_else(|| cdrs::get::record_not_found(id))?;
+        // Two call IDs may refer to the same conversation.
+        if seen.insert(row.conversation_id.clone()) {
             found.push(row);
         }
     }
-    rows(app, caller, found, repeatable).await
+    push_rows(app, caller, found, repeatable).await
 }
 
-/// The `webhook-id` under which a record was sent when its conversation ended.
-fn sent_as(row: &Cdr) -> String {
+/// Returns the `webhook-id` under which a record was sent when its conversation ended.
+fn original_webhook_id(row: &Cdr) -> String {
     match row.kind {
         RequestKind::Campaign if row.bye_type.is_some() => format!("msg_{}", row.conversation_id),
         RequestKind::Click
@@ -112,22 +114,22 @@ fn sent_as(row: &Cdr) -> String {
     }
 }
 
-async fn rows(
+async fn push_rows(
     app: &App,
     caller: &Granted<ResendDeliveries>,
     rows: Vec<Cdr>,
-    repeatable: Repeatable,
-) -> Result<Once<Pushed>, AppError> {
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<PushedIds>, AppError> {
     let (account, now) = (caller.account().clone(), app.clock().now());
     let records = cdrs::compose(app, &account, Visibility::CALLBACK, &rows).await?;
     let mut callbacks: Vec<NewDelivery> = Vec::new();
     for (application, records) in by_application(&records) {
-        let url = address(app, &account, &application)?;
+        let url = require_push_url(app, &account, &application)?;
         let id = format!("msg_{}", app.ids().mint(IdKind::Export));
         callbacks.push(batch(id, application, url, &records, now));
     }
-    let ids: Pushed = callbacks.iter().map(|callback| callback.id.clone()).collect();
-    let entry = entry(app, caller, "cdr/*".to_owned(), rows.len());
+    let ids: PushedIds = callbacks.iter().map(|callback| callback.id.clone()).collect();
+    let entry = audit_entry(app, caller, "cdr/*".to_owned(), rows.len());
     let pushed = repeatable
         .write(ids, move |tx| {
             Box::pin(async move {
@@ -138,11 +140,11 @@ async fn rows(
             })
         })
         .await?;
-    app.poke().deliveries();
+    app.wake().deliveries();
     Ok(pushed)
 }
 
-fn address(
+fn require_push_url(
     app: &App,
     account: &AccountId,
     application: &ApplicationId,
@@ -153,7 +155,7 @@ fn address(
     })
 }
 
-fn entry(
+fn audit_entry(
     app: &App,
     caller: &Granted<ResendDeliveries>,
     object: String,
@@ -162,7 +164,7 @@ fn entry(
     AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "cdr.push".to_owned(),
         object,
         detail: json!({ "records": records }),

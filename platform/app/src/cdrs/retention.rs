@@ -1,5 +1,5 @@
-//! Deletes call records whose time is over, with everything else that tells of their conversations:
-//! stories, callbacks, requests. Recordings have a time of their own.
+//! Deletes expired call records, with their conversations' event logs, callbacks and requests.
+//! Recordings have their own retention.
 
 use crate::App;
 use yunling_domain::{AccountId, Micros};
@@ -8,87 +8,91 @@ use yunling_store::centre::retention;
 use yunling_store::credentials::platform_side::deleted_accounts;
 use yunling_store::{Cursor, Lane, StoreError};
 
-/// Calls of one turn: with their stories, callbacks and requests some 500 rows.
-const TURN: u64 = 100;
+/// With their event logs, callbacks and requests, this is about 500 rows.
+const CALLS_PER_WRITE: u64 = 100;
 
-/// Deletes what is older than each account's `cdr_keep_days`; an account that says nothing keeps its
-/// records, until it is deleted. Gives how many calls.
+/// Deletes records older than each account's `cdr_keep_days`, and returns the number of calls. An
+/// account without that setting keeps its records until it is deleted.
 ///
 /// # Errors
 /// The database cannot be read or written.
 pub async fn expire(app: &App) -> Result<u64, StoreError> {
     let mut deleted = 0;
-    for (account, before) in ends(app).await? {
-        deleted += of_account(app, &account, before).await?;
+    for (account, before) in cutoffs(app).await? {
+        deleted += expire_account(app, &account, before).await?;
     }
     Ok(deleted)
 }
 
-/// The accounts whose records have an end, each with the instant before which it has come. Those of a
-/// deleted account are kept for as long after that as the node usually keeps recordings: nobody can ask for
-/// them any more, but the operator may have to give account of them, or have deleted it by mistake.
+/// Returns each account whose records expire, with the time before which they have expired. A
+/// deleted account's records are retained for the node's default recording retention after its
+/// deletion: the operator may have to account for them, or may have deleted it by mistake.
 ///
 /// # Errors
 /// The database cannot be read.
-pub(crate) async fn ends(app: &App) -> Result<Vec<(AccountId, Micros)>, StoreError> {
+pub(crate) async fn cutoffs(app: &App) -> Result<Vec<(AccountId, Micros)>, StoreError> {
     let (directory, now) = (app.directory(), app.clock().now());
     let before = |days: u32| now.plus_days(-i64::from(days));
-    let said =
+    let configured =
         directory.accounts().filter_map(|account| Some((&account.id, account.cdr_keep_days?)));
-    let mut ends: Vec<_> = said.map(|(account, days)| (account.clone(), before(days))).collect();
-    let usual = before(app.settings().recordings.keep_days);
-    let deleted = deleted_accounts(app.store().reader(), usual).await?;
-    ends.extend(deleted.into_iter().map(|account| (account, usual)));
-    Ok(ends)
+    let mut cutoffs: Vec<_> =
+        configured.map(|(account, days)| (account.clone(), before(days))).collect();
+    let default_cutoff = before(app.settings().recordings.keep_days);
+    let deleted = deleted_accounts(app.store().reader(), default_cutoff).await?;
+    cutoffs.extend(deleted.into_iter().map(|account| (account, default_cutoff)));
+    Ok(cutoffs)
 }
 
-/// In bulk turns, so that no call waits for it.
-async fn of_account(app: &App, account: &AccountId, before: Micros) -> Result<u64, StoreError> {
+/// Deletes in bulk chunks, so that no call waits.
+async fn expire_account(app: &App, account: &AccountId, before: Micros) -> Result<u64, StoreError> {
     let (mut deleted, mut after) = (0, None::<Cursor>);
     loop {
         let reader = app.store().reader();
-        let old =
-            platform_side::begun_before(reader, account, before, after.as_ref(), TURN).await?;
-        let Some(last) = old.last() else { break };
-        after = Some(last.place.clone());
-        let (account, old) = (account.clone(), old);
+        let expired =
+            platform_side::started_before(reader, account, before, after.as_ref(), CALLS_PER_WRITE)
+                .await?;
+        let Some(last) = expired.last() else { break };
+        after = Some(last.cursor.clone());
+        let (account, expired) = (account.clone(), expired);
         deleted += app
             .store()
             .writer()
-            .write_patiently(Lane::Bulk, move |tx| {
-                Box::pin(async move { platform_side::purge(tx, &account, &old).await })
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { platform_side::purge(tx, &account, &expired).await })
             })
             .await?;
     }
-    // Behind the others, so that there are few left to look at.
-    drop_callbacks(app, account, before).await?;
+    // Runs last, so that few rows are left to scan.
+    purge_callbacks(app, account, before).await?;
     purge_centre(app, account, before).await?;
     Ok(deleted)
 }
 
-/// What was pushed again has copies of records, and belongs to none of their conversations; and what was
-/// still to be delivered when its conversation was deleted has been by now, or was given up.
-async fn drop_callbacks(app: &App, account: &AccountId, before: Micros) -> Result<(), StoreError> {
-    let turn = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
+/// Deletes leftover callbacks: re-pushes, which hold copies of records but belong to no
+/// conversation, and those that were still pending when their conversation was deleted.
+async fn purge_callbacks(app: &App, account: &AccountId, before: Micros) -> Result<(), StoreError> {
+    let max_rows = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
     loop {
         let tenant = account.clone();
-        let dropping = app.store().writer().write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { platform_side::purge_callbacks(tx, &tenant, before, turn).await })
+        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
+            Box::pin(
+                async move { platform_side::purge_callbacks(tx, &tenant, before, max_rows).await },
+            )
         });
-        if dropping.await? < u64::from(turn) {
+        if purging.await? < u64::from(max_rows) {
             return Ok(());
         }
     }
 }
 
 async fn purge_centre(app: &App, account: &AccountId, before: Micros) -> Result<(), StoreError> {
-    let turn = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
+    let max_rows = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
     loop {
         let tenant = account.clone();
-        let purging = app.store().writer().write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { retention::purge(tx, &tenant, before, turn).await })
+        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
+            Box::pin(async move { retention::purge(tx, &tenant, before, max_rows).await })
         });
-        if purging.await? < u64::from(turn) {
+        if purging.await? < u64::from(max_rows) {
             return Ok(());
         }
     }

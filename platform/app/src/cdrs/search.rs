@@ -1,4 +1,4 @@
-//! Call detail records of an account, one a conversation, newest first.
+//! Searches an account's CDRs, one per conversation, newest first.
 
 use super::compose::Visibility;
 use crate::auth::{Granted, ReadCalls};
@@ -6,7 +6,7 @@ use crate::{App, AppError};
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::{self, CdrFilter, Found, Part, SCANNED_ROWS};
+use yunling_store::cdrs::{self, CdrFilter, MAX_SCANNED_ROWS, SearchPage, SearchWindow};
 use yunling_store::{Cursor, PageRequest, StoreError};
 
 /// A page of records.
@@ -14,19 +14,19 @@ use yunling_store::{Cursor, PageRequest, StoreError};
 pub struct CdrPage {
     /// Newest first.
     pub records: Vec<CdrObject>,
-    /// Where the next page begins; absent behind the last record.
+    /// The cursor of the next page. `None` after the last record.
     pub next: Option<Cursor>,
-    /// A condition without an index left so many rows out that the page ended before it was full: the
-    /// start of the oldest that was looked at.
+    /// The start time of the oldest scanned row, if an unindexed condition excluded so many rows
+    /// that the page ended before it was full.
     pub scanned_until: Option<Micros>,
 }
 
-/// One page of the records that the filter picks. For clients that count pages, without the first `skip`
-/// of them: such pages all look at the same rows, however long it takes, or records would lie between
-/// two of them.
+/// Returns one page of the records that match the filter. `skip` is an offset for clients that use
+/// page numbers. Such pages all scan the same rows, however long that takes, so that no record
+/// falls between two pages.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a page that lies too deep to be counted to.
+/// `BAD_PARAMETER` if the offset is too large.
 pub async fn search(
     app: &App,
     caller: &Granted<ReadCalls>,
@@ -34,71 +34,76 @@ pub async fn search(
     page: &PageRequest,
     skip: Option<u64>,
 ) -> Result<CdrPage, AppError> {
-    if skip > Some(SCANNED_ROWS) {
+    if skip > Some(MAX_SCANNED_ROWS) {
         let expected = format!(
-            "expected a page within the first {SCANNED_ROWS} records: use nextCursor for later pages"
+            "expected a page within the first {MAX_SCANNED_ROWS} records: use nextCursor for later pages"
         );
         return Err(AppError::field(BAD_PARAMETER, "pageNo", expected));
     }
-    let sight = Visibility::of(caller);
-    let filter = CdrFilter { masked_numbers: !sight.numbers, ..filter.clone() };
+    let visibility = Visibility::for_caller(caller);
+    let filter = CdrFilter { masked_numbers: !visibility.numbers, ..filter.clone() };
     let account = caller.account();
     let found = match skip {
-        None => in_steps(app, account, &filter, page, &Budget::OF_A_PAGE).await?,
+        None => scan_in_steps(app, account, &filter, page, &ScanBudget::PER_PAGE).await?,
         Some(skip) => {
             let (after, limit) = (page.after.as_ref(), page.limit.into());
-            let part = Part { after, limit, skip, scanned_rows: SCANNED_ROWS };
+            let part = SearchWindow { after, limit, skip, max_scanned_rows: MAX_SCANNED_ROWS };
             cdrs::find(app.store().reader(), account, &filter, &part).await?
         }
     };
-    let records = crate::cdrs::compose(app, account, sight, &found.rows).await?;
+    let records = crate::cdrs::compose(app, account, visibility, &found.rows).await?;
     Ok(CdrPage { records, next: found.next, scanned_until: found.scanned_until })
 }
 
-/// How much a page may look at where a condition has no index.
-struct Budget {
-    rows: u64,
-    /// After so long, milliseconds, it takes no further step: from a cold disk rows come slowly.
-    ms: i64,
-    /// So many rows are looked at before the first look at the clock. Each further step is twice as
-    /// long while steps are quick: how fast the disk is nobody knows before.
-    first_step: u64,
+/// Limits the scan for one page when a condition has no index.
+struct ScanBudget {
+    max_rows: u64,
+    /// No further step starts after this time, because a cold disk is slow.
+    max_ms: i64,
+    /// Rows scanned before the clock is first checked. The disk's speed is unknown, so the step
+    /// doubles only while steps are quick.
+    first_step_rows: u64,
 }
 
-/// The longest step.
-const STEP_ROWS: u64 = 4_000;
-/// A step is quick that took no longer, milliseconds.
-const QUICK_MS: i64 = 15;
+const MAX_STEP_ROWS: u64 = 4_000;
+/// A step that takes at most this long counts as quick.
+const QUICK_STEP_MS: i64 = 15;
 
-impl Budget {
-    const OF_A_PAGE: Self = Self { rows: SCANNED_ROWS, ms: 100, first_step: 250 };
+impl ScanBudget {
+    const PER_PAGE: Self = Self { max_rows: MAX_SCANNED_ROWS, max_ms: 100, first_step_rows: 250 };
 }
 
-async fn in_steps(
+async fn scan_in_steps(
     app: &App,
     account: &AccountId,
     filter: &CdrFilter,
     page: &PageRequest,
-    budget: &Budget,
-) -> Result<Found, StoreError> {
-    let (began, mut left, mut step) = (app.clock().now(), budget.rows, budget.first_step);
+    budget: &ScanBudget,
+) -> Result<SearchPage, StoreError> {
+    let (started, mut remaining, mut step) =
+        (app.clock().now(), budget.max_rows, budget.first_step_rows);
     let (mut after, mut rows) = (page.after.clone(), Vec::new());
     loop {
         let limit = u64::from(page.limit).saturating_sub(rows.len() as u64);
-        let part = Part { after: after.as_ref(), limit, skip: 0, scanned_rows: step.min(left) };
-        let stepped = app.clock().now();
+        let part = SearchWindow {
+            after: after.as_ref(),
+            limit,
+            skip: 0,
+            max_scanned_rows: step.min(remaining),
+        };
+        let step_started = app.clock().now();
         let mut found = cdrs::find(app.store().reader(), account, filter, &part).await?;
         rows.append(&mut found.rows);
-        left = left.saturating_sub(step);
+        remaining = remaining.saturating_sub(step);
         let now = app.clock().now();
-        let is_spent = left == 0 || now.ms_since(began) >= budget.ms;
-        // Without `scanned_until` the page is full, or nothing is left.
+        let is_spent = remaining == 0 || now.ms_since(started) >= budget.max_ms;
+        // Without `scanned_until`, the page is full or no rows are left.
         if found.scanned_until.is_none() || is_spent {
-            return Ok(Found { rows, ..found });
+            return Ok(SearchPage { rows, ..found });
         }
         after = found.next;
-        if now.ms_since(stepped) <= QUICK_MS {
-            step = (step * 2).min(STEP_ROWS);
+        if now.ms_since(step_started) <= QUICK_STEP_MS {
+            step = (step * 2).min(MAX_STEP_ROWS);
         }
     }
 }
@@ -109,7 +114,7 @@ mod tests {
     use super::*;
     use crate::fakes::{ACCOUNT, World};
 
-    /// Ten notices, the oldest of them over another trunk.
+    /// Ten notices, the oldest of which used a different trunk.
     const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
         application, kind, from_number, to_number, trunk, started_at, ended_at, duration_s, result, \
         cause, leg) WITH RECURSIVE calls (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM calls \
@@ -123,19 +128,19 @@ mod tests {
         world.execute(CALLS).await;
         let account = AccountId::new(ACCOUNT);
         let rare = CdrFilter { trunk: Some("rare".to_owned()), ..CdrFilter::default() };
-        let usual = CdrFilter { trunk: Some("usual".to_owned()), ..CdrFilter::default() };
-        // (condition, rows, milliseconds, found, start of the oldest that was looked at)
+        let common = CdrFilter { trunk: Some("usual".to_owned()), ..CdrFilter::default() };
+        // (filter, row budget, time budget, records found, `scanned_until`)
         let cases = [
             (&rare, 100, i64::MAX, 1, None),
             (&rare, 6, i64::MAX, 0, Some(4)),
             (&rare, 100, 0, 0, Some(8)),
-            (&usual, 100, i64::MAX, 5, None),
-            (&usual, 4, i64::MAX, 4, Some(6)),
+            (&common, 100, i64::MAX, 5, None),
+            (&common, 4, i64::MAX, 4, Some(6)),
         ];
         for (filter, rows, ms, count, scanned_until) in cases {
-            let budget = Budget { rows, ms, first_step: 2 };
+            let budget = ScanBudget { max_rows: rows, max_ms: ms, first_step_rows: 2 };
             let page = PageRequest { after: None, limit: 5 };
-            let found = in_steps(&world.app, &account, filter, &page, &budget).await.unwrap();
+            let found = scan_in_steps(&world.app, &account, filter, &page, &budget).await.unwrap();
             assert_eq!(
                 (found.rows.len(), found.scanned_until),
                 (count, scanned_until.map(Micros)),

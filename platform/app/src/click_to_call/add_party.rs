@@ -1,26 +1,26 @@
-//! addCall: calls a third party into a conversation of two.
+//! addCall: adds a third party to a two-party conversation.
 
 use super::submit::{ClickRequest, gate, validate};
 use crate::auth::{Dial, Granted};
 use crate::compliance::caller_id_pools;
-use crate::conversations::{find, own};
+use crate::conversations::{find, ownership};
 use crate::ports::Command;
 use crate::ports::CommandError;
-use crate::requests::click_spec::AdditionSpec;
+use crate::requests::click_spec::AddCallSpec;
 use crate::{App, AppError};
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::error_code::{
     ALREADY_THREE, CONVERSATION_ENDED, INTERNAL, NOT_BRIDGED, UNKNOWN_APPLICATION,
 };
 use yunling_domain::{ApplicationId, CallId, ConversationId};
-use yunling_store::talks;
+use yunling_store::conversation_ends;
 
-/// Checks the fields, asks the gate, and has the third party called. Gives the identifier of its
-/// call. The answer does not wait for the phone.
+/// Validates the request, applies the gate and dials the third party. Returns the new call's ID
+/// without waiting for an answer.
 ///
 /// # Errors
-/// [`AppError`]: what is wrong with the request; `NOT_BRIDGED`, `ALREADY_THREE`,
-/// `CONVERSATION_ENDED`; a limit; `CONVERSATION_ELSEWHERE`.
+/// [`AppError`]: an invalid request; `NOT_BRIDGED`, `ALREADY_THREE`, `CONVERSATION_ENDED`; a limit;
+/// `CONVERSATION_ELSEWHERE`.
 pub async fn add_party(
     app: &App,
     caller: &Granted<Dial>,
@@ -29,8 +29,8 @@ pub async fn add_party(
     request: &ClickRequest,
 ) -> Result<CallId, AppError> {
     let account = caller.account();
-    let click = find::find(app, account, application, conversation, None).await?;
-    own::require(app, caller, &click).await?;
+    let start = find::find_click_to_call(app, account, application, conversation, None).await?;
+    ownership::require_own_call(app, caller, &start).await?;
     app.forward_to_conversation(account, conversation).await?;
     let directory = app.directory();
     let application = directory
@@ -40,19 +40,19 @@ pub async fn add_party(
     let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
     let pooled =
-        caller_id_pools::requested(app, tenant, application, pool, &checked.callee).await?;
-    if talks::get(app.store().reader(), account, conversation).await?.is_some() {
+        caller_id_pools::choose_requested(app, tenant, application, pool, &checked.callee).await?;
+    if conversation_ends::get(app.store().reader(), account, conversation).await?.is_some() {
         return Err(AppError::new(CONVERSATION_ENDED));
     }
-    find::is_steered_here(app, &click).await?;
-    let (callee, _) = gate::ask(
+    find::require_local(app, &start).await?;
+    let (callee, _) = gate::check_party(
         app,
         application,
         ("callee", &checked.callee),
         ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
         app.clock().now(),
     )?;
-    let addition = AdditionSpec {
+    let addition = AddCallSpec {
         callee,
         voices: checked.voices,
         ringback: checked.ringback,
@@ -60,29 +60,29 @@ pub async fn add_party(
         timeout_s: checked.timeout_s,
     };
     let Some(conversations) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
-    let turns = gate::Turns::begin(app);
+    let pacing = gate::PacingWait::new(app);
     loop {
         match conversations
             .send(account, conversation, Command::AddParty(Box::new(addition.clone())))
             .await
         {
-            Err(CommandError::Busy(busy)) if turns.next(&busy).await => {}
+            Err(CommandError::Busy(busy)) if pacing.wait(&busy).await => {}
             outcome => {
-                return outcome.map_err(refused)?.call.ok_or_else(|| AppError::new(INTERNAL));
+                return outcome.map_err(to_app_error)?.call.ok_or_else(|| AppError::new(INTERNAL));
             }
         }
     }
 }
 
-fn refused(refusal: CommandError) -> AppError {
-    match refusal {
-        // It has not begun yet.
+fn to_app_error(error: CommandError) -> AppError {
+    match error {
+        // The conversation has not started yet.
         CommandError::Unknown | CommandError::Refused(AddRefusal::NotBridged) => {
             AppError::new(NOT_BRIDGED)
         }
         CommandError::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
         CommandError::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
-        CommandError::Busy(busy) => gate::busy(busy),
+        CommandError::Busy(busy) => gate::busy_error(busy),
         CommandError::Stream(_) => AppError::new(INTERNAL),
     }
 }

@@ -1,62 +1,65 @@
-//! cancelCall: ends a click-to-call conversation in any state. The same again is answered the same,
-//! and one that is over is no error.
+//! cancelCall: ends a click-to-call conversation in any state. It is idempotent, and cancelling an
+//! ended conversation is not an error.
 
-use crate::auth::{Dial, Granted, Page};
-use crate::conversations::{find, own};
+use crate::auth::{Dial, Granted, PageGrant};
+use crate::conversations::{find, ownership};
 use crate::ports::Command;
 use crate::{App, AppError};
 use yunling_domain::{ApplicationId, ConversationId};
-use yunling_store::clicks::Click;
-use yunling_store::{Lane, StoreError, attempts, talks};
+use yunling_store::conversation_starts::ConversationStart;
+use yunling_store::{Lane, StoreError, attempts, conversation_ends};
 
-/// Ends it. The answer does not wait for the phones. One that nobody was dialled for yet is marked in
-/// its row, so that whichever node claims it, or has just claimed it, ends it undialled; one that
-/// runs on another node is marked for that one, which looks every second.
+/// Cancels a conversation without waiting for the phones to hang up.
+///
+/// If no party has been dialled yet, the row is marked so that the node that claims it, or has just
+/// claimed it, ends it without dialling. A conversation on another node is also marked in its row,
+/// which that node polls every second.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `SCOPE_MISSING` for an agent and another's call.
+/// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `SCOPE_MISSING` if an agent cancels another user's call.
 pub async fn cancel(
     app: &App,
     caller: &Granted<Dial>,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&Page>,
+    page: Option<&PageGrant>,
 ) -> Result<(), AppError> {
     let account = caller.account();
-    let click = find::find_any(app, account, application, conversation, page).await?;
-    own::require(app, caller, &click).await?;
+    let start = find::find_any(app, account, application, conversation, page).await?;
+    ownership::require_own_call(app, caller, &start).await?;
     // Not forwarded: the mark works even if the conversation's node is unreachable.
-    let runs_here =
-        app.conversations().filter(|talks| talks.phase(account, conversation).is_some());
-    if let Some(conversations) = runs_here {
+    let local = app
+        .conversations()
+        .filter(|conversations| conversations.phase(account, conversation).is_some());
+    if let Some(conversations) = local {
         let _ = conversations.send(account, conversation, Command::Cancel).await;
-        // Should this node put its row back undialled, whoever claims it next obeys the row.
-        mark(app, &click).await?;
+        // If this node requeues the row undialled, the next node to claim it sees the mark.
+        mark_cancelled(app, &start).await?;
         return Ok(());
     }
-    if talks::get(app.store().reader(), account, conversation).await?.is_some() {
+    if conversation_ends::get(app.store().reader(), account, conversation).await?.is_some() {
         return Ok(());
     }
-    mark(app, &click).await?;
-    // Claimed here already, it ends without another look at its row.
+    mark_cancelled(app, &start).await?;
+    // If this node has already claimed the row, it does not read it again, so send the command too.
     if let Some(conversations) = app.conversations() {
         let _ = conversations.send(account, conversation, Command::Cancel).await;
     }
-    app.poke().dispatcher();
+    app.wake().dispatcher();
     Ok(())
 }
 
-async fn mark(app: &App, click: &Click) -> Result<(), StoreError> {
-    let (account, now) = (click.account.clone(), app.clock().now());
-    let (request, conversation) = (click.request.clone(), click.conversation.clone());
+async fn mark_cancelled(app: &App, start: &ConversationStart) -> Result<(), StoreError> {
+    let (account, now) = (start.account.clone(), app.clock().now());
+    let (request, conversation) = (start.request.clone(), start.conversation.clone());
     app.store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 let (account, request, conversation) = (&account, &request, &conversation);
                 if !attempts::mark_cancelled(tx, account, request, conversation, now).await? {
-                    // Somebody has been dialled.
-                    attempts::mark_to_end(tx, account, request, conversation, now).await?;
+                    // A party has already been dialled.
+                    attempts::request_hangup(tx, account, request, conversation, now).await?;
                 }
                 Ok(())
             })

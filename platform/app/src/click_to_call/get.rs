@@ -1,136 +1,131 @@
-//! A click-to-call conversation as it stands: waiting, under way or over.
+//! Reads the current state of a click-to-call conversation: waiting, under way or ended.
 
-use crate::auth::{Granted, Page, ReadCalls, Scope};
+use crate::auth::{Granted, PageGrant, ReadCalls, Scope};
 use crate::compliance::number_privacy;
 use crate::conversations::find;
 use crate::ports::{ConversationState, LiveLeg};
-use crate::recordings::RecordingFacts;
+use crate::recordings::RecordingSummary;
 use crate::{App, AppError, recordings};
 use yunling_domain::conversation::CallStatus;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::calls::{self, Cdr};
-use yunling_store::clicks::Click;
+use yunling_store::conversation_ends::{self, ConversationEnd};
+use yunling_store::conversation_starts::ConversationStart;
 use yunling_store::requests::{self, Request};
-use yunling_store::talks::{self, Talk};
 use yunling_store::{StoreError, conversations};
 
-/// What `state` says of one that is accepted and has not begun.
+/// The `state` of a conversation that is accepted but has not started.
 pub const WAITING: &str = "waiting";
-/// The `state` of one that runs on an unreachable node.
+/// The `state` of a conversation that runs on an unreachable node.
 pub const UNDER_WAY: &str = "under_way";
-/// What `state` says of one that is over.
+/// The `state` of a conversation that has ended.
 pub const ENDED: &str = "ended";
 
-/// A conversation.
 #[derive(Debug, Clone)]
-pub struct TalkView {
-    /// What was taken.
-    pub click: Click,
-    /// The request behind it.
+pub struct ConversationView {
+    pub start: ConversationStart,
     pub request: Request,
     /// `waiting`, a phase's name ([`crate::ports::ConversationPhase::name`]), `under_way` or `ended`.
     pub state: &'static str,
-    /// Its legs in the order in which they were dialled.
+    /// In dialling order.
     pub legs: Vec<LegView>,
-    /// How it ended, once it has.
-    pub ending: Option<Talk>,
-    /// Its recording, if one was begun.
-    pub recording: Option<RecordingFacts>,
-    /// What has happened so far.
+    /// `None` until the conversation has ended.
+    pub end: Option<ConversationEnd>,
+    /// `None` if no recording was started.
+    pub recording: Option<RecordingSummary>,
+    /// The timeline so far.
     pub events: Vec<ConversationEvent>,
 }
 
-/// One leg.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LegView {
     /// `callSeq`
     pub seq: usize,
-    /// Its call.
     pub call: CallId,
-    /// The line number shown, as it is stored.
+    /// The caller ID, in stored form.
     pub line: String,
-    /// The number called, as it is stored, or masked.
+    /// The called number, in stored form or masked.
     pub number: String,
-    /// How far it is: the published `callStatus`; nothing before it is dialled.
+    /// The published `callStatus`; `None` until the leg is dialled.
     pub status: Option<CallStatus>,
-    /// The first dial.
+    /// The time of the first dial.
     pub started_at: Option<Micros>,
-    /// The first 18x.
+    /// The time of the first 18x.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Option<Micros>,
-    /// The published `cause`, once it is over.
+    /// The published `cause`, once the leg has ended.
     pub cause: Option<String>,
-    /// The final SIP status, once it is over.
+    /// The final SIP status, once the leg has ended.
     pub sip_code: Option<u16>,
 }
 
-/// The conversation of this identifier.
+/// Returns a conversation by ID.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`, for another's too.
+/// `UNKNOWN_APPLICATION`; `NOT_FOUND`, also for a conversation that belongs to another owner.
 pub async fn get(
     app: &App,
     caller: &Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: &ConversationId,
-    page: Option<&Page>,
-) -> Result<TalkView, AppError> {
+    page: Option<&PageGrant>,
+) -> Result<ConversationView, AppError> {
     let account = caller.account();
-    let click = find::find(app, account, application, conversation, page).await?;
+    let start = find::find_click_to_call(app, account, application, conversation, page).await?;
     app.forward_to_conversation(account, conversation).await?;
     let reader = app.store().reader();
-    // The request was stored with the click.
-    let request = requests::get(reader, account, &click.request)
+    // The request was stored together with the conversation start.
+    let request = requests::get(reader, account, &start.request)
         .await?
         .ok_or(StoreError::NotFound("request"))?;
-    // Memory first, then the rows: one that ends meanwhile is in either.
-    let live = app.conversations().and_then(|talks| talks.state(account, conversation));
-    let ending = match live {
+    // Read memory before the database, so that a conversation that ends meanwhile is found in one
+    // of them.
+    let live =
+        app.conversations().and_then(|conversations| conversations.state(account, conversation));
+    let end = match live {
         Some(_) => None,
-        None => talks::get(reader, account, conversation).await?,
+        None => conversation_ends::get(reader, account, conversation).await?,
     };
-    let (state, mut legs, mut events) = match (live, &ending) {
-        (Some(live), _) => (live.phase.name(), of_live(&live), live.events),
+    let (state, mut legs, mut events) = match (live, &end) {
+        (Some(live), _) => (live.phase.name(), legs_from_live(&live), live.events),
         (None, Some(_)) => {
-            let calls = calls::of_conversation(reader, account, conversation).await?;
+            let calls = calls::for_conversation(reader, account, conversation).await?;
             let stored = conversations::get(reader, account, conversation).await?;
-            let story = stored.map(|stored| stored.story.unpack()).transpose()?;
-            (ENDED, of_records(&calls), story.unwrap_or_default())
+            let event_log = stored.map(|stored| stored.event_log.unpack()).transpose()?;
+            (ENDED, legs_from_cdrs(&calls), event_log.unwrap_or_default())
         }
         (None, None) => {
-            let attempts = attempts::of_request(reader, account, &click.request).await?;
-            let begun = attempts.iter().any(|attempt| attempt.invited_at.is_some());
-            // It may have begun here between the two looks.
-            let live = app.conversations().filter(|_| begun);
-            match live.and_then(|talks| talks.state(account, conversation)) {
-                Some(live) => (live.phase.name(), of_live(&live), live.events),
-                None if begun => (UNDER_WAY, of_attempts(&attempts), Vec::new()),
-                None => (WAITING, of_attempts(&attempts), Vec::new()),
+            let attempts = attempts::for_request(reader, account, &start.request).await?;
+            let started = attempts.iter().any(|attempt| attempt.invited_at.is_some());
+            // The conversation may have started on this node between the two reads.
+            let live = app.conversations().filter(|_| started);
+            match live.and_then(|conversations| conversations.state(account, conversation)) {
+                Some(live) => (live.phase.name(), legs_from_live(&live), live.events),
+                None if started => (UNDER_WAY, legs_from_attempts(&attempts), Vec::new()),
+                None => (WAITING, legs_from_attempts(&attempts), Vec::new()),
             }
         }
     };
-    if click.masked && !number_privacy::sees_all(caller) {
-        for leg in legs.iter_mut().filter(|leg| leg.call != click.caller_call) {
-            leg.number = number_privacy::hidden(&leg.number);
+    if start.masked && !number_privacy::can_see_numbers(caller) {
+        for leg in legs.iter_mut().filter(|leg| leg.call != start.caller_call) {
+            leg.number = number_privacy::mask_stored(&leg.number);
         }
-        number_privacy::of_events(&mut events);
+        number_privacy::mask_events(&mut events);
     }
-    let mut recording = recordings::of_conversation(app, account, conversation).await?;
-    // The link opens the recording to whoever holds it.
-    if !caller.scopes().include(Scope::ReadRecordings)
+    let mut recording = recordings::summary_for_conversation(app, account, conversation).await?;
+    // The link alone grants access to the recording.
+    if !caller.scopes().includes(Scope::ReadRecordings)
         && let Some(recording) = &mut recording
     {
         recording.url = None;
     }
-    Ok(TalkView { click, request, state, legs, ending, recording, events })
+    Ok(ConversationView { start, request, state, legs, end, recording, events })
 }
 
-fn of_live(live: &ConversationState) -> Vec<LegView> {
+fn legs_from_live(live: &ConversationState) -> Vec<LegView> {
     let view = |leg: &LiveLeg| LegView {
         seq: leg.party.0.into(),
         call: leg.call.clone(),
@@ -147,7 +142,7 @@ fn of_live(live: &ConversationState) -> Vec<LegView> {
     live.legs.iter().map(view).collect()
 }
 
-fn of_records(calls: &[Cdr]) -> Vec<LegView> {
+fn legs_from_cdrs(calls: &[Cdr]) -> Vec<LegView> {
     let view = |(seq, record): (usize, &Cdr)| LegView {
         seq,
         call: record.call_id.clone(),
@@ -164,7 +159,7 @@ fn of_records(calls: &[Cdr]) -> Vec<LegView> {
     calls.iter().enumerate().map(view).collect()
 }
 
-fn of_attempts(attempts: &[Attempt]) -> Vec<LegView> {
+fn legs_from_attempts(attempts: &[Attempt]) -> Vec<LegView> {
     let view = |(seq, attempt): (usize, &Attempt)| LegView {
         seq,
         call: attempt.queued.call_id.clone(),

@@ -1,22 +1,21 @@
-//! What the parties of a conversation are played: the prompts that the request names, or what takes
-//! their place. A prompt that has left the library since is no reason to end a call: the default is
-//! played, or nothing where there is none.
+//! The prompts played to a conversation's parties. If a prompt named in the request has since left
+//! the library, the call continues with the default, or with nothing if there is none.
 
 use crate::App;
 use crate::config::directory::Application;
-use crate::media::render::{Piece, media};
+use crate::media::render::{Piece, render_file};
 use crate::requests::click_spec::VoiceNames;
-use yunling_assets::{Encoded, phrase, tones};
+use yunling_assets::{EncodedAudio, phrase, tones};
 use yunling_domain::Lang;
 use yunling_domain::conversation::Segment;
 
-/// The language of the spoken defaults: the document's own.
+/// The language of the default spoken prompts, which is that of the API specification.
 const LANG: Lang = Lang::Zh;
 
-/// What one segment sounds like; empty where there is nothing to be heard.
+/// Returns a segment's audio, which is empty if there is nothing to play.
 ///
-/// `names` are those of the request that has the party called; `last_minute` is `lastMinVoice`.
-pub async fn segment(
+/// `names` come from the request that dials the party; `last_minute` is `lastMinVoice`.
+pub async fn segment_audio(
     app: &App,
     application: &Application,
     names: &VoiceNames,
@@ -33,18 +32,18 @@ pub async fn segment(
         _ => None,
     };
     if let Some(name) = named {
-        match media(app, application, name).await {
+        match render_file(app, application, name).await {
             Ok(piece) => return vec![piece],
-            Err(refusal) => tracing::warn!(
-                application = %application.id, %refusal,
+            Err(error) => tracing::warn!(
+                application = %application.id, refusal = %error,
                 "failed to play a prompt; using the default"
             ),
         }
     }
-    default(app, segment).map(Piece::Audio).into_iter().collect()
+    default_audio(app, segment).map(Piece::Audio).into_iter().collect()
 }
 
-fn default(app: &App, segment: Segment) -> Option<Encoded> {
+fn default_audio(app: &App, segment: Segment) -> Option<EncodedAudio> {
     let spoken = |name| app.packs().get(LANG).phrase(name).cloned();
     match segment {
         Segment::RingbackTone | Segment::RingbackVoice => Some(tones::ringback()),
@@ -73,7 +72,7 @@ mod tests {
     use yunling_domain::{AccountId, ApplicationId};
 
     #[tokio::test]
-    async fn named_prompts_go_before_defaults_and_lost_ones_are_no_end() {
+    async fn named_prompts_override_defaults_and_missing_ones_fall_back() {
         let world = World::open().await;
         let directory = world.app.directory();
         let application =
@@ -103,7 +102,7 @@ mod tests {
             (Segment::LastMinute, &none, "one-minute-left"),
         ];
         for (segment, names, expected) in cases {
-            let pieces = self::segment(&world.app, application, names, None, segment).await;
+            let pieces = self::segment_audio(&world.app, application, names, None, segment).await;
             let played = match pieces.as_slice() {
                 [] => String::new(),
                 [Piece::Audio(encoded)] => encoded.name.to_string(),
@@ -114,8 +113,13 @@ mod tests {
                 "{segment:?}: {played} instead of {expected}"
             );
         }
-        let last =
-            self::segment(&world.app, application, &none, Some("prompt1.wav"), Segment::LastMinute);
+        let last = self::segment_audio(
+            &world.app,
+            application,
+            &none,
+            Some("prompt1.wav"),
+            Segment::LastMinute,
+        );
         assert!(
             matches!(&last.await[..], [Piece::Audio(encoded)] if &*encoded.name == "prompt1.wav")
         );

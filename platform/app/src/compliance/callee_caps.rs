@@ -1,7 +1,6 @@
-//! What the account has noted of a callee who has not asked for the call: whether its do-not-call
-//! list has the number, and whether the number has had its calls of the day or the week. Notices ask
-//! when they come in, and notices and batches right before they are dialled; campaigns go by the
-//! same list, history and caps in their own decision.
+//! Do-not-call and daily or weekly cap checks for calls that the callee did not request. Notices
+//! are checked on arrival; notices and batches are checked just before dialling. Campaigns apply
+//! the same list, history and caps in their own decision.
 
 use crate::App;
 use crate::config::directory::Account;
@@ -10,142 +9,143 @@ use std::collections::HashMap;
 use yunling_domain::campaign::{Caps, PastCall, Zones};
 use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{AccountId, CallId, Micros, Number};
-use yunling_store::campaigns::platform_side::{hold_callees, past_calls};
+use yunling_store::campaigns::platform_side::{lock_callees, past_calls};
 use yunling_store::{
     ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts,
     calls, do_not_call,
 };
 
-/// The facts for the gate. A call that its callee asks for has none.
+/// Returns the callee's do-not-call and cap status for the gate. Calls that the callee requested
+/// are exempt.
 ///
 /// # Errors
-/// Those of a read.
-pub async fn gather(
+/// The database read fails.
+pub async fn callee_facts(
     app: &App,
     account: &Account,
     kind: RequestKind,
     to: &Number,
     now: Micros,
 ) -> Result<CalleeFacts, StoreError> {
-    if !kind.is_unasked() {
+    if !kind.is_unsolicited() {
         return Ok(CalleeFacts::default());
     }
-    let (to, cap) = (to.stored(), CapCheck::of(account, kind, to));
-    let question = Question { account: account.id.clone(), to, cap, now };
+    let (to, cap) = (to.stored(), CapCheck::new(account, kind, to));
+    let query = CalleeQuery { account: account.id.clone(), to, cap, now };
     if kind == RequestKind::Batch {
-        // Asked by the writer, which answers for all calls of a tick at once.
-        return app.store().writer().merge(Lane::Live, Urgency::NextTick, question).await;
+        // The writer merges the queries of all calls in a tick.
+        return app.store().writer().merge(Lane::Live, Urgency::NextTick, query).await;
     }
-    Ok(answer(app.store().reader(), &[question]).await?.pop().unwrap_or_default())
+    Ok(run_queries(app.store().reader(), &[query]).await?.pop().unwrap_or_default())
 }
 
-/// What the gate needs to know of one callee.
-struct Question {
+/// A query for one callee's do-not-call and cap status.
+struct CalleeQuery {
     account: AccountId,
     to: String,
     cap: Option<CapCheck>,
     now: Micros,
 }
 
-impl Merge for Question {
+impl Merge for CalleeQuery {
     type Output = CalleeFacts;
 
     async fn write_all(
         tx: &DatabaseTransaction,
-        questions: &[Self],
+        queries: &[Self],
     ) -> Result<Vec<CalleeFacts>, StoreError> {
-        answer(tx, questions).await
+        run_queries(tx, queries).await
     }
 }
 
-async fn answer(
+async fn run_queries(
     connection: &impl ConnectionTrait,
-    questions: &[Question],
+    queries: &[CalleeQuery],
 ) -> Result<Vec<CalleeFacts>, StoreError> {
     let mut callees: HashMap<&AccountId, Vec<&str>> = HashMap::new();
     let mut checks = Vec::new();
-    for question in questions {
-        callees.entry(&question.account).or_default().push(&question.to);
-        checks.push((question.cap.as_ref(), question.now));
+    for query in queries {
+        callees.entry(&query.account).or_default().push(&query.to);
+        checks.push((query.cap.as_ref(), query.now));
     }
     let mut listed = HashMap::new();
     for (account, callees) in callees {
-        listed.insert(account, do_not_call::among(connection, account, &callees).await?);
+        listed.insert(account, do_not_call::find_listed(connection, account, &callees).await?);
     }
-    let capped = reached(connection, &checks).await?;
-    let facts = questions.iter().zip(capped).map(|(question, is_capped)| CalleeFacts {
-        is_listed: listed[&question.account].contains(&question.to),
+    let capped = caps_reached(connection, &checks).await?;
+    let facts = queries.iter().zip(capped).map(|(query, is_capped)| CalleeFacts {
+        is_listed: listed[&query.account].contains(&query.to),
         is_capped,
     });
     Ok(facts.collect())
 }
 
-/// Calls of the account to these callees since an instant that they had not asked for: those that are over,
-/// those that are under way, and those that a campaign has just sent out.
+/// Returns the account's unsolicited calls to these callees since `since`: ended, in progress, or
+/// just queued by a campaign.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn past(
+/// The database read fails.
+pub(crate) async fn call_history(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     callees: &[&str],
     since: Micros,
 ) -> Result<HashMap<String, Vec<PastCall>>, StoreError> {
     let mut past = past_calls(connection, account, callees, since).await?;
-    let others = [RequestKind::Notice, RequestKind::Batch, RequestKind::Queue, RequestKind::Flow];
-    // In this order: a call that ends between the two reads is in both, and never in neither.
-    let live = attempts::under_way_to(connection, account, callees, &others).await?;
-    let over = calls::dialled_to(connection, account, callees, &others, since).await?;
-    let each: HashMap<CallId, (String, PastCall)> =
-        live.into_iter().chain(over).map(|(id, number, call)| (id, (number, call))).collect();
-    for (number, call) in each.into_values() {
+    let kinds = [RequestKind::Notice, RequestKind::Batch, RequestKind::Queue, RequestKind::Flow];
+    // Read live calls first, so that a call that ends between the two reads is never missed.
+    let live = attempts::in_progress_to(connection, account, callees, &kinds).await?;
+    let ended = calls::dialled_to(connection, account, callees, &kinds, since).await?;
+    let by_call_id: HashMap<CallId, (String, PastCall)> =
+        live.into_iter().chain(ended).map(|(id, number, call)| (id, (number, call))).collect();
+    for (number, call) in by_call_id.into_values() {
         past.entry(number).or_default().push(call);
     }
     Ok(past)
 }
 
-/// The account's caps for one callee. To be asked once more in the transaction that notes the call as
-/// dialled: of two calls at the same moment the second then sees the first.
+/// The account's caps for one callee. Check them again in the transaction that marks the call as
+/// dialled, so that the second of two concurrent calls sees the first.
 #[derive(Debug, Clone)]
 pub struct CapCheck {
     account: AccountId,
     caps: Caps,
-    /// The callee's.
+    /// The callee's time zone.
     zone: Tz,
     to: String,
 }
 
 impl CapCheck {
-    /// Nothing where no cap holds: the account has none, the callee asks for the call, or a campaign
-    /// has counted it when it was sent out.
-    pub fn of(account: &Account, kind: RequestKind, to: &Number) -> Option<Self> {
-        let holds = matches!(kind, RequestKind::Notice | RequestKind::Batch | RequestKind::Flow);
-        (holds && !account.callee_caps.is_none()).then(|| Self {
+    /// Returns `None` if no cap applies: the account has none, the callee requested the call, or a
+    /// campaign counted it when queueing it.
+    pub fn new(account: &Account, kind: RequestKind, to: &Number) -> Option<Self> {
+        let applies = matches!(kind, RequestKind::Notice | RequestKind::Batch | RequestKind::Flow);
+        (applies && !account.callee_caps.is_none()).then(|| Self {
             account: account.id.clone(),
             caps: account.callee_caps,
-            zone: Zones::with_default(account.zone).of(to),
+            zone: Zones::with_default(account.zone).zone_for(to),
             to: to.stored(),
         })
     }
 }
 
-/// For each call that is about to be dialled, whether its callee has had its calls. Until the
-/// transaction's end nobody else finds out.
+/// Returns, for each call about to be dialled, whether its callee has reached a cap. Other checks
+/// are blocked until the transaction ends.
 ///
 /// # Errors
-/// Those of a write.
-pub async fn refusals(
+/// The database write fails.
+pub async fn check_with_lock(
     tx: &impl ConnectionTrait,
     calls: &[(Option<&CapCheck>, Micros)],
 ) -> Result<Vec<bool>, StoreError> {
     if calls.iter().any(|(check, _)| check.is_some()) {
-        hold_callees(tx).await?;
+        lock_callees(tx).await?;
     }
-    reached(tx, calls).await
+    caps_reached(tx, calls).await
 }
 
 /// Each call that passes counts against the calls after it.
-async fn reached(
+async fn caps_reached(
     connection: &impl ConnectionTrait,
     calls: &[(Option<&CapCheck>, Micros)],
 ) -> Result<Vec<bool>, StoreError> {
@@ -158,7 +158,10 @@ async fn reached(
     }
     let mut history = HashMap::new();
     for (account, (numbers, now)) in callees {
-        history.insert(account, past(connection, account, &numbers, Caps::known_since(now)).await?);
+        history.insert(
+            account,
+            call_history(connection, account, &numbers, Caps::history_start(now)).await?,
+        );
     }
     let reached = calls.iter().map(|&(check, now)| {
         let Some(check) = check else { return false };

@@ -4,30 +4,31 @@ use std::collections::{HashMap, HashSet};
 
 use parking_lot::Mutex;
 use yunling_assets::area;
-use yunling_domain::campaign::{Choice, Line, Lines, PastCall};
+use yunling_domain::campaign::{CallerIdChoice, CallerIdRules, PastCall, PoolCallerId};
 use yunling_domain::error_code::CALLER_ID_NOT_FOR_APPLICATION;
 use yunling_domain::{AccountId, Micros, Number};
 use yunling_store::{StoreError, caller_ids};
 
 use crate::config::directory::{Account, Application};
-use crate::requests::fields::{FieldText, bad, optional};
+use crate::requests::fields::{FieldText, bad_field, optional};
 use crate::{App, AppError};
 
 /// How long a sticky pool remembers a callee's caller ID.
 const STICKY_DAYS: i64 = 180;
 
-/// The turn on which this node last chose each caller ID, by account and pool. It is kept in memory
-/// so that concurrent calls rotate without a write.
+/// The round-robin position at which this node last chose each caller ID, by account and pool. It
+/// is held in memory so that concurrent calls rotate without a write.
 #[derive(Default)]
-pub(crate) struct Rotation(Mutex<HashMap<AccountId, HashMap<String, Turns>>>);
+pub(crate) struct Rotation(Mutex<HashMap<AccountId, HashMap<String, LastUsed>>>);
 
-type Turns = HashMap<String, u64>;
+type LastUsed = HashMap<String, u64>;
 
-/// The caller ID for a call to `to`. `None` if the pool does not exist or has no number that the
-/// application may use. If every number is resting, rest is ignored: the call is never deferred.
+/// Chooses the caller ID for a call to `to`. Returns `None` if the pool does not exist or has no
+/// number that the application may use. If every number is resting, rest is ignored: the call is
+/// never deferred.
 ///
 /// # Errors
-/// Those of a read.
+/// The database read fails.
 pub async fn choose(
     app: &App,
     account: &Account,
@@ -37,7 +38,7 @@ pub async fn choose(
 ) -> Result<Option<Number>, StoreError> {
     let Some(rules) = account.caller_id_pools.get(pool) else { return Ok(None) };
     let (reader, now) = (app.store().reader(), app.clock().now());
-    let mut lines = allowed(application, rules);
+    let mut lines = allowed_lines(application, rules);
     let mut last = None;
     if rules.sticky {
         let since = now.plus_days(-STICKY_DAYS);
@@ -45,11 +46,11 @@ pub async fn choose(
             .await?;
     }
     let area = rules.local_presence.then(|| area::code_of(to)).flatten();
-    let call = Call { account, pool, rules, to, area, last, now };
+    let call = PoolCall { account, pool, rules, to, area, last, now };
     // Only the chosen number's history is read, so the usual cost is one query for any pool size.
     let chosen = loop {
         let Some(index) = app.rotation().next(&call, &mut lines) else {
-            lines = allowed(application, rules);
+            lines = allowed_lines(application, rules);
             break app.rotation().next(&call, &mut lines);
         };
         let Some(rest) = rules.rest else { break Some(index) };
@@ -73,7 +74,10 @@ pub(crate) fn read_name(
     let pool_field = format!("{field}Pool");
     let Some(name) = optional(&pool_field, pool)? else { return Ok(None) };
     if optional(field, number)?.is_some() {
-        return Err(bad(&pool_field, format!("expected either {field} or {pool_field}, not both")));
+        return Err(bad_field(
+            &pool_field,
+            format!("expected either {field} or {pool_field}, not both"),
+        ));
     }
     Ok(Some(name.trim().to_owned()))
 }
@@ -86,8 +90,8 @@ pub(crate) fn check(
     pool: &str,
 ) -> Result<Number, AppError> {
     let rules = account.caller_id_pools.get(pool);
-    let rules = rules.ok_or_else(|| bad(field, "caller ID pool not found"))?;
-    let first = allowed(application, rules).into_iter().next();
+    let rules = rules.ok_or_else(|| bad_field(field, "caller ID pool not found"))?;
+    let first = allowed_lines(application, rules).into_iter().next();
     first.and_then(|line| Number::parse_dialable(&line.number).ok()).ok_or_else(|| {
         let detail = "the application is not allowed to use any caller ID in this pool";
         AppError::field(CALLER_ID_NOT_FOR_APPLICATION, field, detail)
@@ -95,7 +99,7 @@ pub(crate) fn check(
 }
 
 /// Checks the pool that a request names, if any, and chooses from it.
-pub(crate) async fn requested(
+pub(crate) async fn choose_requested(
     app: &App,
     account: &Account,
     application: &Application,
@@ -107,17 +111,19 @@ pub(crate) async fn requested(
     Ok(Box::pin(choose(app, account, application, pool, to)).await?)
 }
 
-fn allowed(application: &Application, rules: &Lines) -> Vec<Line> {
+fn allowed_lines(application: &Application, rules: &CallerIdRules) -> Vec<PoolCallerId> {
     let ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
     let ids: HashSet<String> = ids.map(|id| id.number.stored()).collect();
     let numbers = rules.numbers.iter().filter(|number| ids.contains(*number));
-    numbers.map(|number| Line { number: number.clone(), calls: 0, rests_until: None }).collect()
+    numbers
+        .map(|number| PoolCallerId { number: number.clone(), calls: 0, rests_until: None })
+        .collect()
 }
 
-struct Call<'a> {
+struct PoolCall<'a> {
     account: &'a Account,
     pool: &'a str,
-    rules: &'a Lines,
+    rules: &'a CallerIdRules,
     to: &'a Number,
     area: Option<&'a str>,
     last: Option<PastCall>,
@@ -125,24 +131,25 @@ struct Call<'a> {
 }
 
 impl Rotation {
-    /// The index of the line to use, which moves to the back of the rotation.
-    fn next(&self, call: &Call<'_>, lines: &mut [Line]) -> Option<usize> {
+    /// Returns the index of the line to use, and moves it to the back of the rotation.
+    fn next(&self, call: &PoolCall<'_>, lines: &mut [PoolCallerId]) -> Option<usize> {
         let mut accounts = self.0.lock();
         let pools = accounts.entry(call.account.id.clone()).or_default();
         pools.retain(|name, _| call.account.caller_id_pools.contains_key(name));
-        let turns = pools.entry(call.pool.to_owned()).or_default();
-        if turns.len() > call.rules.numbers.len() {
-            turns.retain(|number, _| call.rules.numbers.contains(number));
+        let last_used = pools.entry(call.pool.to_owned()).or_default();
+        if last_used.len() > call.rules.numbers.len() {
+            last_used.retain(|number, _| call.rules.numbers.contains(number));
         }
-        // Turns, not totals: a new or rested number must not take every call until it catches up.
+        // Use positions, not call totals: a new or rested number must not take every call until it
+        // catches up.
         for line in &mut *lines {
-            line.calls = turns.get(&line.number).copied().unwrap_or_default();
+            line.calls = last_used.get(&line.number).copied().unwrap_or_default();
         }
         let choice =
             call.rules.choose(lines, call.to, call.area, call.last.as_slice(), None, call.now);
-        let Choice::Show(Some(number)) = choice else { return None };
-        let turn = turns.values().max().map_or(1, |last| last + 1);
-        turns.insert(number.to_owned(), turn);
+        let CallerIdChoice::Use(Some(number)) = choice else { return None };
+        let position = last_used.values().max().map_or(1, |last| last + 1);
+        last_used.insert(number.to_owned(), position);
         lines.iter().position(|line| line.number == number)
     }
 }

@@ -1,5 +1,5 @@
-//! Numbers of those who were called with `maskedCallee`: whoever reads without the scope
-//! `numbers:read` sees `138****0001`. The rows keep them whole.
+//! Number masking for calls made with `maskedCallee`. A client without the `numbers:read` scope
+//! sees `138****0001`. The database stores the full number.
 
 use crate::auth::{Granted, ReadCalls, Scope};
 use crate::{App, AppError};
@@ -11,75 +11,75 @@ use yunling_domain::numbers::masked;
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::attempts::Attempt;
 use yunling_store::calls::Cdr;
-use yunling_store::clicks::{self, Click};
+use yunling_store::conversation_starts::{self, ConversationStart};
 use yunling_store::requests::Request;
 use yunling_store::{RequestKind, StoreError};
 
-/// Whether this reader sees every number whole.
-pub(crate) fn sees_all(caller: &Granted<ReadCalls>) -> bool {
-    caller.scopes().include(Scope::ReadNumbers)
+/// Whether the client may see unmasked numbers.
+pub(crate) fn can_see_numbers(caller: &Granted<ReadCalls>) -> bool {
+    caller.scopes().includes(Scope::ReadNumbers)
 }
 
-/// The masked form of a stored number.
-pub(crate) fn hidden(stored: &str) -> String {
+/// Returns the masked form of a stored number.
+pub(crate) fn mask_stored(stored: &str) -> String {
     masked(&national(stored))
 }
 
-/// Masks what this reader may not see of call records.
+/// Masks the numbers in CDRs that the client may not see.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn of_records(
+/// The database read fails.
+pub(crate) async fn mask_cdrs(
     app: &App,
     caller: &Granted<ReadCalls>,
     records: &mut [Cdr],
 ) -> Result<(), StoreError> {
-    let clicks = records
+    let multi_leg = records
         .iter()
         .filter(|record| record.kind == RequestKind::Click || record.bye_type.is_some());
-    let conversations = clicks.map(|record| record.conversation_id.clone()).collect();
-    for click in of_conversations(app, caller, conversations).await? {
-        for record in records.iter_mut().filter(|leg| leg.conversation_id == click.conversation) {
-            if record.call_id != click.caller_call {
-                record.to_number = hidden(&record.to_number);
+    let conversations = multi_leg.map(|record| record.conversation_id.clone()).collect();
+    for start in masked_conversations(app, caller, conversations).await? {
+        for record in records.iter_mut().filter(|leg| leg.conversation_id == start.conversation) {
+            if record.call_id != start.caller_call {
+                record.to_number = mask_stored(&record.to_number);
             }
             if record.is_inbound() {
-                record.from_number = hidden(&record.from_number);
+                record.from_number = mask_stored(&record.from_number);
             }
         }
     }
     Ok(())
 }
 
-/// Masks what this reader may not see of a call that is not over.
+/// Masks the numbers of an unfinished call that the client may not see.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn of_attempt(
+/// The database read fails.
+pub(crate) async fn mask_attempt(
     app: &App,
     caller: &Granted<ReadCalls>,
     attempt: &mut Attempt,
 ) -> Result<(), StoreError> {
     let conversations = [attempt.queued.conversation_id.clone()].into();
-    for click in of_conversations(app, caller, conversations).await? {
+    for start in masked_conversations(app, caller, conversations).await? {
         let queued = &mut attempt.queued;
         if queued
             .info
             .as_ref()
             .is_some_and(|info| info.is_inbound && info.role == LegRole::Customer)
         {
-            queued.from_number = queued.from_number.as_deref().map(hidden);
+            queued.from_number = queued.from_number.as_deref().map(mask_stored);
         }
-        if queued.call_id != click.caller_call {
+        if queued.call_id != start.caller_call {
             (queued.to_number, queued.to_shown) =
-                (hidden(&queued.to_number), masked(&queued.to_shown));
+                (mask_stored(&queued.to_number), masked(&queued.to_shown));
         }
     }
     Ok(())
 }
 
-/// Masks what events of a masked conversation say of those who were called.
-pub(crate) fn of_events(events: &mut [ConversationEvent]) {
+/// Masks the called parties' numbers in a masked conversation's events.
+pub(crate) fn mask_events(events: &mut [ConversationEvent]) {
     for event in events {
         if event.party != Some(Party::CALLER)
             && let EventBody::Accepted { to } = &mut event.body
@@ -89,20 +89,20 @@ pub(crate) fn of_events(events: &mut [ConversationEvent]) {
     }
 }
 
-/// Masks what this reader may not see of a request.
-pub(crate) fn of_request(caller: &Granted<ReadCalls>, request: &mut Request) {
+/// Masks the numbers in a request that the client may not see.
+pub(crate) fn mask_request(caller: &Granted<ReadCalls>, request: &mut Request) {
     let accepted = &mut request.accepted;
     let is_masked = accepted.spec.get("masked").and_then(serde_json::Value::as_bool) == Some(true);
-    if is_masked && !sees_all(caller) {
+    if is_masked && !can_see_numbers(caller) {
         if accepted.kind == RequestKind::Inbound {
-            accepted.from_number = accepted.from_number.as_deref().map(hidden);
+            accepted.from_number = accepted.from_number.as_deref().map(mask_stored);
         } else {
-            accepted.to_raw = hidden(&accepted.to_raw);
+            accepted.to_raw = mask_stored(&accepted.to_raw);
         }
     }
 }
 
-/// Refuses to show what would give masked numbers away, such as SIP messages.
+/// Denies access to data that would reveal masked numbers, such as SIP messages.
 ///
 /// # Errors
 /// `SCOPE_MISSING`.
@@ -118,36 +118,36 @@ pub(crate) async fn refuse_if_masked(
     Ok(())
 }
 
-/// Whether this reader sees a conversation's numbers masked.
+/// Whether a conversation's numbers are masked for this client.
 ///
 /// # Errors
-/// Those of a read.
+/// The database read fails.
 pub(crate) async fn is_masked(
     app: &App,
     caller: &Granted<ReadCalls>,
     conversation: &ConversationId,
 ) -> Result<bool, StoreError> {
-    let found = of_conversations(app, caller, [conversation.clone()].into()).await?;
+    let found = masked_conversations(app, caller, [conversation.clone()].into()).await?;
     Ok(!found.is_empty())
 }
 
-/// Those of the conversations whose numbers this reader sees masked.
+/// Returns the conversations whose numbers are masked for this client.
 ///
 /// # Errors
-/// Those of a read.
-pub(crate) async fn of_conversations(
+/// The database read fails.
+pub(crate) async fn masked_conversations(
     app: &App,
     caller: &Granted<ReadCalls>,
     conversations: BTreeSet<ConversationId>,
-) -> Result<Vec<Click>, StoreError> {
-    if sees_all(caller) {
+) -> Result<Vec<ConversationStart>, StoreError> {
+    if can_see_numbers(caller) {
         return Ok(Vec::new());
     }
     let account: &AccountId = caller.account();
-    clicks::masked(app.store().reader(), account, &conversations).await
+    conversation_starts::list_masked(app.store().reader(), account, &conversations).await
 }
 
-/// A stored number as callbacks show it.
+/// Formats a stored number as callbacks show it.
 pub(crate) fn national(stored: &str) -> String {
     match yunling_domain::Number::parse_dialable(stored) {
         Ok(number) => number.national().to_owned(),

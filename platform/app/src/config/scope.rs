@@ -5,23 +5,21 @@ use std::str::FromStr;
 
 /// A scope as a type.
 pub trait ScopeKind {
-    /// The scope that it stands for.
     const SCOPE: Scope;
 }
 
 macro_rules! scopes {
     ($($(#[$doc:meta])* $name:ident $text:literal;)+) => {
-        /// What an API key may be allowed to do. The account's token may do all of it.
+        /// A permission of an API key. The account's token has all of them.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Scope {
             $($(#[$doc])* $name,)+
         }
 
         impl Scope {
-            /// Every scope.
             pub const ALL: &[Self] = &[$(Self::$name),+];
 
-            /// As keys carry it: `area:verb`.
+            /// Returns the scope's name, in the form `area:verb`.
             pub const fn as_str(self) -> &'static str {
                 match self { $(Self::$name => $text,)+ }
             }
@@ -42,33 +40,33 @@ macro_rules! scopes {
 scopes! {
     /// Send notices and captchas.
     SendNotices "notices:send";
-    /// Make click-to-call calls, steer them, and mint browser tokens that may do the same.
+    /// Make and control click-to-call calls, and issue browser tokens that may do the same.
     Dial "calls:dial";
     /// Read requests and call records.
     ReadCalls "calls:read";
-    /// See the numbers of calls that were made with masked ones.
+    /// See the full numbers of calls that were made with number masking.
     ReadNumbers "numbers:read";
     /// Read recordings of calls and listen to them.
     ReadRecordings "recordings:read";
-    /// Read callbacks and how their delivery went.
+    /// Read callbacks and their delivery status.
     ReadDeliveries "deliveries:read";
     /// Send callbacks again.
     ResendDeliveries "deliveries:resend";
     /// Read media libraries and listen to them.
     ReadMedia "media:read";
-    /// Put recordings into media libraries and take them out.
+    /// Add recordings to media libraries and remove them.
     WriteMedia "media:write";
-    /// Mint and revoke API keys.
+    /// Create and revoke API keys.
     ManageKeys "keys:manage";
     /// Read applications, caller IDs, agents, queues, routing and limits.
     ReadSettings "settings:read";
-    /// Change them.
+    /// Change applications, caller IDs, agents, queues, routing and limits.
     WriteSettings "settings:write";
-    /// Invite users, change what they may do, and take them out.
+    /// Invite users, change their permissions, and remove them.
     ManageUsers "users:manage";
-    /// Read who changed what, and the requests that the account's programs made.
+    /// Read the audit log and the account's API requests.
     ReadAudit "audit:read";
-    /// Make and change sub-accounts, and act in them.
+    /// Create and change sub-accounts, and act in them.
     ManageAccounts "accounts:manage";
 }
 
@@ -78,11 +76,10 @@ impl fmt::Display for Scope {
     }
 }
 
-/// No such scope; fault of whoever named it.
+/// An unknown scope name; a client error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown scope {found:?}: expected one of {}", Scope::ALL.iter().map(|scope| scope.as_str()).collect::<Vec<_>>().join(", "))]
 pub struct UnknownScope {
-    /// What was named.
     pub found: String,
 }
 
@@ -102,7 +99,7 @@ impl serde::Serialize for Scope {
 }
 
 impl<'de> serde::Deserialize<'de> for Scope {
-    fn deserialize<D: serde::Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
-        crate::config::yaml::Parsed::deserialize(reader).map(|parsed| parsed.0)
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        crate::config::yaml::Parsed::deserialize(deserializer).map(|parsed| parsed.0)
     }
 }

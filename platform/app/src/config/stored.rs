@@ -1,9 +1,9 @@
-//! How a resource stands in its row: the fields of its document, its secrets in their hashed or
-//! sealed form under the reserved key `secrets`, and the base of the next merge.
+//! The stored form of a resource: its document's fields, its hashed or sealed secrets under the
+//! reserved key `secrets`, and the base for the next merge.
 
 use super::documents::Fields;
 use super::documents::{ResourceKind, SecretName};
-use crate::secrets::{Fingerprint, PasswordHash, Sealed};
+use crate::secrets::{Fingerprint, PasswordHash, SealedValue};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -17,19 +17,15 @@ const SECRETS: &str = "secrets";
 /// A resource as it is stored.
 #[derive(Debug, Clone)]
 pub struct StoredDoc {
-    /// What it is.
     pub kind: ResourceKind,
-    /// Whose it is; empty for the platform's own.
+    /// The owning account; empty for platform resources.
     pub account: String,
-    /// Its name among its account's resources of this kind.
+    /// Unique among the account's resources of this kind.
     pub key: String,
-    /// Its fields.
     pub fields: Fields,
-    /// Its secrets.
     pub secrets: BTreeMap<SecretName, StoredSecret>,
-    /// What a file set applied last; none for a resource that no file ever named.
+    /// The version last applied by a file set; `None` if no file has named the resource.
     pub applied: Option<Applied>,
-    /// Who manages it.
     pub owner: Owner,
 }
 
@@ -37,63 +33,56 @@ pub struct StoredDoc {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "form", rename_all = "snake_case")]
 pub enum StoredSecret {
-    /// We can use it: a trunk's password, a webhook secret.
+    /// A secret that the platform must read back, such as a trunk password or webhook secret.
     Sealed {
-        /// The newest first; two while rotating.
+        /// Newest first; two during rotation.
         active: Vec<SealedSecret>,
     },
     /// A user's password.
     Password {
-        /// Its argon2id hash.
+        /// An argon2id hash.
         hash: PasswordHash,
-        /// Its mark.
         fingerprint: Fingerprint,
     },
-    /// An account's token; its hash is a credential row.
-    Token {
-        /// Its mark.
-        fingerprint: Fingerprint,
-    },
+    /// An account's token. Its hash is stored in a credential row.
+    Token { fingerprint: Fingerprint },
 }
 
-/// One sealed secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SealedSecret {
-    /// The sealed text.
-    pub sealed: Sealed,
-    /// Its mark.
+    pub sealed: SealedValue,
     pub fingerprint: Fingerprint,
-    /// Since when it is active.
+    /// The activation time.
     pub since: Micros,
 }
 
 impl StoredSecret {
-    /// The mark of the secret in force.
+    /// Returns the fingerprint of the current secret.
     pub fn fingerprint(&self) -> Option<&Fingerprint> {
         match self {
-            Self::Sealed { active } => active.first().map(|one| &one.fingerprint),
+            Self::Sealed { active } => active.first().map(|secret| &secret.fingerprint),
             Self::Password { fingerprint, .. } | Self::Token { fingerprint } => Some(fingerprint),
         }
     }
 }
 
-/// The base of the next merge.
+/// The last applied version of a resource, used as the base for the next merge.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Applied {
-    /// The fields as the file had them.
+    /// The fields from the file.
     pub fields: Fields,
-    /// The marks of the secrets that the file gave.
+    /// The fingerprints of the file's secrets.
     #[serde(default)]
     pub secrets: BTreeMap<SecretName, Fingerprint>,
 }
 
-/// As owner and as set: people at the console, or the API.
+/// The owner name and set name for changes made through the console or the API.
 pub(crate) const CONSOLE: &str = "console";
 
-/// Who manages a resource.
+/// The source that manages a resource.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Owner {
-    /// People at the console, or the API.
+    /// The console or the API.
     Console,
     /// A named file set.
     Set(String),
@@ -119,15 +108,13 @@ impl FromStr for Owner {
     }
 }
 
-/// A stored row is none of ours; fault of the platform (a newer release wrote it, or a hand did).
+/// A stored row cannot be parsed, because a newer release wrote it or it was edited by hand. This
+/// is a platform error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("stored {kind} {key}: {problem}")]
 pub struct UnreadableRow {
-    /// The row's kind.
     pub kind: String,
-    /// The row's key.
     pub key: String,
-    /// What is wrong with it.
     pub problem: String,
 }
 
@@ -142,36 +129,35 @@ impl StoredDoc {
         applied: Option<Value>,
         owner: &str,
     ) -> Result<Self, UnreadableRow> {
-        let wrong =
+        let unreadable =
             |problem: String| UnreadableRow { kind: kind.to_owned(), key: key.clone(), problem };
         let known =
-            ResourceKind::from_stored(kind).ok_or_else(|| wrong("unknown kind".to_owned()))?;
+            ResourceKind::from_stored(kind).ok_or_else(|| unreadable("unknown kind".to_owned()))?;
         let Value::Object(mut fields) = doc else {
-            return Err(wrong("the document is not an object".to_owned()));
+            return Err(unreadable("the document is not an object".to_owned()));
         };
         let secrets = match fields.remove(SECRETS) {
             Some(secrets) => serde_json::from_value(secrets)
-                .map_err(|error| wrong(format!("secrets: {error}")))?,
+                .map_err(|error| unreadable(format!("secrets: {error}")))?,
             None => BTreeMap::new(),
         };
         let applied = match applied {
             Some(applied) => serde_json::from_value(applied)
-                .map_err(|error| wrong(format!("applied: {error}")))?,
+                .map_err(|error| unreadable(format!("applied: {error}")))?,
             None => None,
         };
         let owner = owner.parse().unwrap_or(Owner::Console);
         Ok(Self { kind: known, account, key, fields, secrets, applied, owner })
     }
 
-    /// The marks of its secrets.
-    pub(crate) fn marks(&self) -> BTreeMap<SecretName, Fingerprint> {
-        let marked = |(name, secret): (&SecretName, &StoredSecret)| {
+    pub(crate) fn fingerprints(&self) -> BTreeMap<SecretName, Fingerprint> {
+        let with_fingerprint = |(name, secret): (&SecretName, &StoredSecret)| {
             Some((*name, secret.fingerprint()?.clone()))
         };
-        self.secrets.iter().filter_map(marked).collect()
+        self.secrets.iter().filter_map(with_fingerprint).collect()
     }
 
-    /// The row's document.
+    /// Returns the value of the row's `doc` column.
     pub fn doc_column(&self) -> Value {
         let mut fields = self.fields.clone();
         if !self.secrets.is_empty() {
@@ -181,29 +167,34 @@ impl StoredDoc {
         Value::Object(fields)
     }
 
-    /// The row's base of the next merge.
+    /// Returns the value of the row's `applied` column.
     pub fn applied_column(&self) -> Option<Value> {
         self.applied
             .as_ref()
             .map(|applied| serde_json::to_value(applied).expect("maps of texts become JSON"))
     }
 
-    /// The document as people see it: secrets as `{set: true, fingerprint}`.
-    pub fn shown(&self) -> Value {
+    /// Returns the document for display, with each secret replaced by `{set: true, fingerprint}`.
+    pub fn redacted(&self) -> Value {
         let mut fields = self.fields.clone();
         for (name, secret) in &self.secrets {
-            let mark = secret.fingerprint().map(Fingerprint::as_str);
+            let fingerprint = secret.fingerprint().map(Fingerprint::as_str);
             fields.insert(
                 name.as_str().to_owned(),
-                serde_json::json!({ "set": true, "fingerprint": mark }),
+                serde_json::json!({ "set": true, "fingerprint": fingerprint }),
             );
         }
         Value::Object(fields)
     }
 }
 
-/// What a secret is sealed for: it opens nowhere else.
-pub(crate) fn seal_place(kind: ResourceKind, account: &str, key: &str, name: SecretName) -> String {
+/// Returns the context that a secret is sealed with. It cannot be unsealed with any other.
+pub(crate) fn seal_context(
+    kind: ResourceKind,
+    account: &str,
+    key: &str,
+    name: SecretName,
+) -> String {
     format!("{kind}/{account}/{key}/{}", name.as_str())
 }
 
@@ -214,7 +205,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_row_survives_reading_and_writing_and_shows_no_secret() {
+    fn row_round_trips_and_redacts_secrets() {
         let doc = json!({
             "sid": "1",
             "name": "demo",
@@ -234,24 +225,24 @@ mod tests {
         assert_eq!(row.doc_column(), doc);
         assert_eq!(row.applied_column(), Some(applied));
         assert_eq!(
-            row.shown(),
+            row.redacted(),
             json!({"sid": "1", "name": "demo", "webhook_secret": {"set": true, "fingerprint": "0011aabb"}})
         );
     }
 
     #[test]
-    fn a_strange_row_is_told_not_guessed() {
+    fn malformed_row_is_an_error() {
         let cases = [
             ("robot", json!({}), None, "unknown kind"),
             ("trunk", json!([]), None, "not an object"),
             ("trunk", json!({"secrets": 1}), None, "secrets:"),
             ("trunk", json!({}), Some(json!(1)), "applied:"),
         ];
-        for (kind, doc, applied, said) in cases {
+        for (kind, doc, applied, expected) in cases {
             let error =
                 StoredDoc::from_columns((kind, String::new(), "k".into()), doc, applied, "console")
                     .unwrap_err();
-            assert!(error.to_string().contains(said), "{error}");
+            assert!(error.to_string().contains(expected), "{error}");
         }
     }
 }

@@ -1,12 +1,12 @@
-//! Following a conversation of any kind: what has happened so far, then what happens, to its end. The
-//! one mechanism behind every event stream.
+//! Follows a conversation of any kind: replays its past events, then streams new ones until it
+//! ends. Every event stream is built on this.
 
 use super::event_streams;
-use super::event_streams::Seat;
+use super::event_streams::StreamPermit;
 use super::find;
 use super::timeline;
 use crate::accounts::sign_in;
-use crate::auth::{Granted, Page, ReadCalls};
+use crate::auth::{Granted, PageGrant, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::{App, AppError};
 use std::collections::VecDeque;
@@ -19,36 +19,34 @@ use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
 use yunling_store::StoreError;
 
-/// How often the conversation itself is looked at: it may run on another node, or end without telling,
-/// or this reader may have been too slow for what was told.
-const LOOK: Duration = Duration::from_secs(5);
-/// The same in a cluster, unless it runs here: no other node publishes its events to this one.
-const REMOTE_LOOK: Duration = Duration::from_millis(400);
-/// The same once its last event was told: the stream ends when its record can be read.
-const LAST_LOOK: Duration = Duration::from_millis(50);
-/// How long that may take. Where it takes longer, the database is away.
-const RECORDED_WITHIN: Duration = Duration::from_secs(2);
+/// How often the conversation is polled. It may run on another node or end without an event, or the
+/// follower may have lagged and missed events.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// The poll interval for a conversation on another node, whose events are not published to this
+/// one.
+const REMOTE_POLL_INTERVAL: Duration = Duration::from_millis(400);
+/// The poll interval after the last event. The stream ends once the CDR can be read.
+const FINAL_POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// How long to wait for the CDR. A longer delay means that the database is unavailable.
+const CDR_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What a reader is told.
+/// An item of a followed conversation's stream.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Followed {
-    /// Something happened.
+pub enum FollowEvent {
     Event(ConversationEvent),
-    /// Nothing more is told from this instant on, though the conversation goes on.
-    Stopped(Stopped, Micros),
+    /// The stream stopped at this instant, although the conversation continues.
+    Stopped(StopReason, Micros),
 }
 
-/// Why a reader is told nothing more of a conversation that goes on.
+/// The reason why a stream stopped before its conversation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Stopped {
-    /// Its token has run out.
+pub enum StopReason {
     TokenExpired,
-    /// Its credential is not valid any more.
     CredentialRevoked,
 }
 
-impl Stopped {
-    /// As the last event says it.
+impl StopReason {
+    /// Returns the name used in the stream's last event.
     pub const fn name(self) -> &'static str {
         match self {
             Self::TokenExpired => "token_expired",
@@ -57,31 +55,31 @@ impl Stopped {
     }
 }
 
-/// A conversation that is followed.
-pub struct Following {
+/// A subscription to one conversation's events.
+pub struct Follower {
     app: App,
     caller: Granted<ReadCalls>,
     conversation: ConversationId,
-    page: Option<Page>,
-    /// None where nobody tells of live conversations here.
-    told: Option<Receiver<(ConversationId, ConversationEvent)>>,
+    page: Option<PageGrant>,
+    /// `None` if this process publishes no live events.
+    live_events: Option<Receiver<(ConversationId, ConversationEvent)>>,
     ready: VecDeque<ConversationEvent>,
-    /// When the conversation itself is looked at again.
-    look_at: Instant,
-    /// When its browser token runs out.
+    /// The time of the next poll.
+    poll_at: Instant,
+    /// The expiry of the browser token.
     expires: Option<Instant>,
-    stopped: Option<Stopped>,
-    _seat: Seat,
-    /// The place of the next event that was not seen.
+    stop_reason: Option<StopReason>,
+    _permit: StreamPermit,
+    /// The sequence number of the next unseen event.
     next_seq: u32,
     is_masked: bool,
-    /// By when the record has to be there, once the last event was seen.
-    recorded_by: Option<Instant>,
-    is_over: bool,
+    /// The deadline for the CDR, set when the last event is seen.
+    cdr_deadline: Option<Instant>,
+    is_finished: bool,
 }
 
-/// Begins to follow a conversation of the caller's account; nothing where it has none such. Whoever
-/// follows for a web page has seen to it that the page may.
+/// Starts following a conversation of the client's account. Returns `None` if there is no such
+/// conversation. For a browser token, the calling code must already have checked the page's access.
 ///
 /// # Errors
 /// `TOO_MANY_STREAMS`.
@@ -89,86 +87,86 @@ pub async fn follow(
     app: &App,
     caller: Granted<ReadCalls>,
     conversation: ConversationId,
-    page: Option<Page>,
-) -> Result<Option<Following>, AppError> {
-    let seat = event_streams::take(app, caller.account(), &conversation)?;
+    page: Option<PageGrant>,
+) -> Result<Option<Follower>, AppError> {
+    let permit = event_streams::acquire(app, caller.account(), &conversation)?;
     let expires = page.as_ref().map(|page| {
         let left_ms = page.expires_at.ms_since(app.clock().now());
         Instant::now() + Duration::from_millis(u64::try_from(left_ms).unwrap_or(0))
     });
-    // Heard from before the first look, so that nothing falls between the two.
-    let told = app.events().watch();
+    // Subscribe before the first poll, so that no event is missed between the two.
+    let live_events = app.events().subscribe();
     let is_masked = number_privacy::is_masked(app, &caller, &conversation).await?;
-    let mut following = Following {
+    let mut follower = Follower {
         app: app.clone(),
         caller,
         conversation,
         page,
-        told,
+        live_events,
         ready: VecDeque::new(),
-        look_at: Instant::now(),
+        poll_at: Instant::now(),
         expires,
-        stopped: None,
-        _seat: seat,
+        stop_reason: None,
+        _permit: permit,
         next_seq: 0,
         is_masked,
-        recorded_by: None,
-        is_over: false,
+        cdr_deadline: None,
+        is_finished: false,
     };
-    let is_known = following.look().await?;
-    Ok(is_known.then_some(following))
+    let is_known = follower.poll().await?;
+    Ok(is_known.then_some(follower))
 }
 
-/// Begins to follow a click-to-call conversation of an application, for a web page where `page` says so.
+/// Starts following an application's click-to-call conversation, restricted to `page` if it is
+/// given.
 ///
 /// # Errors
 /// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `TOO_MANY_STREAMS`.
-pub async fn of_click(
+pub async fn follow_click_to_call(
     app: &App,
     caller: Granted<ReadCalls>,
     application: &ApplicationId,
     conversation: ConversationId,
-    page: Option<Page>,
-) -> Result<Following, AppError> {
-    find::find(app, caller.account(), application, &conversation, page.as_ref()).await?;
+    page: Option<PageGrant>,
+) -> Result<Follower, AppError> {
+    find::find_click_to_call(app, caller.account(), application, &conversation, page.as_ref())
+        .await?;
     follow(app, caller, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
 }
 
-impl Following {
-    /// Who follows.
+impl Follower {
     pub(crate) fn caller(&self) -> &Granted<ReadCalls> {
         &self.caller
     }
 
-    /// What is followed.
     pub(crate) fn conversation(&self) -> &ConversationId {
         &self.conversation
     }
 
-    /// What is told next; nothing after the conversation's end.
-    pub async fn next(&mut self) -> Option<Followed> {
+    /// Returns the next item, or `None` after the conversation has ended.
+    pub async fn next(&mut self) -> Option<FollowEvent> {
         loop {
             if let Some(event) = self.ready.pop_front() {
-                return Some(Followed::Event(event));
+                return Some(FollowEvent::Event(event));
             }
-            if self.is_over {
+            if self.is_finished {
                 let now = self.app.clock().now();
-                return self.stopped.take().map(|why| Followed::Stopped(why, now));
+                return self.stop_reason.take().map(|reason| FollowEvent::Stopped(reason, now));
             }
             self.wait().await;
         }
     }
 
-    fn stop(&mut self, why: Stopped) {
-        self.is_over = true;
-        self.stopped = Some(why);
+    fn stop(&mut self, reason: StopReason) {
+        self.is_finished = true;
+        self.stop_reason = Some(reason);
     }
 
-    /// Whether the reader might begin to follow now, by what it has shown.
+    /// Whether the client's credential would still be accepted for a new stream.
     async fn is_credential_valid(&self) -> Result<bool, StoreError> {
         let account = self.caller.account();
         if let Some(user) = self.caller.user() {
-            let user = sign_in::look_again(&self.app, user).await?;
+            let user = sign_in::revalidate(&self.app, user).await?;
             let directory = self.app.directory();
             return Ok(user.is_some_and(|user| {
                 user.grant::<ReadCalls>(&directory, Some(account.as_str())).is_ok()
@@ -179,7 +177,7 @@ impl Following {
             Some(page) => Some(page.credential.as_str()),
             None => self.caller.credential(),
         };
-        // The platform's operator shows none of an account.
+        // A platform operator presents no account credential.
         Ok(credential.is_none_or(|credential| {
             directory.account(account).is_some_and(|account| !account.suspended)
                 && directory.has_credential(account, credential)
@@ -188,73 +186,74 @@ impl Following {
 
     async fn wait(&mut self) {
         if self.expires.is_some_and(|expires| expires <= Instant::now()) {
-            return self.stop(Stopped::TokenExpired);
+            return self.stop(StopReason::TokenExpired);
         }
-        let until = self.expires.map_or(self.look_at, |expires| expires.min(self.look_at));
-        let told = match &mut self.told {
-            Some(told) => tokio::time::timeout_at(until, told.recv()).await,
+        let until = self.expires.map_or(self.poll_at, |expires| expires.min(self.poll_at));
+        let received = match &mut self.live_events {
+            Some(received) => tokio::time::timeout_at(until, received.recv()).await,
             None => {
                 tokio::time::sleep_until(until).await;
                 Ok(Err(RecvError::Lagged(0)))
             }
         };
-        match told {
+        match received {
             Ok(Ok((conversation, event))) => {
                 if conversation == self.conversation && event.seq == self.next_seq {
-                    self.take(event);
+                    self.enqueue(event);
                 } else if conversation == self.conversation && event.seq > self.next_seq {
-                    self.look_again().await;
+                    self.refresh().await;
                 }
             }
-            Ok(Err(RecvError::Lagged(_))) | Err(_) => self.look_again().await,
-            Ok(Err(RecvError::Closed)) => self.is_over = true,
+            Ok(Err(RecvError::Lagged(_))) | Err(_) => self.refresh().await,
+            Ok(Err(RecvError::Closed)) => self.is_finished = true,
         }
     }
 
-    async fn look_again(&mut self) {
-        let looked = match self.is_credential_valid().await {
-            Ok(true) => self.look().await,
-            Ok(false) => return self.stop(Stopped::CredentialRevoked),
+    async fn refresh(&mut self) {
+        let polled = match self.is_credential_valid().await {
+            Ok(true) => self.poll().await,
+            Ok(false) => return self.stop(StopReason::CredentialRevoked),
             Err(error) => Err(error),
         };
-        match looked {
-            Ok(is_known) => self.is_over |= !is_known,
+        match polled {
+            Ok(is_known) => self.is_finished |= !is_known,
             Err(error) => {
                 tracing::debug!(%error, "stopped following a conversation");
-                self.is_over = true;
+                self.is_finished = true;
             }
         }
     }
 
-    /// Takes what is new of the story; says whether there is one.
-    async fn look(&mut self) -> Result<bool, StoreError> {
+    /// Queues the event log's new events. Returns false if the conversation has no log.
+    async fn poll(&mut self) -> Result<bool, StoreError> {
         let account = self.caller.account();
-        let story = timeline::read_story(&self.app, account, &self.conversation).await?;
-        let Some(story) = story else { return Ok(false) };
-        for event in story.events {
+        let event_log = timeline::read_event_log(&self.app, account, &self.conversation).await?;
+        let Some(event_log) = event_log else { return Ok(false) };
+        for event in event_log.events {
             if event.seq >= self.next_seq {
-                self.take(event);
+                self.enqueue(event);
             }
         }
-        let is_late = self.recorded_by.is_some_and(|by| by <= Instant::now());
-        self.is_over |= story.is_over || is_late;
-        let pause = match self.recorded_by {
-            Some(_) => LAST_LOOK,
-            None if !story.is_local && self.app.has_peers() => REMOTE_LOOK,
-            None => LOOK,
+        let is_late = self.cdr_deadline.is_some_and(|deadline| deadline <= Instant::now());
+        self.is_finished |= event_log.is_ended || is_late;
+        let interval = match self.cdr_deadline {
+            Some(_) => FINAL_POLL_INTERVAL,
+            None if !event_log.is_local && self.app.has_peers() => REMOTE_POLL_INTERVAL,
+            None => POLL_INTERVAL,
         };
-        self.look_at = Instant::now() + pause;
+        self.poll_at = Instant::now() + interval;
         Ok(true)
     }
 
-    fn take(&mut self, mut event: ConversationEvent) {
+    fn enqueue(&mut self, mut event: ConversationEvent) {
         self.next_seq = event.seq.saturating_add(1);
-        if matches!(event.body, EventBody::TalkFinished { .. } | EventBody::Finished { .. }) {
-            self.recorded_by = Some(Instant::now() + RECORDED_WITHIN);
-            self.look_at = Instant::now();
+        if matches!(event.body, EventBody::ConversationFinished { .. } | EventBody::Finished { .. })
+        {
+            self.cdr_deadline = Some(Instant::now() + CDR_TIMEOUT);
+            self.poll_at = Instant::now();
         }
         if self.is_masked {
-            number_privacy::of_events(std::slice::from_mut(&mut event));
+            number_privacy::mask_events(std::slice::from_mut(&mut event));
         }
         self.ready.push_back(event);
     }

@@ -1,6 +1,6 @@
 //! Hangs up a live conversation of any type, on whichever node it runs.
 
-use super::timeline::read_story;
+use super::timeline::read_event_log;
 use crate::auth::{Dial, Granted, Scope};
 use crate::ports::Command;
 use crate::{App, AppError};
@@ -9,26 +9,26 @@ use yunling_domain::error_code::{CONFLICT, NOT_FOUND, SCOPE_MISSING};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, attempts};
 
-/// Ends every leg, without waiting for the phones. A conversation that has ended is no error.
+/// Ends every leg without waiting for the phones. Hanging up an ended conversation is not an error.
 ///
 /// # Errors
-/// `SCOPE_MISSING` without `calls:read`; `NOT_FOUND`, for another account's too; `CONFLICT` while
-/// nobody has been dialled.
+/// `SCOPE_MISSING` without `calls:read`; `NOT_FOUND`, also for another account's conversation;
+/// `CONFLICT` if no party has been dialled yet.
 pub async fn hang_up(
     app: &App,
     caller: &Granted<Dial>,
     conversation: &ConversationId,
 ) -> Result<(), AppError> {
     // Agents may dial, but must not end their colleagues' calls.
-    if !caller.scopes().include(Scope::ReadCalls) {
+    if !caller.scopes().includes(Scope::ReadCalls) {
         let detail = "hanging up a call requires the scope calls:read";
         return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
     }
     let account = caller.account();
-    let rows = attempts::of_live_conversation(app.store().reader(), account, conversation).await?;
+    let rows = attempts::for_live_conversation(app.store().reader(), account, conversation).await?;
     let Some(first) = rows.first() else {
         let detail = format!("conversation {conversation} not found");
-        let ended = read_story(app, account, conversation).await?;
+        let ended = read_event_log(app, account, conversation).await?;
         return ended.map(drop).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(detail));
     };
     if rows.iter().all(|row| row.invited_at.is_none()) {
@@ -37,26 +37,26 @@ pub async fn hang_up(
     let entry = AuditEntry {
         at: app.clock().now(),
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "conversation.hang_up".to_owned(),
         object: format!("conversation/{conversation}"),
         detail: serde_json::json!({}),
     };
     let (request, id) = (first.queued.request_id.clone(), conversation.clone());
-    // The mark reaches a conversation on another node, which looks for it every second.
+    // A conversation on another node polls for this mark every second.
     app.store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                if attempts::mark_to_end(tx, &entry.account, &request, &id, entry.at).await? {
+                if attempts::request_hangup(tx, &entry.account, &request, &id, entry.at).await? {
                     audit::append(tx, &entry).await?;
                 }
                 Ok(())
             })
         })
         .await?;
-    if let Some(here) = app.conversations() {
-        let _ = here.send(account, conversation, Command::Cancel).await;
+    if let Some(conversations) = app.conversations() {
+        let _ = conversations.send(account, conversation, Command::Cancel).await;
     }
     Ok(())
 }

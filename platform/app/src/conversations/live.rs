@@ -1,5 +1,5 @@
-//! The stories of the conversations that this node carries, for whoever reads along: a conversation
-//! has its place here from the moment that its row is taken until its record is written.
+//! In-memory event logs of this node's conversations. A log exists from the claim of the
+//! conversation's row until its CDR is written.
 
 use parking_lot::Mutex;
 use std::collections::HashMap;
@@ -8,85 +8,85 @@ use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId, Micros};
 
-/// More events than a conversation of the longest notice can make; what comes beyond is a peer's
-/// flood and is told but not kept.
-const KEPT: usize = 2_000;
+/// More than the longest notice can produce. Further events are a peer's flood, and are published
+/// but not stored.
+const MAX_EVENTS: usize = 2_000;
 
-/// Those that are being told: as many as the node has conversations.
+/// The registry of live event logs, one per conversation on this node.
 #[derive(Clone, Default)]
-pub struct LiveStories(Arc<Mutex<HashMap<ConversationId, Weak<Told>>>>);
+pub struct LiveEventLogs(Arc<Mutex<HashMap<ConversationId, Weak<LogInner>>>>);
 
-/// One story. Its clones are the same story; with the last of them it leaves its place.
+/// A shared handle to one conversation's event log. Dropping the last clone unregisters the log.
 #[derive(Clone)]
-pub struct LiveStory(Arc<Told>);
+pub struct LiveEventLog(Arc<LogInner>);
 
-struct Told {
+struct LogInner {
     account: AccountId,
     conversation: ConversationId,
-    so_far: Mutex<SoFar>,
-    stories: LiveStories,
+    state: Mutex<LogState>,
+    logs: LiveEventLogs,
 }
 
 #[derive(Default)]
-struct SoFar {
+struct LogState {
     next_seq: u32,
     events: Vec<ConversationEvent>,
 }
 
-impl LiveStories {
-    /// Begins the story of a conversation. An earlier one of the same conversation is forgotten.
-    pub fn begin(&self, account: &AccountId, conversation: &ConversationId) -> LiveStory {
-        let story = Arc::new(Told {
+impl LiveEventLogs {
+    /// Starts a conversation's event log, replacing any earlier one.
+    pub fn begin(&self, account: &AccountId, conversation: &ConversationId) -> LiveEventLog {
+        let log = Arc::new(LogInner {
             account: account.clone(),
             conversation: conversation.clone(),
-            so_far: Mutex::default(),
-            stories: self.clone(),
+            state: Mutex::default(),
+            logs: self.clone(),
         });
-        self.0.lock().insert(conversation.clone(), Arc::downgrade(&story));
-        LiveStory(story)
+        self.0.lock().insert(conversation.clone(), Arc::downgrade(&log));
+        LiveEventLog(log)
     }
 
-    /// What has happened so far in the account's conversation, where it has its place here.
+    /// Returns the events so far, if the account's conversation is live on this node.
     pub fn events(
         &self,
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Option<Vec<ConversationEvent>> {
-        let story = self.0.lock().get(conversation).and_then(Weak::upgrade);
-        story.filter(|story| story.account == *account).map(|story| LiveStory(story).events())
+        let log = self.0.lock().get(conversation).and_then(Weak::upgrade);
+        log.filter(|log| log.account == *account).map(|log| LiveEventLog(log).events())
     }
 }
 
-impl LiveStory {
-    /// Whose story it is.
+impl LiveEventLog {
     pub fn conversation(&self) -> &ConversationId {
         &self.0.conversation
     }
 
-    /// Adds what happened, to one of several parties or to all; gives it back with its number.
+    /// Appends an event for one party, or for all if `party` is `None`. Returns it with its
+    /// sequence number.
     pub fn add(&self, at: Micros, party: Option<Party>, body: EventBody) -> ConversationEvent {
-        let mut so_far = self.0.so_far.lock();
-        let event = ConversationEvent { seq: so_far.next_seq, at, party, body };
-        so_far.next_seq = so_far.next_seq.saturating_add(1);
-        if so_far.events.len() < KEPT {
-            so_far.events.push(event.clone());
+        let mut state = self.0.state.lock();
+        let event = ConversationEvent { seq: state.next_seq, at, party, body };
+        state.next_seq = state.next_seq.saturating_add(1);
+        if state.events.len() < MAX_EVENTS {
+            state.events.push(event.clone());
         }
         event
     }
 
-    /// What was told so far.
+    /// Returns the events so far.
     pub fn events(&self) -> Vec<ConversationEvent> {
-        self.0.so_far.lock().events.clone()
+        self.0.state.lock().events.clone()
     }
 }
 
-impl Drop for Told {
+impl Drop for LogInner {
     fn drop(&mut self) {
-        let mut stories = self.stories.0.lock();
-        let own: *const Self = self;
-        // Another may have begun under the same identifier since.
-        if stories.get(&self.conversation).is_some_and(|story| std::ptr::eq(story.as_ptr(), own)) {
-            stories.remove(&self.conversation);
+        let mut logs = self.logs.0.lock();
+        let this: *const Self = self;
+        // A newer log may have been registered under the same ID.
+        if logs.get(&self.conversation).is_some_and(|log| std::ptr::eq(log.as_ptr(), this)) {
+            logs.remove(&self.conversation);
         }
     }
 }
@@ -96,34 +96,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_story_is_read_by_its_account_until_its_last_teller_is_gone() {
-        let stories = LiveStories::default();
+    fn log_is_readable_by_its_account_until_the_last_handle_is_dropped() {
+        let logs = LiveEventLogs::default();
         let (account, id) = (AccountId::new("a"), ConversationId::new("CV1"));
-        let story = stories.begin(&account, &id);
-        story.add(Micros(1), None, EventBody::Trying);
-        let second = story.add(Micros(2), Some(Party::CALLEE), EventBody::Answered);
+        let log = logs.begin(&account, &id);
+        log.add(Micros(1), None, EventBody::Trying);
+        let second = log.add(Micros(2), Some(Party::CALLEE), EventBody::Answered);
         assert_eq!(second.seq, 1);
-        let also = story.clone();
-        drop(story);
-        assert_eq!(stories.events(&account, &id).map(|events| events.len()), Some(2));
-        assert_eq!(stories.events(&AccountId::new("b"), &id), None, "another's");
-        // The row was put back and taken again: the late end of the first must not end the second.
-        let again = stories.begin(&account, &id);
-        drop(also);
-        assert_eq!(stories.events(&account, &id), Some(Vec::new()));
-        drop(again);
-        assert_eq!(stories.events(&account, &id), None);
-        assert!(stories.0.lock().is_empty(), "nothing is left behind");
+        let clone = log.clone();
+        drop(log);
+        assert_eq!(logs.events(&account, &id).map(|events| events.len()), Some(2));
+        assert_eq!(logs.events(&AccountId::new("b"), &id), None, "another's");
+        // The row was requeued and claimed again. Dropping the first log late must not remove the
+        // second.
+        let restarted = logs.begin(&account, &id);
+        drop(clone);
+        assert_eq!(logs.events(&account, &id), Some(Vec::new()));
+        drop(restarted);
+        assert_eq!(logs.events(&account, &id), None);
+        assert!(logs.0.lock().is_empty(), "nothing is left behind");
     }
 
     #[test]
-    fn a_flood_is_numbered_and_not_kept() {
-        let stories = LiveStories::default();
-        let story = stories.begin(&AccountId::new("a"), &ConversationId::new("CV1"));
-        for _ in 0..=KEPT {
-            story.add(Micros(1), None, EventBody::Trying);
+    fn events_beyond_the_limit_are_numbered_but_not_stored() {
+        let logs = LiveEventLogs::default();
+        let log = logs.begin(&AccountId::new("a"), &ConversationId::new("CV1"));
+        for _ in 0..=MAX_EVENTS {
+            log.add(Micros(1), None, EventBody::Trying);
         }
-        assert_eq!(story.events().len(), KEPT);
-        assert_eq!(story.add(Micros(1), None, EventBody::Trying).seq as usize, KEPT + 1);
+        assert_eq!(log.events().len(), MAX_EVENTS);
+        assert_eq!(log.add(Micros(1), None, EventBody::Trying).seq as usize, MAX_EVENTS + 1);
     }
 }

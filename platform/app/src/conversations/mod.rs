@@ -1,4 +1,4 @@
-//! What all conversations share: their end, status callbacks, timelines and SIP traces.
+//! Use cases shared by all conversations: ending, status callbacks, timelines and SIP traces.
 
 pub(crate) mod event_streams;
 pub(crate) mod find;
@@ -7,7 +7,7 @@ pub mod follow;
 pub mod get_sip;
 mod hang_up;
 pub mod live;
-pub(crate) mod own;
+pub(crate) mod ownership;
 pub mod sip_trace;
 pub mod status_callbacks;
 pub mod streams;

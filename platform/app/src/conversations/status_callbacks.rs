@@ -1,5 +1,4 @@
-//! Tells whoever wants to know how far a click-to-call conversation is: one status callback for each
-//! state of each leg.
+//! Status callbacks for click-to-call conversations: one for each state of each leg.
 
 use crate::App;
 use crate::callbacks;
@@ -13,9 +12,9 @@ use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::requests::Request;
 use yunling_store::{Lane, StoreError};
 
-/// Who is told of a conversation's states, and what is the same in every callback.
+/// The destination of a conversation's status callbacks, and the fields that they all share.
 #[derive(Debug, Clone)]
-pub struct Listener {
+pub struct StatusTarget {
     url: String,
     url_source: Option<UrlSource>,
     account: AccountId,
@@ -30,34 +29,31 @@ pub struct Listener {
 /// One state of one leg.
 #[derive(Debug, Clone)]
 pub struct LegStatus {
-    /// The leg's call.
     pub call: CallId,
-    /// The line number shown, as it is stored.
+    /// The caller ID, in stored form.
     pub line: String,
-    /// The number called as callbacks show it.
+    /// The called number, as callbacks show it.
     pub shown: String,
-    /// Whether it is one of those whom the caller calls: they may be masked.
+    /// Whether this is a called party, whose number may be masked.
     pub is_called: bool,
-    /// What happened.
     pub status: CallStatus,
-    /// When.
     pub at: Micros,
-    /// Why it ended; on `completed` only.
+    /// Set on `completed` only.
     pub cause: Option<CallCause>,
     /// Additive `hangupReason`; on `completed` only.
     pub hangup_reason: Option<&'static str>,
     /// Additive `sipCode`.
     pub sip_code: Option<u16>,
-    /// Its place among the conversation's callbacks.
+    /// The position among the conversation's callbacks.
     pub seq: u32,
     /// Whether the far end placed the call.
     pub is_inbound: bool,
 }
 
-impl Listener {
-    /// Who is to be told of a request's conversation: its own `statusUrl`, else the application's;
-    /// nobody where neither has one.
-    pub fn of(
+impl StatusTarget {
+    /// Uses the request's `statusUrl`, or else the application's. Returns `None` if neither has
+    /// one.
+    pub fn for_request(
         app: &App,
         request: &Request,
         conversation: &ConversationId,
@@ -85,75 +81,75 @@ impl Listener {
     }
 }
 
-/// Puts a status callback into the outbox. Gives false, and changes nothing, where this state of
-/// this leg was told before: it may be called again after any failure.
+/// Adds a status callback to the outbox. Returns false and changes nothing if this leg state was
+/// already queued, so it is safe to retry after any failure.
 ///
 /// # Errors
-/// The database did not take it.
+/// The database write fails.
 pub async fn queue_status(
     app: &App,
-    listener: &Listener,
-    told: &LegStatus,
+    target: &StatusTarget,
+    leg: &LegStatus,
     due_at: Micros,
 ) -> Result<bool, StoreError> {
-    let delivery = delivery(app, listener, told, due_at);
-    let account = listener.account.clone();
+    let delivery = delivery(app, target, leg, due_at);
+    let account = target.account.clone();
     let writer = app.store().writer();
     let written = writer
-        .write_patiently(Lane::Live, move |tx| {
+        .write_with_backpressure(Lane::Live, move |tx| {
             Box::pin(async move { deliveries::insert(tx, &account, &delivery).await })
         })
         .await;
     match written {
         Ok(()) => {
-            app.poke().deliveries();
+            app.wake().deliveries();
             Ok(true)
         }
-        // The identifier follows from the leg and its state: told before.
+        // The ID derives from the leg and its state, so a conflict means that it is already queued.
         Err(StoreError::Conflict(_)) => Ok(false),
         Err(error) => Err(error),
     }
 }
 
-fn delivery(app: &App, listener: &Listener, told: &LegStatus, due_at: Micros) -> NewDelivery {
+fn delivery(app: &App, target: &StatusTarget, leg: &LegStatus, due_at: Micros) -> NewDelivery {
     let directory = app.directory();
-    let account = directory.account(&listener.account);
-    let to = match listener.is_masked && told.is_called {
-        true => masked(&told.shown),
-        false => told.shown.clone(),
+    let account = directory.account(&target.account);
+    let to = match target.is_masked && leg.is_called {
+        true => masked(&leg.shown),
+        false => leg.shown.clone(),
     };
     // An agent's keypad leg is inbound too, but its `from` is not a customer.
-    let is_customer = listener.kind == yunling_store::RequestKind::Inbound && !told.is_called;
-    let from = match listener.is_masked && told.is_inbound && is_customer {
-        true => masked(&national(&told.line)),
-        false => national(&told.line),
+    let is_customer = target.kind == yunling_store::RequestKind::Inbound && !leg.is_called;
+    let from = match target.is_masked && leg.is_inbound && is_customer {
+        true => masked(&national(&leg.line)),
+        false => national(&leg.line),
     };
     let body = StatusCallback::new(&StatusFacts {
-        conversation: listener.conversation.as_str(),
-        call: told.call.as_str(),
-        api_version: &listener.api_version,
-        account: listener.account.as_str(),
-        application: listener.application.as_str(),
+        conversation: target.conversation.as_str(),
+        call: leg.call.as_str(),
+        api_version: &target.api_version,
+        account: target.account.as_str(),
+        application: target.application.as_str(),
         from: &from,
-        is_inbound: told.is_inbound,
+        is_inbound: leg.is_inbound,
         to: &to,
-        status: told.status,
-        at: told.at,
-        cause: told.cause,
-        hangup_reason: told.hangup_reason,
-        sip_code: told.sip_code,
-        user_data: listener.user_data.as_deref(),
-        seq: told.seq,
+        status: leg.status,
+        at: leg.at,
+        cause: leg.cause,
+        hangup_reason: leg.hangup_reason,
+        sip_code: leg.sip_code,
+        user_data: target.user_data.as_deref(),
+        seq: leg.seq,
         zone: account.map_or(app.settings().zone.0, |account| account.zone),
     });
     NewDelivery {
-        id: format!("msg_{}_{}", told.call, told.status.as_str()),
-        application: listener.application.clone(),
-        conversation_id: Some(listener.conversation.clone()),
-        seq: told.seq,
-        kind: format!("{}.status", listener.kind.as_str()),
-        url: listener.url.clone(),
-        url_source: listener.url_source,
+        id: format!("msg_{}_{}", leg.call, leg.status.as_str()),
+        application: target.application.clone(),
+        conversation_id: Some(target.conversation.clone()),
+        seq: leg.seq,
+        kind: format!("{}.status", target.kind.as_str()),
+        url: target.url.clone(),
+        url_source: target.url_source,
         body: body.to_json(),
         created_at: due_at,
     }

@@ -6,23 +6,25 @@ use yunling_domain::centre::{Destination, ivr};
 use yunling_domain::error_code::{
     BAD_PARAMETER, CONFLICT, NOT_FOUND, SCOPE_MISSING, UNKNOWN_REFERENCE,
 };
-use yunling_domain::stream::{CONNECT_S, MAX_S, MAX_STREAMS, StreamSpec};
+use yunling_domain::stream::{
+    DEFAULT_CONNECT_TIMEOUT_S, DEFAULT_MAX_DURATION_S, MAX_STREAMS, StreamSpec,
+};
 use yunling_domain::{ConversationId, IdKind};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, attempts};
 
-use super::timeline::read_story;
+use super::timeline::read_event_log;
 use crate::auth::{Dial, Granted, Scope};
 use crate::config::documents::StreamUrl;
 use crate::ports::{Command, CommandError, StreamRefusal, StreamRequest};
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 
-/// Connects a stream, and returns its ID.
+/// Connects a stream and returns its ID.
 ///
 /// # Errors
-/// `SCOPE_MISSING`, `NOT_FOUND`, `CONFLICT` by the call's state, and `BAD_PARAMETER` for a field or a
-/// server that cannot be connected to.
+/// `SCOPE_MISSING`; `NOT_FOUND`; `CONFLICT` if the call's state does not allow it; `BAD_PARAMETER`
+/// for an invalid field or an unreachable server.
 pub async fn start(
     app: &App,
     caller: &Granted<Dial>,
@@ -30,21 +32,21 @@ pub async fn start(
     params: Params<'_>,
     max_s: Option<u32>,
     idempotency: Option<Idempotency>,
-) -> Result<Once<String>, AppError> {
+) -> Result<IdempotentOutcome<String>, AppError> {
     // A stream reveals as much as a recording.
-    require(caller, Scope::ReadRecordings)?;
-    find(app, caller, conversation).await?;
-    let repeatable = Repeatable::new(app, caller, "startMediaStream", idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+    require_scope(caller, Scope::ReadRecordings)?;
+    locate(app, caller, conversation).await?;
+    let repeatable = IdempotentRequest::new(app, caller, "startMediaStream", idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
     let url = params.required("url", 2_048)?.parse::<StreamUrl>();
-    let url = url.map_err(|why| AppError::field(BAD_PARAMETER, "url", why))?;
+    let url = url.map_err(|reason| AppError::field(BAD_PARAMETER, "url", reason))?;
     let spec = StreamSpec {
         url: url.to_string(),
         listen_only: params.flag("listenOnly")?,
         parameters: params.variables("parameters")?,
-        wait_s: CONNECT_S,
+        wait_s: DEFAULT_CONNECT_TIMEOUT_S,
     };
     let otherwise = params.nested_destination("otherwise")?;
     check_destination(app, caller, "otherwise", otherwise.as_ref())?;
@@ -54,7 +56,7 @@ pub async fn start(
     let entry = AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "conversation.stream".to_owned(),
         object: format!("conversation/{conversation}"),
         detail: json!({ "stream": id, "server": origin.ok(), "listenOnly": spec.listen_only }),
@@ -64,15 +66,20 @@ pub async fn start(
         .writer()
         .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }))
         .await?;
-    let request = StreamRequest { id: id.clone(), spec, max_s: max_s.unwrap_or(MAX_S), otherwise };
+    let request = StreamRequest {
+        id: id.clone(),
+        spec,
+        max_s: max_s.unwrap_or(DEFAULT_MAX_DURATION_S),
+        otherwise,
+    };
     send(app, caller, conversation, Command::StartStream(Box::new(request))).await?;
-    repeatable.remember(id).await
+    repeatable.store_outcome(id).await
 }
 
-/// Ends a stream. `params` are those of a handover.
+/// Ends a stream. `params` describe the handover.
 ///
 /// # Errors
-/// As [`start`].
+/// As for [`start`].
 pub async fn stop(
     app: &App,
     caller: &Granted<Dial>,
@@ -80,14 +87,14 @@ pub async fn stop(
     stream: String,
     params: Params<'_>,
 ) -> Result<(), AppError> {
-    find(app, caller, conversation).await?;
+    locate(app, caller, conversation).await?;
     let handover = ivr::Reply::from_fields(params)?;
     check_destination(app, caller, "to", handover.to.as_ref())?;
     send(app, caller, conversation, Command::StopStream(stream, Box::new(handover))).await
 }
 
-fn require(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
-    if caller.scopes().include(scope) {
+fn require_scope(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
+    if caller.scopes().includes(scope) {
         return Ok(());
     }
     let detail = format!("media streams require the scope {}", scope.as_str());
@@ -95,16 +102,16 @@ fn require(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
 }
 
 /// Checks that the conversation is the account's, and forwards the request to its node.
-async fn find(
+async fn locate(
     app: &App,
     caller: &Granted<Dial>,
     conversation: &ConversationId,
 ) -> Result<(), AppError> {
     // Agents may dial, but must not control their colleagues' calls.
-    require(caller, Scope::ReadCalls)?;
+    require_scope(caller, Scope::ReadCalls)?;
     let account = caller.account();
-    let rows = attempts::of_live_conversation(app.store().reader(), account, conversation).await?;
-    if rows.is_empty() && read_story(app, account, conversation).await?.is_none() {
+    let rows = attempts::for_live_conversation(app.store().reader(), account, conversation).await?;
+    if rows.is_empty() && read_event_log(app, account, conversation).await?.is_none() {
         let detail = format!("conversation {conversation} not found");
         return Err(AppError::new(NOT_FOUND).with_detail(detail));
     }
@@ -118,8 +125,10 @@ fn check_destination(
     to: Option<&Destination>,
 ) -> Result<(), AppError> {
     let directory = app.directory();
-    let has = |to| directory.account(caller.account()).is_some_and(|own| own.routing.has(to));
-    if to.is_none_or(has) {
+    let exists = |to| {
+        directory.account(caller.account()).is_some_and(|account| account.routing.contains(to))
+    };
+    if to.is_none_or(exists) {
         return Ok(());
     }
     Err(AppError::field(UNKNOWN_REFERENCE, field, "does not exist in this account"))
@@ -132,13 +141,13 @@ async fn send(
     command: Command,
 ) -> Result<(), AppError> {
     let sent = match app.conversations() {
-        Some(here) => here.send(caller.account(), conversation, command).await,
+        Some(conversations) => conversations.send(caller.account(), conversation, command).await,
         None => Err(CommandError::Unknown),
     };
     let conflict = |detail: String| AppError::new(CONFLICT).with_detail(detail);
     sent.map(drop).map_err(|error| match error {
-        CommandError::Stream(StreamRefusal::Failed(why)) => {
-            AppError::field(BAD_PARAMETER, "url", why)
+        CommandError::Stream(StreamRefusal::Failed(reason)) => {
+            AppError::field(BAD_PARAMETER, "url", reason)
         }
         CommandError::Stream(StreamRefusal::Unknown) => {
             AppError::new(NOT_FOUND).with_detail("stream not found")

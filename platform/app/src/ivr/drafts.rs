@@ -17,9 +17,8 @@ use crate::{App, AppError, Granted};
 /// An invalid field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problem {
-    /// Its path; empty for the whole document.
+    /// The field's path; empty for the whole document.
     pub field: String,
-    /// The cause.
     pub message: String,
 }
 
@@ -29,7 +28,7 @@ impl From<Problem> for AppError {
     }
 }
 
-/// The problems that would keep a flow from being saved.
+/// Returns the problems that would prevent a flow from being saved.
 pub async fn validate(
     app: &App,
     caller: &Granted<ReadSettings>,
@@ -42,9 +41,10 @@ pub async fn validate(
     let (_, mut stored) = current_rows(app).await?;
     let account = caller.account().as_str();
     stored.retain(|doc| doc.account == account);
-    let own = flow.problems().into_iter().map(|(field, message)| (field.to_string(), message));
+    let document_problems =
+        flow.problems().into_iter().map(|(field, message)| (field.to_string(), message));
     let texts = apply::check_texts(app, &crate::config::documents::fields(&flow));
-    let all = own.chain(apply::check_flow(&stored, account, &flow)).chain(texts);
+    let all = document_problems.chain(apply::check_flow(&stored, account, &flow)).chain(texts);
     Ok(all.map(|(field, message)| Problem { field, message }).collect())
 }
 
@@ -80,7 +80,7 @@ pub async fn simulate(
             ));
         }
     };
-    Ok(simulator::run(routing, &name, call)?)
+    Ok(simulator::simulate(routing, &name, call)?)
 }
 
 /// Uses the YAML reader, as saving does, because it reports field paths.
@@ -91,13 +91,13 @@ fn parse<T: DeserializeOwned>(at: &str, value: &Value) -> Result<T, Problem> {
     })
 }
 
-/// The reader stops at its first error, so each step is read on its own.
+/// The reader stops at its first error, so each step is parsed separately.
 fn type_errors(mut document: Value, first: Problem) -> Vec<Problem> {
     let steps = document.get_mut("steps").map(|steps| std::mem::replace(steps, json!({})));
     let steps = steps.iter().filter_map(Value::as_object).flatten();
-    let of_steps =
+    let step_problems =
         steps.filter_map(|(name, step)| parse::<StepDoc>(&format!("steps.{name}"), step).err());
     let problems: Vec<_> =
-        parse::<FlowDoc>("", &document).err().into_iter().chain(of_steps).collect();
+        parse::<FlowDoc>("", &document).err().into_iter().chain(step_problems).collect();
     if problems.is_empty() { vec![first] } else { problems }
 }

@@ -51,25 +51,28 @@ struct Expectation {
 
 /// The result of one scenario.
 #[derive(Debug)]
-pub struct Outcome {
-    /// The scenario's name.
+pub struct ScenarioResult {
     pub name: String,
     /// Empty if it passed.
     pub failures: Vec<FileError>,
 }
 
 /// Runs the scenarios in `text`, the contents of `file`.
-pub fn run(file: &str, text: &str, tenants: &[DocumentFile]) -> Result<Vec<Outcome>, FileError> {
+pub fn run_scenarios(
+    file: &str,
+    text: &str,
+    tenants: &[DocumentFile],
+) -> Result<Vec<ScenarioResult>, FileError> {
     let (parsed, outline) = yaml::parse::<ScenarioFile>(file, text)?;
     let list = FieldPath::root().key("scenarios");
     if parsed.scenarios.is_empty() {
         return Err(outline.error_at(&list, "expected at least one scenario"));
     }
-    let routing = routing(tenants, parsed.account.as_deref())
-        .map_err(|problem| FileError::whole(file, problem))?;
+    let routing = build_routing(tenants, parsed.account.as_deref())
+        .map_err(|problem| FileError::for_file(file, problem))?;
     let outcomes = parsed.scenarios.into_iter().enumerate().map(|(index, scenario)| {
         let failures = scenario.failures(&routing, &list.index(index)).into_iter();
-        Outcome {
+        ScenarioResult {
             name: scenario.name,
             failures: failures.map(|(at, problem)| outline.error_at(&at, problem)).collect(),
         }
@@ -77,21 +80,25 @@ pub fn run(file: &str, text: &str, tenants: &[DocumentFile]) -> Result<Vec<Outco
     Ok(outcomes.collect())
 }
 
-fn routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<Routing>, String> {
+fn build_routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<Routing>, String> {
     use ResourceKind::{Account, Flow, Queue, Schedule};
 
     let all = tenants.iter().flat_map(|file| &file.resources);
-    let mut accounts: BTreeSet<_> =
-        all.clone().filter(|one| one.kind == Flow).map(|one| one.account.as_str()).collect();
+    let mut accounts: BTreeSet<_> = all
+        .clone()
+        .filter(|resource| resource.kind == Flow)
+        .map(|resource| resource.account.as_str())
+        .collect();
     accounts.retain(|found| account.is_none_or(|wanted| wanted == *found));
     match accounts.len() {
         0 => return Err("the tenant files have no flow for this account".to_owned()),
         1 => {}
         _ => return Err(format!("account: expected one of {accounts:?}")),
     }
-    let own: Vec<&Resource> = all.filter(|one| accounts.contains(one.account.as_str())).collect();
+    let account_resources: Vec<&Resource> =
+        all.filter(|resource| accounts.contains(resource.account.as_str())).collect();
     let mut routing = Routing { zone: chrono_tz::Asia::Shanghai, ..Routing::default() };
-    for Resource { kind, key, doc, origin, .. } in &own {
+    for Resource { kind, key, doc, origin, .. } in &account_resources {
         let (name, invalid) = (key.as_str().into(), |error| format!("{origin}: {error}"));
         match kind {
             Flow => drop(routing.flows.insert(name, compile(doc).map_err(invalid)?)),
@@ -108,7 +115,9 @@ fn routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<Routin
         // Media and agents do not affect the path, and may be managed in the console.
         for (kind, key) in references(*kind, doc) {
             if matches!(kind, Flow | Queue | Schedule)
-                && !own.iter().any(|one| one.kind == kind && one.key == key)
+                && !account_resources
+                    .iter()
+                    .any(|resource| resource.kind == kind && resource.key == key)
             {
                 return Err(format!("{origin}: the tenant files have no {kind} {key:?}"));
             }
@@ -138,7 +147,7 @@ impl Scenario {
             called: &self.called,
             inputs: &self.inputs,
         };
-        match simulator::run(Arc::clone(routing), &self.flow, call) {
+        match simulator::simulate(Arc::clone(routing), &self.flow, call) {
             Ok(found) => self.expect.mismatches(&found, &path.key("expect")),
             Err(problem) => vec![(path.clone(), format!("{}: {}", problem.field, problem.message))],
         }
@@ -154,7 +163,7 @@ impl Expectation {
             .map(|event| &*event.step)
             .collect();
         let prompts = found.events.iter().filter_map(|event| event.say.as_ref());
-        let said: Vec<&str> = prompts
+        let spoken: Vec<&str> = prompts
             .flat_map(|prompt| &prompt.contents)
             .map(|(content, _)| content.text())
             .collect();
@@ -169,7 +178,7 @@ impl Expectation {
         check(path.key("flow"), json!(self.flow), json!(found.flow));
         check(path.key("step"), json!(self.step), json!(found.step));
         check(path.key("steps"), json!(self.steps), json!(steps));
-        check(path.key("said"), json!(self.said), json!(said));
+        check(path.key("said"), json!(self.said), json!(spoken));
         for (name, value) in &self.variables {
             check(path.key("variables").key(name), json!(value), json!(found.variables.get(name)));
         }

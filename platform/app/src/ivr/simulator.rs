@@ -1,5 +1,4 @@
 //! Drives the live IVR state machine from a list of inputs. It does no I/O, and its clock is fixed.
-#![expect(missing_docs, reason = "docs/reference/flows.md describes inputs, states and events")]
 
 use std::sync::Arc;
 
@@ -80,7 +79,7 @@ struct Simulator {
 }
 
 /// Runs a call until it needs an input that the list does not have.
-pub(super) fn run(
+pub(super) fn simulate(
     routing: Arc<Routing>,
     flow: &str,
     call: Call<'_>,
@@ -101,7 +100,7 @@ pub(super) fn run(
         );
     }
     let mut simulator = Simulator { context, ..Simulator::default() };
-    simulator.go(&Destination::Flow(flow.into()));
+    simulator.route_to(&Destination::Flow(flow.into()));
     simulator.finish_prompts();
     for (index, input) in call.inputs.iter().enumerate() {
         simulator.apply(input).map_err(|message| invalid(&format!("inputs[{index}]"), message))?;
@@ -173,7 +172,7 @@ impl Simulator {
         Ok(())
     }
 
-    /// No prompt finishes between these keys, so they exercise type-ahead.
+    /// Presses DTMF keys. No prompt finishes between them, so they exercise type-ahead.
     fn press(&mut self, keys: &str) -> Result<(), String> {
         let is_key = |key| matches!(key, '0'..='9' | '*' | '#');
         if !(1..=MAX_KEYS).contains(&keys.len()) || !keys.chars().all(is_key) {
@@ -196,11 +195,11 @@ impl Simulator {
     }
 
     fn feed(&mut self, input: ivr::Input) {
-        let action = self.ivr.as_mut().and_then(|ivr| ivr.on(input, &mut self.context));
-        self.act(action);
+        let action = self.ivr.as_mut().and_then(|ivr| ivr.handle(input, &mut self.context));
+        self.perform(action);
     }
 
-    fn act(&mut self, action: Option<Action>) {
+    fn perform(&mut self, action: Option<Action>) {
         for event in std::mem::take(&mut self.context.events) {
             match event {
                 EventBody::FlowStep { flow, step, .. } => {
@@ -210,7 +209,7 @@ impl Simulator {
                 EventBody::MenuKey { key, is_valid: false } => {
                     self.log("invalid_key", Some(key.to_string()))
                 }
-                EventBody::AskFailed { why } => self.log("ask_failed", Some(why)),
+                EventBody::AskFailed { why: reason } => self.log("ask_failed", Some(reason)),
                 _ => {}
             }
         }
@@ -232,10 +231,10 @@ impl Simulator {
             }
             Action::HandOver(to) => {
                 self.ivr = None;
-                self.go(&to);
+                self.route_to(&to);
             }
-            Action::Queue { queue, .. } => self.go(&Destination::Queue(queue)),
-            Action::Transfer { to, .. } => self.go(&to),
+            Action::Queue { queue, .. } => self.route_to(&Destination::Queue(queue)),
+            Action::Transfer { to, .. } => self.route_to(&to),
             Action::Record { .. } => {
                 self.log("voicemail", None);
                 self.state = State::Voicemail;
@@ -244,7 +243,7 @@ impl Simulator {
         }
     }
 
-    fn go(&mut self, to: &Destination) {
+    fn route_to(&mut self, to: &Destination) {
         self.hops += 1;
         if self.hops > MAX_HOPS {
             return self.stop(format!("the call made {MAX_HOPS} hops without a key or a wait"));
@@ -255,7 +254,7 @@ impl Simulator {
                 let Some(flow) = routing.flows.get(name) else { return self.fall_back(None) };
                 let (ivr, action) = Ivr::start(Arc::clone(flow), &mut self.context);
                 self.ivr = Some(ivr);
-                self.act(Some(action));
+                self.perform(Some(action));
             }
             Destination::Queue(name) => {
                 let Some(queue) = routing.queues.get(name) else { return self.fall_back(None) };
@@ -292,13 +291,13 @@ impl Simulator {
         }
         self.ivr = None;
         match overflow {
-            Some(to) => self.go(to),
+            Some(to) => self.route_to(to),
             None => self.hang_up(),
         }
     }
 
-    fn stop(&mut self, why: String) {
-        self.log("warning", Some(why));
+    fn stop(&mut self, reason: String) {
+        self.log("warning", Some(reason));
         self.hang_up();
     }
 

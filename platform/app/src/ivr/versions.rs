@@ -7,17 +7,17 @@ use yunling_store::centre::flow_versions::{self, FlowVersion};
 
 use crate::auth::{ReadSettings, WriteSettings};
 use crate::config::documents::ResourceKind;
-use crate::provisioning::resources::{self, Editor, Sent};
-use crate::requests::condition::Condition;
+use crate::provisioning::resources::{self, ResourceEditor, SubmittedDocument};
+use crate::requests::condition::Precondition;
 use crate::{App, AppError, Granted};
 
-/// The kept versions, newest first.
+/// Returns the retained versions, newest first.
 pub async fn list(
     app: &App,
     caller: &Granted<ReadSettings>,
     flow: &str,
 ) -> Result<Vec<FlowVersion>, AppError> {
-    stored(app, caller.account(), flow).await
+    load_versions(app, caller.account(), flow).await
 }
 
 /// Saves an earlier document as a new version, with the checks and audit entry of any write.
@@ -26,18 +26,20 @@ pub async fn roll_back(
     caller: &Granted<WriteSettings>,
     flow: &str,
     version: i64,
-    condition: Condition,
+    condition: Precondition,
 ) -> Result<FlowVersion, AppError> {
-    let found =
-        stored(app, caller.account(), flow).await?.into_iter().find(|one| one.version == version);
-    let Some(Value::Object(document)) = found.map(|one| one.document) else {
+    let found = load_versions(app, caller.account(), flow)
+        .await?
+        .into_iter()
+        .find(|candidate| candidate.version == version);
+    let Some(Value::Object(document)) = found.map(|candidate| candidate.document) else {
         return Err(AppError::field(
             NOT_FOUND,
             "version",
             format!("flow version {version} not found"),
         ));
     };
-    let (editor, sent) = (Editor::from(caller), Sent::Json(document));
+    let (editor, sent) = (ResourceEditor::from(caller), SubmittedDocument::Json(document));
     let saved =
         resources::put(app, &editor, ResourceKind::Flow, flow, sent, condition).await?.resource;
     Ok(FlowVersion {
@@ -47,7 +49,11 @@ pub async fn roll_back(
     })
 }
 
-async fn stored(app: &App, account: &AccountId, flow: &str) -> Result<Vec<FlowVersion>, AppError> {
+async fn load_versions(
+    app: &App,
+    account: &AccountId,
+    flow: &str,
+) -> Result<Vec<FlowVersion>, AppError> {
     let versions = flow_versions::list(app.store().reader(), account, flow).await?;
     if versions.is_empty() {
         return Err(AppError::new(NOT_FOUND).with_detail(format!("flow {flow:?} not found")));

@@ -1,107 +1,108 @@
-//! An attempt at a piece of background work.
+//! Runs one attempt at a background job and records its result.
 
-use super::failure_policy::{self, Failure};
+use super::failure_policy::{self, FailureKind};
 use crate::App;
 use yunling_domain::Micros;
-use yunling_store::jobs::{self, Failing, Outcome, Run, Work};
+use yunling_store::jobs::{self, JobFailure, JobInfo, JobOutcome, Run};
 use yunling_store::{ConnectionTrait, Lane, StoreError};
 
-/// What stood in the way of an attempt.
+/// An error returned by a job.
 #[derive(Debug, thiserror::Error)]
-pub enum Trouble {
-    /// It may go well the next time.
+pub enum JobError {
+    /// A database error; a retry may succeed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// It will never go well by itself.
+    /// A failure that retries cannot fix.
     #[error("{0}")]
-    ForGood(String),
+    Permanent(String),
 }
 
-/// Why work is not done.
+/// The reason that an attempt did not succeed.
 #[derive(Debug, thiserror::Error)]
-pub enum Unfinished {
-    /// Its processes died of it: it is not begun until an operator says so.
+pub enum AttemptError {
+    /// The job crashed the process repeatedly, and is on hold until an operator retries it.
     #[error("the job is on hold because it crashed the process repeatedly")]
     Held,
-    /// It was not begun, because that could not be noted.
+    /// The job did not start, because its start could not be recorded.
     #[error("not started: {0}")]
-    NotBegun(StoreError),
-    /// It failed, for the how manieth time in a row.
-    #[error("{trouble} (attempt {attempts})")]
+    NotStarted(StoreError),
+    /// The job returned an error.
+    #[error("{job_error} (attempt {attempts})")]
     Failed {
-        /// Why.
-        trouble: Trouble,
-        /// In a row.
+        job_error: JobError,
+        /// Consecutive failures.
         attempts: u32,
     },
-    /// A fault of ours.
     #[error("the job panicked (attempt {attempts})")]
     Panicked {
-        /// In a row.
+        /// Consecutive failures.
         attempts: u32,
     },
 }
 
-/// Does a piece of work, in a task of its own, with a note before and after.
+/// Runs a job in its own task, recording its start and end.
 ///
-/// It goes on to its end, and that is noted, even if nobody waits for it any more: where the job library
-/// cannot fetch, it drops whoever waits.
+/// The job finishes and is recorded even if this future is dropped, which the job library does when
+/// it cannot fetch jobs.
 ///
 /// # Errors
-/// [`Unfinished`].
-pub async fn attempt<T, F>(app: &App, work: Work, doing: F) -> Result<T, Unfinished>
+/// [`AttemptError`].
+pub async fn attempt<T, F>(app: &App, work: JobInfo, job: F) -> Result<T, AttemptError>
 where
     T: Send + 'static,
-    F: Future<Output = Result<T, Trouble>> + Send + 'static,
+    F: Future<Output = Result<T, JobError>> + Send + 'static,
 {
     let run = Run {
-        id: fresh_id(app),
+        id: new_job_id(app),
         work,
         node: app.settings().node.0.to_string(),
         started_at: app.clock().now(),
     };
-    app.running_jobs().under_way.lock().insert(run.id.clone());
+    app.running_jobs().run_ids.lock().insert(run.id.clone());
     let app = app.clone();
-    let noted = tokio::spawn(async move {
-        let outcome = attempt_noted(&app, &run, doing).await;
-        app.running_jobs().under_way.lock().remove(&run.id);
+    let task = tokio::spawn(async move {
+        let outcome = run_recorded(&app, &run, job).await;
+        app.running_jobs().run_ids.lock().remove(&run.id);
         outcome
     });
-    // The work has a task of its own within: what panicked here is the taking of notes.
-    noted.await.unwrap_or(Err(Unfinished::Panicked { attempts: 1 }))
+    // The job runs in a nested task, so a panic here came from the recording code.
+    task.await.unwrap_or(Err(AttemptError::Panicked { attempts: 1 }))
 }
 
-async fn attempt_noted<T, F>(app: &App, run: &Run, doing: F) -> Result<T, Unfinished>
+async fn run_recorded<T, F>(app: &App, run: &Run, job: F) -> Result<T, AttemptError>
 where
     T: Send + 'static,
-    F: Future<Output = Result<T, Trouble>> + Send + 'static,
+    F: Future<Output = Result<T, JobError>> + Send + 'static,
 {
-    if !begin(app, run).await.map_err(Unfinished::NotBegun)? {
-        return Err(Unfinished::Held);
+    if !record_start(app, run).await.map_err(AttemptError::NotStarted)? {
+        return Err(AttemptError::Held);
     }
-    let (trouble, failure) = match tokio::spawn(doing).await {
-        Ok(Ok(done)) => {
-            end(app, run, None).await;
-            return Ok(done);
+    let (job_error, failure) = match tokio::spawn(job).await {
+        Ok(Ok(output)) => {
+            record_end(app, run, None).await;
+            return Ok(output);
         }
-        Ok(Err(trouble @ Trouble::ForGood(_))) => (Some(trouble), Failure::ForGood),
-        Ok(Err(trouble)) => (Some(trouble), Failure::Attempt),
-        Err(_panic) => (None, Failure::Attempt),
+        Ok(Err(job_error @ JobError::Permanent(_))) => (Some(job_error), FailureKind::Permanent),
+        Ok(Err(job_error)) => (Some(job_error), FailureKind::Transient),
+        Err(_panic) => (None, FailureKind::Transient),
     };
-    let error = trouble.as_ref().map_or_else(|| "the job panicked".to_owned(), ToString::to_string);
-    let attempts = end(app, run, Some((failure, error))).await;
-    Err(match trouble {
-        Some(trouble) => Unfinished::Failed { trouble, attempts },
-        None => Unfinished::Panicked { attempts },
+    let error =
+        job_error.as_ref().map_or_else(|| "the job panicked".to_owned(), ToString::to_string);
+    let attempts = record_end(app, run, Some((failure, error))).await;
+    Err(match job_error {
+        Some(job_error) => AttemptError::Failed { job_error, attempts },
+        None => AttemptError::Panicked { attempts },
     })
 }
 
-/// Notes that work begins. False where it is held.
-async fn begin(app: &App, run: &Run) -> Result<bool, StoreError> {
+/// Records the start of a run. Returns false if the job is on hold.
+async fn record_start(app: &App, run: &Run) -> Result<bool, StoreError> {
     let run = run.clone();
     let writing = app.store().writer().write(Lane::Live, move |tx| {
         Box::pin(async move {
-            if jobs::find(tx, &run.work).await?.is_some_and(|known| failure_policy::is_held(&known))
+            if jobs::find(tx, &run.work)
+                .await?
+                .is_some_and(|previous| failure_policy::is_held(&previous))
             {
                 return Ok(false);
             }
@@ -111,21 +112,21 @@ async fn begin(app: &App, run: &Run) -> Result<bool, StoreError> {
     writing.await
 }
 
-/// Notes how work ended. Gives how often it has failed in a row. A note that is lost is made good by
-/// [`settle_lost`](super::settle_lost).
-async fn end(app: &App, run: &Run, failure: Option<(Failure, String)>) -> u32 {
-    let (ended, id, now) = (run.clone(), fresh_id(app), app.clock().now());
-    let noted = app
+/// Records the end of a run and returns the number of consecutive failures. If the write fails,
+/// [`recover_lost_runs`](super::settle_lost) cleans up later.
+async fn record_end(app: &App, run: &Run, failure: Option<(FailureKind, String)>) -> u32 {
+    let (ended, id, now) = (run.clone(), new_job_id(app), app.clock().now());
+    let recorded = app
         .store()
         .writer()
-        .write_patiently(Lane::Live, move |tx| {
-            Box::pin(async move { note_end(tx, &ended, id, failure, now).await })
+        .write_with_backpressure(Lane::Live, move |tx| {
+            Box::pin(async move { record_result(tx, &ended, id, failure, now).await })
         })
         .await;
-    match noted {
+    match recorded {
         Ok(None) => 0,
         Ok(Some(failing)) => {
-            tell(&failing);
+            report_dead_letter(&failing);
             failing.attempts
         }
         Err(error) => {
@@ -135,36 +136,36 @@ async fn end(app: &App, run: &Run, failure: Option<(Failure, String)>) -> u32 {
     }
 }
 
-/// Ends a run in its queue's figures and in what is known of the work's failures, which it gives.
-/// Nothing where another process has ended it.
-pub(super) async fn note_end(
+/// Ends a run, updates its queue's stats, and returns the job's updated failure record. Does
+/// nothing if another process has already ended the run.
+pub(super) async fn record_result(
     tx: &impl ConnectionTrait,
     run: &Run,
     id: String,
-    failure: Option<(Failure, String)>,
+    failure: Option<(FailureKind, String)>,
     now: Micros,
-) -> Result<Option<Failing>, StoreError> {
+) -> Result<Option<JobFailure>, StoreError> {
     if !jobs::end(tx, &run.id).await? {
         return Ok(None);
     }
-    let outcome = Outcome {
-        began_at: run.started_at,
+    let outcome = JobOutcome {
+        started_at: run.started_at,
         duration_ms: now.ms_since(run.started_at).max(0),
         error: failure.as_ref().map(|(_, error)| error.clone()),
     };
-    jobs::count(tx, (&run.work.queue, &run.node), &outcome).await?;
+    jobs::record_outcome(tx, (&run.work.queue, &run.node), &outcome).await?;
     let Some(failure) = failure else {
-        jobs::forget(tx, &run.work).await?;
+        jobs::clear(tx, &run.work).await?;
         return Ok(None);
     };
-    let known = jobs::find(tx, &run.work).await?;
-    let failing = failure_policy::after(known, id, run.work.clone(), failure, now);
+    let previous = jobs::find(tx, &run.work).await?;
+    let failing = failure_policy::add_failure(previous, id, run.work.clone(), failure, now);
     jobs::put(tx, &failing).await?;
     Ok(Some(failing))
 }
 
-/// The alarm, once for each dead letter.
-pub(super) fn tell(failing: &Failing) {
+/// Logs and counts a dead letter, once.
+pub(super) fn report_dead_letter(failing: &JobFailure) {
     if failing.given_up_at != Some(failing.at) {
         return;
     }
@@ -180,7 +181,7 @@ pub(super) fn tell(failing: &Failing) {
     metrics::counter!("yunling_jobs_given_up_total", "queue" => queue).increment(1);
 }
 
-pub(super) fn fresh_id(app: &App) -> String {
+pub(super) fn new_job_id(app: &App) -> String {
     let mut bytes = [0; 12];
     app.random().fill(&mut bytes);
     format!("job_{}", hex::encode(bytes))

@@ -1,22 +1,22 @@
-//! Background work and what becomes of it.
+//! Tracks background jobs and their failures.
 //!
-//! Whoever does work says so through [`attempt()`]: it is noted before it begins, and how often it failed
-//! is counted in rows that outlive the process. So work whose process dies of it again and again is
-//! held, instead of ending the next process too; and work that keeps failing is a *dead letter*,
-//! which an operator looks at, has tried again or deletes.
+//! Jobs run through [`attempt()`], which records each run before it starts and counts failures in
+//! the database. A job that repeatedly crashes the process is put on hold, so that it cannot crash
+//! the next one. A job that keeps failing becomes a *dead letter*, which an operator inspects,
+//! retries or deletes.
 
 mod attempt;
 pub(crate) mod failure_policy;
+mod recovery;
 mod schedules;
-mod settle;
 
 use parking_lot::Mutex;
 use std::collections::HashSet;
 
-pub use attempt::{Trouble, Unfinished, attempt};
+pub use attempt::{AttemptError, JobError, attempt};
 pub use failure_policy::is_held;
+pub use recovery::{recover_lost_runs, recover_previous_runs, release_runs};
 pub use schedules::list as list_schedules;
-pub use settle::{leave, settle_earlier, settle_lost};
 
 /// The queue that exports are listed under.
 pub const EXPORTS_QUEUE: &str = "exports";
@@ -25,11 +25,11 @@ pub const BATCHES_QUEUE: &str = "feed_batches";
 /// The queue of jobs that feed campaigns.
 pub const CAMPAIGNS_QUEUE: &str = "feed_campaigns";
 
-/// What this process has begun.
+/// The job runs in progress in this process.
 #[derive(Default)]
 pub(crate) struct RunningJobs {
-    /// A few at a time.
-    under_way: Mutex<HashSet<String>>,
+    /// Holds only a few IDs at a time.
+    run_ids: Mutex<HashSet<String>>,
 }
 
 #[cfg(test)]

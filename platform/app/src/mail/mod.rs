@@ -1,99 +1,102 @@
-//! Letters on their way. Whoever caused one has had their answer by then: a mail server that is slow or
-//! away holds nobody up, and is tried again for some minutes.
+//! The email outbox. Emails are sent in the background, so a slow or unavailable mail server delays
+//! no request; it is retried for several minutes.
 //!
-//! A letter is a row until the server takes it or refuses it for good, sealed, for it holds a link. So it
-//! outlives the process, and any node that sends mail goes on with it. One whose process stops in the
-//! midst of a try may be sent twice; mailboxes know the second by its id.
+//! An email is stored until the server accepts or permanently rejects it, and is sealed because it
+//! contains a link. It therefore survives a restart, and any node with mail configured can send it.
+//! If the process stops during an attempt, the email may be sent twice; mailboxes recognise the
+//! duplicate by its ID.
 
 pub(crate) mod alerts;
 
 use crate::App;
-use crate::ports::{Letter, MailError, Mailer};
-use crate::secrets::{Plain, Sealed};
+use crate::ports::{MailError, Mailer, OutgoingEmail};
+use crate::secrets::{PlainSecret, SealedValue};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use yunling_domain::Micros;
-use yunling_store::letters::{self, WaitingLetter};
+use yunling_store::emails::{self, QueuedEmail};
 use yunling_store::{Lane, StoreError};
 
-/// How long one try may take.
-const TRY: Duration = Duration::from_secs(30);
-/// How often a letter is tried: for some minutes in all, for somebody waits.
-const TRIES: u32 = 5;
-/// Letters of this node that are tried at once: mail servers take few connections of one client.
-const CONNECTIONS: u64 = 4;
-/// How often rows are looked at whose time has come, or that another process left.
-const LOOK: Duration = Duration::from_secs(5);
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
+/// The attempts span only a few minutes, because the recipient is waiting.
+const MAX_TRIES: u32 = 5;
+/// Concurrent sends per node. Mail servers allow few connections per client.
+const MAX_CONNECTIONS: u64 = 4;
+/// How often to check for emails that are due or were left by another process.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Who sends letters here.
+/// This node's mailer and pending alerts.
 #[derive(Default)]
 pub(crate) struct MailOutbox {
     mailer: OnceLock<Arc<dyn Mailer>>,
-    posted: Notify,
+    wake: Notify,
     alerts: parking_lot::Mutex<alerts::Alerts>,
 }
 
 impl MailOutbox {
-    pub(crate) fn send_by(&self, mailer: Arc<dyn Mailer>) {
+    pub(crate) fn set_mailer(&self, mailer: Arc<dyn Mailer>) {
         // A process has one mail server.
         let _ = self.mailer.set(mailer);
     }
 
-    pub(crate) fn is_open(&self) -> bool {
+    pub(crate) fn is_configured(&self) -> bool {
         self.mailer.get().is_some()
     }
 }
 
-/// Stores a letter that brings the link of its id, which holds until then; it is sent later. Does nothing
-/// where no mail is set up.
-pub(crate) async fn post(app: &App, letter: &Letter, until: Micros) {
+/// Queues an email for the link with the same ID, which expires at `expires_at`. Does nothing if
+/// mail is not configured.
+pub(crate) async fn enqueue(app: &App, email: &OutgoingEmail, expires_at: Micros) {
     if !app.sends_mail() {
         return;
     }
-    let text = serde_json::json!([letter.to, letter.subject, letter.text.expose()]);
-    let sealed =
-        app.keyring().seal(&place(&letter.id), &Plain::new(text.to_string()), app.random());
-    let row = WaitingLetter {
-        id: letter.id.clone(),
+    let text = serde_json::json!([email.to, email.subject, email.text.expose()]);
+    let sealed = app.keyring().seal(
+        &seal_context(&email.id),
+        &PlainSecret::new(text.to_string()),
+        app.random(),
+    );
+    let row = QueuedEmail {
+        id: email.id.clone(),
         sealed: sealed.as_stored().to_owned(),
         tries: 0,
         due_at: app.clock().now(),
-        expires_at: until,
+        expires_at,
     };
     let writer = app.store().writer();
     let stored = writer
-        .write(Lane::Live, move |tx| Box::pin(async move { letters::insert(tx, &row).await }))
+        .write(Lane::Live, move |tx| Box::pin(async move { emails::insert(tx, &row).await }))
         .await;
     match stored {
-        Ok(()) => app.mail_outbox().posted.notify_one(),
-        Err(error) => tracing::error!(to = %letter.to, %error, "dropped an email"),
+        Ok(()) => app.mail_outbox().wake.notify_one(),
+        Err(error) => tracing::error!(to = %email.to, %error, "dropped an email"),
     }
 }
 
-/// Sends what waits, for as long as the node lives. Ends at once where no mail is set up.
-pub async fn keep(app: App) {
+/// Sends queued emails for as long as the node runs. Returns at once if mail is not configured.
+pub async fn run_sender(app: App) {
     let Some(mailer) = app.mail_outbox().mailer.get().cloned() else { return };
     loop {
         if let Err(error) = send_due(&app, &mailer).await {
             tracing::warn!(%error, "email delivery is waiting for the database");
         }
         alerts::send_next(&app, &*mailer).await;
-        // Whether one was posted or it is time to look: the rows tell.
-        let _ = tokio::time::timeout(LOOK, app.mail_outbox().posted.notified()).await;
+        // After a wake-up or a timeout alike, the next query finds any work.
+        let _ = tokio::time::timeout(POLL_INTERVAL, app.mail_outbox().wake.notified()).await;
     }
 }
 
 async fn send_due(app: &App, mailer: &Arc<dyn Mailer>) -> Result<(), StoreError> {
     loop {
-        let due = letters::due(app.store().reader(), app.clock().now(), CONNECTIONS).await?;
+        let due = emails::due(app.store().reader(), app.clock().now(), MAX_CONNECTIONS).await?;
         if due.is_empty() {
             return Ok(());
         }
         let mut sending = JoinSet::new();
-        for letter in due {
-            sending.spawn(send(app.clone(), Arc::clone(mailer), letter));
+        for email in due {
+            sending.spawn(send(app.clone(), Arc::clone(mailer), email));
         }
         let mut outcome = Ok(());
         while let Some(ended) = sending.join_next().await {
@@ -105,36 +108,36 @@ async fn send_due(app: &App, mailer: &Arc<dyn Mailer>) -> Result<(), StoreError>
     }
 }
 
-/// Tries once. The row says before it when the next try is due, so that nothing is left to do where this one
-/// fails or its process ends.
-async fn send(app: App, mailer: Arc<dyn Mailer>, row: WaitingLetter) -> Result<(), StoreError> {
+/// Makes one attempt. The retry is scheduled first, so a failure or crash needs no further write.
+async fn send(app: App, mailer: Arc<dyn Mailer>, row: QueuedEmail) -> Result<(), StoreError> {
     let (writer, now) = (app.store().writer(), app.clock().now());
-    let (read, again_at) = (row.clone(), now.plus_ms(again_after_ms(row.tries)));
-    let is_ours = writer
+    let (to_claim, retry_at) = (row.clone(), now.plus_ms(retry_delay_ms(row.tries)));
+    let is_claimed = writer
         .write(Lane::Live, move |tx| {
-            Box::pin(async move { letters::take(tx, &read, again_at).await })
+            Box::pin(async move { emails::claim(tx, &to_claim, retry_at).await })
         })
         .await?;
-    if !is_ours {
+    if !is_claimed {
         return Ok(());
     }
-    match opened(&app, &row) {
-        Ok(letter) => match tried(&*mailer, &letter, now < row.expires_at).await {
+    match unseal_email(&app, &row) {
+        Ok(email) => match send_with_timeout(&*mailer, &email, now < row.expires_at).await {
             Ok(()) => {}
-            Err(MailError::Unavailable(_)) if row.tries + 1 < TRIES => return Ok(()),
-            Err(error) => tracing::error!(to = %letter.to, %error, "failed to send an email"),
+            Err(MailError::Unavailable(_)) if row.tries + 1 < MAX_TRIES => return Ok(()),
+            Err(error) => tracing::error!(to = %email.to, %error, "failed to send an email"),
         },
         Err(error) => tracing::error!(id = %row.id, %error, "failed to send an email"),
     }
     writer
-        .write_patiently(Lane::Live, move |tx| {
-            Box::pin(async move { letters::delete(tx, &row.id).await })
+        .write_with_backpressure(Lane::Live, move |tx| {
+            Box::pin(async move { emails::delete(tx, &row.id).await })
         })
         .await
 }
 
-/// From the beginning of one try to that of the next: longer than a try, or two nodes would send one letter.
-const fn again_after_ms(tries: u32) -> i64 {
+/// The time between the starts of two attempts. It must exceed `SEND_TIMEOUT`, or two nodes could
+/// send the same email.
+const fn retry_delay_ms(tries: u32) -> i64 {
     match tries {
         0 | 1 => 60_000,
         2 => 90_000,
@@ -142,26 +145,31 @@ const fn again_after_ms(tries: u32) -> i64 {
     }
 }
 
-async fn tried(mailer: &dyn Mailer, letter: &Letter, holds: bool) -> Result<(), MailError> {
-    if !holds {
+async fn send_with_timeout(
+    mailer: &dyn Mailer,
+    email: &OutgoingEmail,
+    is_link_valid: bool,
+) -> Result<(), MailError> {
+    if !is_link_valid {
         return Err(MailError::Refused("the email's link is no longer valid".to_owned()));
     }
-    tokio::time::timeout(TRY, mailer.send(letter)).await.unwrap_or_else(|_| {
-        Err(MailError::Unavailable(format!("no response within {} s", TRY.as_secs())))
+    tokio::time::timeout(SEND_TIMEOUT, mailer.send(email)).await.unwrap_or_else(|_| {
+        Err(MailError::Unavailable(format!("no response within {} s", SEND_TIMEOUT.as_secs())))
     })
 }
 
-fn opened(app: &App, row: &WaitingLetter) -> Result<Letter, String> {
-    let sealed = Sealed::of_stored(row.sealed.as_str());
-    let text = app.keyring().unseal(&place(&row.id), &sealed).map_err(|error| error.to_string())?;
-    // The error's own words may quote the link.
-    let (to, subject, text) = serde_json::from_str::<(String, String, Plain)>(text.expose())
+fn unseal_email(app: &App, row: &QueuedEmail) -> Result<OutgoingEmail, String> {
+    let sealed = SealedValue::from_stored(row.sealed.as_str());
+    let text =
+        app.keyring().unseal(&seal_context(&row.id), &sealed).map_err(|error| error.to_string())?;
+    // The parse error could quote the link.
+    let (to, subject, text) = serde_json::from_str::<(String, String, PlainSecret)>(text.expose())
         .map_err(|_| "the stored email is invalid".to_owned())?;
-    Ok(Letter { id: row.id.clone(), to, subject, text })
+    Ok(OutgoingEmail { id: row.id.clone(), to, subject, text })
 }
 
-/// Where a sealed letter belongs: copied to another link it does not open.
-fn place(id: &str) -> String {
+/// Binds a sealed email to its link, so that it cannot be unsealed if copied to another.
+fn seal_context(id: &str) -> String {
     format!("letter/{id}")
 }
 

@@ -1,4 +1,4 @@
-//! One recording of an application's library, and what is known of it.
+//! Reads one audio file of an application's media library.
 
 use super::import::MediaReport;
 use crate::auth::{Granted, ReadMedia, ScopeKind};
@@ -7,78 +7,74 @@ use crate::{App, AppError};
 use std::collections::HashMap;
 use yunling_domain::error_code::{NOT_FOUND, UNKNOWN_APPLICATION};
 use yunling_domain::{ApplicationId, Micros};
-use yunling_store::media_blobs::{self, MediaBlob, MediaFacts};
+use yunling_store::media_blobs::{self, MediaBlob, MediaInfo};
 use yunling_store::resources::{self, Resource};
 
-/// A recording of a library.
+/// An audio file in a media library.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MediaView {
-    /// Whose library.
     pub application: ApplicationId,
-    /// What `contents` calls it.
+    /// The name used in `contents`.
     pub name: String,
     /// SHA-256 of the file.
     pub sha256: String,
-    /// Whether it was brought to the usual loudness.
+    /// Whether its loudness was normalised.
     pub normalised: bool,
-    /// How long it plays, milliseconds.
     pub length_ms: u32,
-    /// What was found in it; absent where an earlier release took it in.
+    /// The import analysis; `None` if an earlier release imported the file.
     pub report: Option<MediaReport>,
-    /// Who manages it: `console`, or `file:` and the set.
+    /// `console`, or `file:` followed by the file set's name.
     pub managed_by: String,
-    /// One more with every change.
+    /// Incremented by every change.
     pub version: i64,
-    /// The last change.
     pub updated_at: Micros,
 }
 
-/// The recording of this name.
+/// Returns the named audio file's details.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`: the account has none such.
+/// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
 pub async fn get(
     app: &App,
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<MediaView, AppError> {
-    let (row, doc) = stored(app, caller, application, name).await?;
-    let facts = media_blobs::facts(app.store().reader(), vec![doc.stored_name()]).await?;
-    Ok(MediaView::of(application, row, doc, &facts))
+    let (row, doc) = load_resource(app, caller, application, name).await?;
+    let details = media_blobs::load_info(app.store().reader(), vec![doc.stored_name()]).await?;
+    Ok(MediaView::new(application, row, doc, &details))
 }
 
-/// The recording of this name with its bytes.
+/// Returns the named audio file's data.
 ///
 /// # Errors
 /// As [`get()`].
-pub(crate) async fn blob(
+pub(crate) async fn load_blob(
     app: &App,
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<MediaBlob, AppError> {
-    let (_, doc) = stored(app, caller, application, name).await?;
+    let (_, doc) = load_resource(app, caller, application, name).await?;
     media_blobs::get(app.store().reader(), &doc.stored_name()).await?.ok_or_else(not_found)
 }
 
-/// The row of a recording.
-pub(crate) async fn stored<S: ScopeKind>(
+pub(crate) async fn load_resource<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<(Resource, MediaDoc), AppError> {
-    known_application(app, caller, application)?;
-    let key = key(application, name);
+    require_application(app, caller, application)?;
+    let key = resource_key(application, name);
     let account = caller.account().as_str();
     let kind = ResourceKind::Media.as_str();
     let row = resources::get(app.store().reader(), kind, account, &key).await?;
-    row.and_then(read).ok_or_else(not_found)
+    row.and_then(parse_row).ok_or_else(not_found)
 }
 
-/// A row with its document; one that a newer release wrote is left out.
-pub(crate) fn read(row: Resource) -> Option<(Resource, MediaDoc)> {
+/// Parses a row's document. Returns `None` if it is unreadable, as one from a newer release may be.
+pub(crate) fn parse_row(row: Resource) -> Option<(Resource, MediaDoc)> {
     match serde_json::from_value(row.doc.clone()) {
         Ok(doc) => Some((row, doc)),
         Err(error) => {
@@ -88,12 +84,11 @@ pub(crate) fn read(row: Resource) -> Option<(Resource, MediaDoc)> {
     }
 }
 
-/// The key of a recording among the resources of its account.
-pub(crate) fn key(application: &ApplicationId, name: &str) -> String {
+pub(crate) fn resource_key(application: &ApplicationId, name: &str) -> String {
     format!("{application}/{name}")
 }
 
-pub(crate) fn known_application<S: ScopeKind>(
+pub(crate) fn require_application<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     application: &ApplicationId,
@@ -109,20 +104,20 @@ fn not_found() -> AppError {
 }
 
 impl MediaView {
-    pub(crate) fn of(
+    pub(crate) fn new(
         application: &ApplicationId,
         row: Resource,
         doc: MediaDoc,
-        facts: &HashMap<String, MediaFacts>,
+        details: &HashMap<String, MediaInfo>,
     ) -> Self {
-        let found = facts.get(&doc.stored_name());
-        let report = found.and_then(|facts| facts.report.clone());
+        let found = details.get(&doc.stored_name());
+        let report = found.and_then(|details| details.report.clone());
         Self {
             application: application.clone(),
             name: doc.name.as_str().to_owned(),
             normalised: doc.normalise.unwrap_or(true),
             sha256: doc.sha256,
-            length_ms: found.map_or(0, |facts| facts.ms),
+            length_ms: found.map_or(0, |details| details.ms),
             report: report.and_then(|report| serde_json::from_value(report).ok()),
             managed_by: row.owner,
             version: row.version,

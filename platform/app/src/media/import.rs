@@ -1,89 +1,93 @@
-//! Recordings on their way in: decoded, measured and encoded apart from the threads that serve calls.
-//! The one way for all of them, uploads and documents.
+//! Imports audio files, from both uploads and documents. Decoding, measuring and encoding run off
+//! the threads that serve calls.
 
 use crate::{App, AppError, background};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use yunling_assets::{ACCEPTED, AudioError, ImportOptions, Imported, Level, Loudness};
+use yunling_assets::{
+    ACCEPTED_FORMATS, AudioError, ImportOptions, ImportedAudio, LevelMode, Loudness,
+};
 use yunling_domain::error_code::{INTERNAL, OVERLOADED};
 use yunling_store::media_blobs::MediaBlob;
 
-/// Recordings that are decoded at the same time: a second of sound takes some 10 ms of one core, and
-/// the calls come first.
-const DECODED_AT_ONCE: usize = 1;
-/// Uploads that are held in memory at the same time, the one that is decoded too. One more is
-/// refused.
-const MOST_HELD: usize = 6;
-/// How soon somebody whose upload was refused may try again, seconds.
-const RETRY_S: u32 = 5;
+/// A second of audio takes about 10 ms of one core to decode, and calls have priority.
+const MAX_CONCURRENT_DECODES: usize = 1;
+/// Uploads held in memory at once, including the one being decoded. Further uploads are rejected.
+const MAX_CONCURRENT_UPLOADS: usize = 6;
+const RETRY_AFTER_S: u32 = 5;
 
-/// Room for recordings on their way in.
+/// Limits concurrent uploads and decoding.
 #[derive(Debug)]
-pub struct ImportRoom {
+pub struct ImportLimiter {
     decoding: Arc<Semaphore>,
-    held: Arc<Semaphore>,
+    uploads: Arc<Semaphore>,
 }
 
-impl Default for ImportRoom {
+impl Default for ImportLimiter {
     fn default() -> Self {
-        let room = |places| Arc::new(Semaphore::new(places));
-        Self { decoding: room(DECODED_AT_ONCE), held: room(MOST_HELD) }
+        let semaphore = |permits| Arc::new(Semaphore::new(permits));
+        Self {
+            decoding: semaphore(MAX_CONCURRENT_DECODES),
+            uploads: semaphore(MAX_CONCURRENT_UPLOADS),
+        }
     }
 }
 
-/// A place for one upload, from its first byte until it is stored.
+/// Held by an upload from its first byte until it is stored.
 #[derive(Debug)]
-pub struct Place(#[expect(dead_code, reason = "held for its end")] OwnedSemaphorePermit);
+pub struct UploadPermit(
+    #[expect(dead_code, reason = "held until it is dropped")] OwnedSemaphorePermit,
+);
 
-impl ImportRoom {
-    /// A place for one more upload.
+impl ImportLimiter {
+    /// Takes a permit for one upload.
     ///
     /// # Errors
-    /// `OVERLOADED` with a time to try again, where every place is taken.
-    pub fn enter(&self) -> Result<Place, AppError> {
-        Arc::clone(&self.held).try_acquire_owned().map(Place).map_err(|_| {
+    /// `OVERLOADED` with a retry delay if none is free.
+    pub fn try_acquire(&self) -> Result<UploadPermit, AppError> {
+        Arc::clone(&self.uploads).try_acquire_owned().map(UploadPermit).map_err(|_| {
             AppError::new(OVERLOADED)
-                .with_detail(format!("{MOST_HELD} uploads are already being processed"))
-                .retry_after(RETRY_S)
+                .with_detail(format!(
+                    "{MAX_CONCURRENT_UPLOADS} uploads are already being processed"
+                ))
+                .retry_after(RETRY_AFTER_S)
         })
     }
 }
 
-/// What was found in a recording when it was taken in, as it is stored and shown.
+/// The analysis of an imported audio file, as stored and shown.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct MediaReport {
     /// `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     pub format: String,
-    /// The file's size.
     pub bytes: u64,
-    /// The file's sample rate, Hz.
+    /// The original file's sample rate.
     pub rate_hz: u32,
-    /// The file's channels.
+    /// The original file's channel count.
     pub channels: u16,
-    /// Its loudness as it came, LUFS.
+    /// The original loudness, in LUFS.
     pub lufs_before: f64,
-    /// Its loudness as it is played, LUFS.
+    /// The playback loudness, in LUFS.
     pub lufs_after: f64,
-    /// Its highest peak as it is played, dB below full scale.
+    /// The playback true peak, in dB relative to full scale.
     pub true_peak_dbtp: f64,
-    /// What its owner should know.
     pub warnings: Vec<MediaWarning>,
 }
 
-/// Something that the owner of a recording should know.
+/// A warning for the owner of an audio file.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct MediaWarning {
-    /// Its stable name.
+    /// A stable identifier.
     pub code: String,
-    /// For people.
+    /// A human-readable description.
     pub text: String,
 }
 
 impl MediaReport {
-    fn of(bytes: usize, imported: &Imported) -> Self {
+    fn new(bytes: usize, imported: &ImportedAudio) -> Self {
         let Loudness { integrated_lufs, true_peak_dbtp } = imported.after;
-        let tenth = |value: f32| (f64::from(value) * 10.0).round() / 10.0;
+        let round_to_tenth = |value: f32| (f64::from(value) * 10.0).round() / 10.0;
         let warnings = imported.warnings.iter().map(|warning| MediaWarning {
             code: warning.code().to_owned(),
             text: warning.to_string(),
@@ -93,65 +97,57 @@ impl MediaReport {
             bytes: bytes as u64,
             rate_hz: imported.original_rate_hz,
             channels: imported.channels,
-            lufs_before: tenth(imported.before.integrated_lufs),
-            lufs_after: tenth(integrated_lufs),
-            true_peak_dbtp: tenth(true_peak_dbtp),
+            lufs_before: round_to_tenth(imported.before.integrated_lufs),
+            lufs_after: round_to_tenth(integrated_lufs),
+            true_peak_dbtp: round_to_tenth(true_peak_dbtp),
             warnings: warnings.collect(),
         }
     }
 }
 
-/// A recording was not taken in.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum ImportError {
-    /// Fault of the file.
     #[error("{0}")]
-    Unfit(#[from] AudioError),
-    /// Fault of the file.
+    Unusable(#[from] AudioError),
     #[error(
-        "the file has {bytes} bytes: expected at most {most} (the setting media.max_upload_mib) of {ACCEPTED}"
+        "the file has {bytes} bytes: expected at most {max} (the setting media.max_upload_mib) of {ACCEPTED_FORMATS}"
     )]
-    TooLarge {
-        /// What came.
-        bytes: usize,
-        /// What is taken.
-        most: usize,
-    },
-    /// Fault of ours; the log has more.
+    TooLarge { bytes: usize, max: usize },
+    /// An internal error; the log has the details.
     #[error("the import failed because of an internal error")]
-    Ours,
+    Internal,
 }
 
 impl From<ImportError> for AppError {
     fn from(error: ImportError) -> Self {
         use yunling_domain::error_code::{BODY_TOO_LARGE, MEDIA_UNUSABLE};
         let code = match &error {
-            ImportError::Unfit(_) => MEDIA_UNUSABLE,
+            ImportError::Unusable(_) => MEDIA_UNUSABLE,
             ImportError::TooLarge { .. } => BODY_TOO_LARGE,
-            ImportError::Ours => return Self::new(INTERNAL),
+            ImportError::Internal => return Self::new(INTERNAL),
         };
         Self::field(code, "body", error.to_string())
     }
 }
 
-/// Takes a recording in: waits for its turn, then decodes it on a thread for such work.
+/// Waits for a decoding permit, then imports the file on a background thread.
 pub(crate) async fn import(
     app: &App,
     bytes: Arc<[u8]>,
-    level: Level,
+    level: LevelMode,
 ) -> Result<(MediaBlob, MediaReport), ImportError> {
     let settings = &app.settings().media;
-    let most = settings.max_upload_bytes();
-    if bytes.len() > most {
-        return Err(ImportError::TooLarge { bytes: bytes.len(), most });
+    let max = settings.max_upload_bytes();
+    if bytes.len() > max {
+        return Err(ImportError::TooLarge { bytes: bytes.len(), max });
     }
-    let options = ImportOptions { longest_s: settings.max_length_s.into(), level };
-    let decoding = Arc::clone(&app.import_room().decoding);
-    let turn = decoding.acquire_owned().await.map_err(|_| ImportError::Ours)?;
+    let options = ImportOptions { max_length_s: settings.max_length_s.into(), level };
+    let decoding = Arc::clone(&app.import_capacity().decoding);
+    let permit = decoding.acquire_owned().await.map_err(|_| ImportError::Internal)?;
     let work = move || {
-        let _turn = turn;
+        let _permit = permit;
         let imported = yunling_assets::import(&bytes, options)?;
-        let report = MediaReport::of(bytes.len(), &imported);
+        let report = MediaReport::new(bytes.len(), &imported);
         let blob = MediaBlob {
             original: bytes.to_vec(),
             alaw: imported.alaw.to_vec(),
@@ -163,6 +159,6 @@ pub(crate) async fn import(
     };
     background::run(work).await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to import an audio file");
-        Err(ImportError::Ours)
+        Err(ImportError::Internal)
     })
 }

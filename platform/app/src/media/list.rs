@@ -1,4 +1,4 @@
-//! The recordings of an application's library, by name.
+//! Lists an application's media library by name.
 
 use super::get::MediaView;
 use crate::auth::{Granted, ReadMedia};
@@ -8,13 +8,13 @@ use crate::{App, AppError};
 use std::ops::Bound;
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, Micros};
-use yunling_store::{Cursor, MAX_PAGE, Page, PageRequest, media_blobs, resources};
+use yunling_store::{Cursor, MAX_PAGE_SIZE, Page, PageRequest, media_blobs, resources};
 
-/// One page of the library, from the name after the cursor's on. Recordings that come or go in
-/// between move nothing else.
+/// Returns the page of files after the cursor's name. Files added or removed between pages do not
+/// shift the others.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`: the account has none such.
+/// `UNKNOWN_APPLICATION` if the account has no such application.
 pub async fn list(
     app: &App,
     caller: &Granted<ReadMedia>,
@@ -26,24 +26,24 @@ pub async fn list(
         .application(caller.account(), application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?
         .media;
-    let limit = page.limit.clamp(1, MAX_PAGE) as usize;
+    let limit = page.limit.clamp(1, MAX_PAGE_SIZE) as usize;
     let after = page.after.as_ref().map_or(Bound::Unbounded, |after| Bound::Excluded(&*after.id));
     let mut names = library.range::<str, _>((after, Bound::Unbounded)).map(|(name, _)| name);
-    let names_here: Vec<&String> = names.by_ref().take(limit).collect();
-    let more = names.next().is_some();
+    let page_names: Vec<&String> = names.by_ref().take(limit).collect();
+    let has_more = names.next().is_some();
 
-    let keys = names_here.iter().map(|name| media::get::key(application, name)).collect();
+    let keys = page_names.iter().map(|name| media::get::resource_key(application, name)).collect();
     let reader = app.store().reader();
     let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str());
-    let rows = resources::of_keys(reader, kind, account, keys).await?;
-    let mut found: Vec<_> = rows.into_iter().filter_map(media::get::read).collect();
+    let rows = resources::get_many(reader, kind, account, keys).await?;
+    let mut found: Vec<_> = rows.into_iter().filter_map(media::get::parse_row).collect();
     found.sort_by(|(_, a), (_, b)| a.name.as_str().cmp(b.name.as_str()));
     let stored_names = found.iter().map(|(_, doc)| doc.stored_name()).collect();
-    let facts = media_blobs::facts(reader, stored_names).await?;
+    let details = media_blobs::load_info(reader, stored_names).await?;
 
-    let rows = found.into_iter().map(|(row, doc)| MediaView::of(application, row, doc, &facts));
-    // The last name that was looked at, also where its row went in between.
-    let last = names_here.last().filter(|_| more);
+    let rows = found.into_iter().map(|(row, doc)| MediaView::new(application, row, doc, &details));
+    // The cursor is the last name examined, even if its row has since been deleted.
+    let last = page_names.last().filter(|_| has_more);
     let next = last.map(|name| Cursor { at: Micros(0), id: (*name).clone() });
     Ok(Page { rows: rows.collect(), next })
 }

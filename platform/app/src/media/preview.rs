@@ -1,4 +1,4 @@
-//! A recording to be listened to: as callees hear it, or as it was uploaded.
+//! Returns an audio file as callees hear it, or as it was uploaded.
 
 use crate::auth::{Granted, ReadMedia};
 use crate::media;
@@ -6,20 +6,20 @@ use crate::{App, AppError};
 use yunling_assets::preview_wav;
 use yunling_domain::ApplicationId;
 
-/// A WAV file, 8 kHz, 16 bits, mono, of what callees hear.
+/// Returns the audio that callees hear, as an 8 kHz, 16-bit mono WAV file.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`: the account has none such.
+/// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
 pub async fn preview(
     app: &App,
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<u8>, AppError> {
-    Ok(preview_wav(&media::get::blob(app, caller, application, name).await?.alaw))
+    Ok(preview_wav(&media::get::load_blob(app, caller, application, name).await?.alaw))
 }
 
-/// The file as it was uploaded.
+/// Returns the file as it was uploaded.
 ///
 /// # Errors
 /// As [`preview()`].
@@ -29,5 +29,5 @@ pub async fn original(
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<u8>, AppError> {
-    Ok(media::get::blob(app, caller, application, name).await?.original)
+    Ok(media::get::load_blob(app, caller, application, name).await?.original)
 }

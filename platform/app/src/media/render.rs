@@ -1,96 +1,100 @@
-//! Contents as sound: what a notice says, as pieces that are joined without a seam.
+//! Renders a notice's contents to audio pieces that play without gaps.
 
-use super::speech::{Speech, by_deadline};
+use super::speech::{SynthesisedTexts, synthesise_by_deadline};
 use crate::config::directory::{Account, Application, Audio};
 use crate::{App, AppError};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
-use yunling_assets::{Encoded, phrase, tones};
+use yunling_assets::{EncodedAudio, phrase, tones};
 use yunling_domain::centre::Prompt;
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
 use yunling_domain::error_code::{INTERNAL, SPEECH_UNAVAILABLE, UNKNOWN_MEDIA, UNSPEAKABLE};
 use yunling_domain::{Lang, speech};
 
-/// One stretch of what is played.
+/// One segment of playback.
 #[derive(Debug, Clone)]
 pub enum Piece {
     /// Recorded audio, shared by every call that plays it.
-    Audio(Encoded),
-    /// A pause.
+    Audio(EncodedAudio),
     Silence {
-        /// How long, milliseconds; never 0.
+        /// Never 0.
         ms: u32,
     },
-    /// A place that is to be told when it is reached.
+    /// A position that is reported when playback reaches it.
     Mark(u32),
 }
 
-/// What a call plays.
+/// The audio that a notice or captcha plays.
 #[derive(Debug, Clone, Default)]
-pub struct Rendered {
+pub struct RenderedNotice {
     /// One play of the contents, with [`LAST_CONTENT_MARK`] before the last one.
     pub contents: Vec<Piece>,
-    /// What is played after the confirming key; empty where nothing is.
+    /// Played after the confirmation key; may be empty.
     pub finish_voice: Vec<Piece>,
-    /// Whether keys are waited for after each play.
-    pub listens: bool,
+    /// Whether to wait for DTMF keys after each play.
+    pub accepts_dtmf: bool,
 }
 
-/// Renders what a notice or captcha says. Media are those of the application's library now, and texts
-/// those of `speech`.
+/// Renders a notice or captcha. Audio files come from the application's current library, and
+/// synthesised texts from `speech`.
 ///
 /// # Errors
-/// `UNKNOWN_MEDIA`: the library has lost a file since the request was taken. A fault of the
-/// platform's where the database or a prompt pack fails.
+/// `UNKNOWN_MEDIA` if a file was removed after the request was accepted. A platform error if the
+/// database or a prompt pack fails.
 pub async fn render(
     app: &App,
     application: &Application,
     spec: &NoticeSpec,
-    speech: &Speech,
-) -> Result<Rendered, AppError> {
-    let listens = spec.finish_key.is_some() || spec.repeat_key.is_some();
-    let mut rendered = Rendered { listens, ..Rendered::default() };
+    speech: &SynthesisedTexts,
+) -> Result<RenderedNotice, AppError> {
+    let accepts_dtmf = spec.finish_key.is_some() || spec.repeat_key.is_some();
+    let mut rendered = RenderedNotice { accepts_dtmf, ..RenderedNotice::default() };
     let last = spec.contents.len().saturating_sub(1);
     for (index, (content, lang)) in spec.contents.iter().enumerate() {
         if index > 0 {
-            pause(&mut rendered.contents, app.settings().speech.gap_ms);
+            push_pause(&mut rendered.contents, app.settings().speech.gap_ms);
         }
         if index == last {
             rendered.contents.push(Piece::Mark(LAST_CONTENT_MARK));
         }
         if let Content::Text { text, .. } = content {
             let audio = speech.get(text, *lang).ok_or_else(|| AppError::new(SPEECH_UNAVAILABLE))?;
-            rendered.contents.push(recording("text", audio));
+            rendered.contents.push(audio_piece("text", audio));
         } else {
-            rendered.contents.extend(recorded(app, application, content, *lang).await?);
+            rendered.contents.extend(render_prerecorded(app, application, content, *lang).await?);
         }
     }
     if let Some(name) = &spec.finish_voice {
-        rendered.finish_voice.push(media(app, application, name).await?);
+        rendered.finish_voice.push(render_file(app, application, name).await?);
     }
     Ok(rendered)
 }
 
-/// Puts the pack's own introduction before every play of a captcha, where the pack has one.
-pub fn introduce_code(app: &App, spec: &NoticeSpec, rendered: &mut Rendered) {
+/// Prepends the prompt pack's introduction, if it has one, to every play of a captcha.
+pub fn prepend_code_intro(app: &App, spec: &NoticeSpec, rendered: &mut RenderedNotice) {
     let lang = spec.contents.first().map_or(Lang::default(), |(_, lang)| *lang);
     if let Some(phrase) = app.packs().get(lang).phrase(phrase::CODE_IS) {
         let mut introduced = vec![Piece::Audio(phrase.clone())];
-        pause(&mut introduced, app.settings().speech.gap_ms);
+        push_pause(&mut introduced, app.settings().speech.gap_ms);
         introduced.append(&mut rendered.contents);
         rendered.contents = introduced;
     }
 }
 
-fn pause(pieces: &mut Vec<Piece>, ms: u32) {
+fn push_pause(pieces: &mut Vec<Piece>, ms: u32) {
     if ms > 0 {
         pieces.push(Piece::Silence { ms });
     }
 }
 
-fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<Piece>, AppError> {
+fn render_value(
+    app: &App,
+    kind: speech::Kind,
+    text: &str,
+    lang: Lang,
+) -> Result<Vec<Piece>, AppError> {
     let tokens = speech::say(kind, text, lang, &app.settings().speech.grammar())
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     let pieces = yunling_assets::speak(&tokens, app.packs().get(lang)).map_err(|error| {
@@ -106,40 +110,41 @@ fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<P
         .collect())
 }
 
-/// An item that needs no provider: a value from the prompt pack, or an audio file.
-async fn recorded(
+/// Renders an item that needs no provider: a value from the prompt pack, or an audio file.
+async fn render_prerecorded(
     app: &App,
     application: &Application,
     content: &Content,
     lang: Lang,
 ) -> Result<Vec<Piece>, AppError> {
-    match content.spoken() {
-        Some((kind, text)) => spoken(app, kind, text, lang),
-        None => Ok(vec![media(app, application, content.text()).await?]),
+    match content.grammar_input() {
+        Some((kind, text)) => render_value(app, kind, text, lang),
+        None => Ok(vec![render_file(app, application, content.text()).await?]),
     }
 }
 
-fn recording(name: &str, audio: Audio) -> Piece {
-    Piece::Audio(Encoded { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
+fn audio_piece(name: &str, audio: Audio) -> Piece {
+    Piece::Audio(EncodedAudio { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
 }
 
-pub(crate) async fn media(
+pub(crate) async fn render_file(
     app: &App,
     application: &Application,
     name: &str,
 ) -> Result<Piece, AppError> {
-    let lost = || {
+    let missing = || {
         AppError::new(UNKNOWN_MEDIA).with_detail(format!(
             "the audio file {name:?} is no longer in the application's media library"
         ))
     };
-    let found = application.media.get(name).ok_or_else(lost)?;
-    let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(lost)?;
-    Ok(recording(name, audio))
+    let found = application.media.get(name).ok_or_else(missing)?;
+    let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(missing)?;
+    Ok(audio_piece(name, audio))
 }
 
-/// Renders a flow's or queue's prompt. An item that fails is left out and added to its problems.
-/// A text that is not ready within `speech.live_timeout_ms` gives way to its fallback, or a beep.
+/// Renders a flow's or queue's prompt. An item that fails is skipped and added to the prompt's
+/// problems. A text that is not ready within `speech.live_timeout_ms` is replaced by its fallback,
+/// or a beep.
 pub async fn render_prompt(
     app: &App,
     account: &Arc<Account>,
@@ -147,25 +152,25 @@ pub async fn render_prompt(
     prompt: &mut Prompt,
 ) -> Vec<Piece> {
     let mut pieces = Vec::new();
-    let patience = Duration::from_millis(app.settings().speech.live_timeout_ms.into());
-    let deadline = Instant::now() + patience;
+    let timeout = Duration::from_millis(app.settings().speech.live_timeout_ms.into());
+    let deadline = Instant::now() + timeout;
     for (content, lang) in &prompt.contents {
         let rendered = if let Content::Text { text, fallback } = content {
-            Ok(vec![match by_deadline(app, account, (text, *lang), deadline).await {
-                Ok(audio) => recording("text", audio),
+            Ok(vec![match synthesise_by_deadline(app, account, (text, *lang), deadline).await {
+                Ok(audio) => audio_piece("text", audio),
                 Err(error) => {
                     metrics::counter!("yunling_speech_fallbacks_total").increment(1);
                     prompt.problems.push(error.detail.clone());
-                    instead_of_text(app, application, fallback.as_deref()).await
+                    render_fallback(app, application, fallback.as_deref()).await
                 }
             }])
         } else {
-            recorded(app, application, content, *lang).await
+            render_prerecorded(app, application, content, *lang).await
         };
         match rendered {
             Ok(rendered) => {
                 if !pieces.is_empty() {
-                    pause(&mut pieces, app.settings().speech.gap_ms);
+                    push_pause(&mut pieces, app.settings().speech.gap_ms);
                 }
                 pieces.extend(rendered);
             }
@@ -175,9 +180,9 @@ pub async fn render_prompt(
     pieces
 }
 
-async fn instead_of_text(app: &App, application: &Application, fallback: Option<&str>) -> Piece {
+async fn render_fallback(app: &App, application: &Application, fallback: Option<&str>) -> Piece {
     if let Some(name) = fallback
-        && let Ok(piece) = media(app, application, name).await
+        && let Ok(piece) = render_file(app, application, name).await
     {
         return piece;
     }
@@ -210,17 +215,17 @@ mod tests {
         app: &App,
         application: &Application,
         spec: &NoticeSpec,
-    ) -> Result<Rendered, AppError> {
-        super::render(app, application, spec, &Speech::default()).await
+    ) -> Result<RenderedNotice, AppError> {
+        super::render(app, application, spec, &SynthesisedTexts::default()).await
     }
 
-    fn told(pieces: &[Piece]) -> Vec<String> {
-        let one = |piece: &Piece| match piece {
+    fn describe(pieces: &[Piece]) -> Vec<String> {
+        let describe_piece = |piece: &Piece| match piece {
             Piece::Audio(encoded) => encoded.name.to_string(),
             Piece::Silence { ms } => format!("{ms} ms"),
             Piece::Mark(mark) => format!("mark {mark}"),
         };
-        pieces.iter().map(one).collect()
+        pieces.iter().map(describe_piece).collect()
     }
 
     #[tokio::test]
@@ -233,7 +238,7 @@ mod tests {
 
         let both = spec(vec![voice("prompt1.wav"), digits.clone()], 2);
         let rendered = render(&world.app, application, &both).await.unwrap();
-        let pieces = told(&rendered.contents);
+        let pieces = describe(&rendered.contents);
         assert_eq!(pieces[..3], ["prompt1.wav", "150 ms", "mark 1"]);
         assert!(
             pieces.last().unwrap().ends_with("n2"),
@@ -251,8 +256,8 @@ mod tests {
             ..spec(vec![voice("prompt1.wav")], 3)
         };
         let rendered = render(&world.app, application, &keyed).await.unwrap();
-        assert_eq!(told(&rendered.contents), ["mark 1", "prompt1.wav"]);
-        assert_eq!(told(&rendered.finish_voice), ["prompt3.wav"]);
+        assert_eq!(describe(&rendered.contents), ["mark 1", "prompt1.wav"]);
+        assert_eq!(describe(&rendered.finish_voice), ["prompt3.wav"]);
         let Piece::Audio(encoded) = &rendered.contents[1] else { panic!("a recording") };
         assert_eq!((encoded.alaw.len(), encoded.ulaw.len()), (8_000, 8_000));
 
@@ -263,17 +268,17 @@ mod tests {
         )
         .await
         .unwrap();
-        assert_ne!(told(&english.contents)[1], pieces[3]);
+        assert_ne!(describe(&english.contents)[1], pieces[3]);
     }
 
     #[tokio::test]
-    async fn a_file_that_went_since_is_told() {
+    async fn deleted_file_is_reported() {
         let world = World::open().await;
         let directory = world.app.directory();
         let application =
             directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
-        let refusal =
+        let error =
             render(&world.app, application, &spec(vec![voice("gone.wav")], 1)).await.unwrap_err();
-        assert_eq!(refusal.code, UNKNOWN_MEDIA);
+        assert_eq!(error.code, UNKNOWN_MEDIA);
     }
 }

@@ -1,12 +1,12 @@
-//! Puts a recording into an application's media library, in place of the one that had its name. Calls
-//! that have begun keep what they began with.
+//! Adds or replaces an audio file in an application's media library. Calls in progress continue
+//! with the old audio.
 
-pub use crate::requests::condition::Condition;
+pub use crate::requests::condition::Precondition;
 
 use super::get::MediaView;
 use crate::auth::{Granted, WriteMedia};
 use crate::config::documents::{MediaDoc, MediaName, ResourceKind, fields};
-use crate::config::quota::has_room;
+use crate::config::quota::check_quota;
 use crate::config::stored::Owner;
 use crate::config::yaml::Parsed;
 use crate::media;
@@ -14,110 +14,106 @@ use crate::{App, AppError};
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;
-use yunling_assets::Level;
+use yunling_assets::LevelMode;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MEDIA_EXISTS};
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::resources::{self, NewResource, Resource};
 use yunling_store::{Lane, StoreError, media_blobs};
 
-/// Somebody else may change or sweep between our reading and our writing so often.
-const MOST_TRIES: u32 = 3;
+/// A concurrent change or sweep between the read and the write forces another try.
+const MAX_TRIES: u32 = 3;
 
-/// A recording to be taken in.
+/// An audio file to import.
 #[derive(Debug, Clone)]
 pub struct Upload {
-    /// Whose library.
     pub application: ApplicationId,
-    /// What `contents` will call it.
+    /// The name used in `contents`.
     pub name: String,
-    /// The file.
     pub bytes: Arc<[u8]>,
-    /// What becomes of its loudness.
-    pub level: Level,
-    /// What has to be there before.
-    pub condition: Condition,
+    /// Whether to normalise the loudness.
+    pub level: LevelMode,
+    /// The precondition on the existing file.
+    pub condition: Precondition,
 }
 
-/// What an upload has made.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Uploaded {
-    /// There was none of that name.
+pub enum UploadOutcome {
     Created(MediaView),
-    /// It took the place of another, or was there already, the same.
+    /// A file of that name existed, possibly an identical one.
     Replaced(MediaView),
 }
 
-/// Takes a recording in. The same file again changes nothing.
+/// Imports and stores an audio file. Uploading the same file again changes nothing.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `BAD_PARAMETER` for the name, `MEDIA_UNUSABLE` and `BODY_TOO_LARGE` for the
-/// file, `MEDIA_EXISTS` and `CONFLICT` where the condition does not hold; `CONFLICT` where the account
-/// has too many recordings.
+/// `UNKNOWN_APPLICATION`; `BAD_PARAMETER` for the name; `MEDIA_UNUSABLE` or `BODY_TOO_LARGE` for
+/// the file; `MEDIA_EXISTS` or `CONFLICT` if the precondition fails; `CONFLICT` if the account has
+/// too many files.
 pub async fn upload(
     app: &App,
     caller: &Granted<WriteMedia>,
     upload: Upload,
-) -> Result<Uploaded, AppError> {
-    media::get::known_application(app, caller, &upload.application)?;
+) -> Result<UploadOutcome, AppError> {
+    media::get::require_application(app, caller, &upload.application)?;
     let name: MediaName = upload
         .name
         .parse()
         .map_err(|problem: String| AppError::field(BAD_PARAMETER, "mediaName", problem))?;
-    let key = media::get::key(&upload.application, name.as_str());
+    let key = media::get::resource_key(&upload.application, name.as_str());
     let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str().to_owned());
     let doc = MediaDoc {
         name: Parsed(name),
-        sha256: media_blobs::content_name(&upload.bytes),
-        normalise: (upload.level == Level::AsItIs).then_some(false),
+        sha256: media_blobs::content_hash(&upload.bytes),
+        normalise: (upload.level == LevelMode::Unchanged).then_some(false),
     };
     let stored_name = doc.stored_name();
 
-    for _ in 0..MOST_TRIES {
+    for _ in 0..MAX_TRIES {
         let before = resources::get(app.store().reader(), kind, &account, &key).await?;
-        check(upload.condition, before.as_ref())?;
+        check_precondition(upload.condition, before.as_ref())?;
         if before.is_none() && !caller.is_operator() {
-            has_room(app, ResourceKind::Media, &account).await?;
+            check_quota(app, ResourceKind::Media, &account).await?;
         }
         if !media_blobs::exists(app.store().reader(), &stored_name).await? {
-            take_in(app, &stored_name, &upload).await?;
+            store_audio(app, &stored_name, &upload).await?;
         }
         let now = app.clock().now();
-        let same = before.as_ref().is_some_and(|row| has_fields(&row.doc, &doc));
-        if !same {
-            let new = row(&account, &key, &doc, before.as_ref());
-            let entry = entry(caller, &new, before.as_ref(), now);
+        let is_unchanged = before.as_ref().is_some_and(|row| has_fields(&row.doc, &doc));
+        if !is_unchanged {
+            let new = new_row(&account, &key, &doc, before.as_ref());
+            let entry = audit_entry(caller, &new, before.as_ref(), now);
             let expected = before.as_ref().map_or(0, |row| row.version);
             if !commit(app, new, entry, expected, stored_name.clone(), now).await? {
                 continue;
             }
-            app.follow().await;
+            app.reload_after_commit().await;
         }
         let reader = app.store().reader();
-        let facts = media_blobs::facts(reader, vec![stored_name]).await?;
+        let details = media_blobs::load_info(reader, vec![stored_name]).await?;
         let row = resources::get(reader, kind, &account, &key).await?;
-        let Some((row, doc)) = row.and_then(media::get::read) else {
-            return Err(moving());
+        let Some((row, doc)) = row.and_then(media::get::parse_row) else {
+            return Err(concurrent_change());
         };
-        let view = MediaView::of(&upload.application, row, doc, &facts);
+        let view = MediaView::new(&upload.application, row, doc, &details);
         return Ok(match before {
-            None => Uploaded::Created(view),
-            Some(_) => Uploaded::Replaced(view),
+            None => UploadOutcome::Created(view),
+            Some(_) => UploadOutcome::Replaced(view),
         });
     }
-    Err(moving())
+    Err(concurrent_change())
 }
 
-fn moving() -> AppError {
+fn concurrent_change() -> AppError {
     AppError::new(CONFLICT).with_detail("the audio file is being changed by another request")
 }
 
-fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError> {
+fn check_precondition(condition: Precondition, before: Option<&Resource>) -> Result<(), AppError> {
     match (condition, before) {
-        (Condition::Whatever, _) | (Condition::Nothing, None) | (Condition::Something, Some(_)) => {
-            Ok(())
-        }
-        (Condition::Nothing, Some(row)) => Err(AppError::field(
+        (Precondition::Unconditional, _)
+        | (Precondition::MustNotExist, None)
+        | (Precondition::MustExist, Some(_)) => Ok(()),
+        (Precondition::MustNotExist, Some(row)) => Err(AppError::field(
             MEDIA_EXISTS,
             "If-None-Match",
             format!(
@@ -125,12 +121,12 @@ fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError
                 row.version
             ),
         )),
-        (Condition::Version(expected), Some(row)) if row.version == expected => Ok(()),
-        (Condition::Something, None) => {
+        (Precondition::Version(expected), Some(row)) if row.version == expected => Ok(()),
+        (Precondition::MustExist, None) => {
             let detail = "there is no audio file with this name to replace";
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
-        (Condition::Version(expected), found) => {
+        (Precondition::Version(expected), found) => {
             let found = found.map_or("none".to_owned(), |row| format!("version {}", row.version));
             let detail = format!(
                 "expected version {expected}, found {found}: reload the audio file and try again"
@@ -144,23 +140,23 @@ fn has_fields(stored: &Value, doc: &MediaDoc) -> bool {
     stored.as_object().is_some_and(|stored| *stored == fields(doc))
 }
 
-/// Audio first, in a transaction of its own: it lies there under its hash and harms nobody if the
-/// rest does not come about.
-async fn take_in(app: &App, stored_name: &str, upload: &Upload) -> Result<(), AppError> {
+/// Stores the audio first, in its own transaction. It is keyed by hash, so it is harmless if the
+/// rest of the upload fails.
+async fn store_audio(app: &App, stored_name: &str, upload: &Upload) -> Result<(), AppError> {
     let (blob, _) = media::import(app, Arc::clone(&upload.bytes), upload.level).await?;
     let stored_name = stored_name.to_owned();
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move { media_blobs::put(tx, &stored_name, blob).await })
         })
         .await?;
     Ok(())
 }
 
-/// The new row. What a file set manages, it goes on to manage: its next `apply` finds the recording
-/// changed here and leaves it.
-fn row(account: &str, key: &str, doc: &MediaDoc, before: Option<&Resource>) -> NewResource {
+/// Builds the new row. A file set retains ownership: its next `apply` sees the change made here and
+/// preserves it.
+fn new_row(account: &str, key: &str, doc: &MediaDoc, before: Option<&Resource>) -> NewResource {
     NewResource {
         kind: ResourceKind::Media.as_str().to_owned(),
         account_sid: account.to_owned(),
@@ -171,7 +167,7 @@ fn row(account: &str, key: &str, doc: &MediaDoc, before: Option<&Resource>) -> N
     }
 }
 
-fn entry(
+fn audit_entry(
     caller: &Granted<WriteMedia>,
     new: &NewResource,
     before: Option<&Resource>,
@@ -182,15 +178,15 @@ fn entry(
     AuditEntry {
         at: now,
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: action.to_owned(),
         object: format!("{}/{}", ResourceKind::Media, new.key),
         detail: json!({ "sha256": new.doc["sha256"], "before": sha256_before }),
     }
 }
 
-/// Writes the row where it is still of that version and its audio still there; else nothing, and
-/// false.
+/// Writes the row if its version is still `expected` and its audio still exists. Otherwise writes
+/// nothing and returns false.
 async fn commit(
     app: &App,
     new: NewResource,
@@ -205,7 +201,7 @@ async fn commit(
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 resources::upsert(tx, &new, Some(expected), now).await?;
-                // The row that `upsert` moved keeps sweeps away from here on.
+                // From here on, the row that `upsert` updated blocks sweeps.
                 if !media_blobs::exists(tx, &stored_name).await? {
                     return Err(StoreError::Conflict(
                         "the audio data was removed during the upload".to_owned(),
@@ -217,7 +213,7 @@ async fn commit(
         .await;
     match written {
         Ok(()) => {
-            sweep(app, now).await;
+            sweep_unused_audio(app, now).await;
             Ok(true)
         }
         Err(StoreError::Conflict(_)) => Ok(false),
@@ -225,20 +221,20 @@ async fn commit(
     }
 }
 
-/// Deletes the audio that nobody has referred to for long, behind whatever is live. What fails is
-/// done by the next sweep.
-pub(crate) async fn sweep(app: &App, now: Micros) {
+/// Deletes audio that has long been unreferenced, at bulk priority. After a failure, the next sweep
+/// catches up.
+pub(crate) async fn sweep_unused_audio(app: &App, now: Micros) {
     let swept = app
         .store()
         .writer()
         .write(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                // Keeps uploads away until the end.
-                resources::moved(tx).await?;
-                let rows = resources::of_kind(tx, ResourceKind::Media.as_str()).await?;
-                let docs = rows.into_iter().filter_map(media::get::read);
-                let referred_to: HashSet<String> = docs.map(|(_, doc)| doc.stored_name()).collect();
-                media_blobs::sweep(tx, &referred_to, now).await
+                // Blocks uploads until this transaction ends.
+                resources::bump_config_version(tx).await?;
+                let rows = resources::list_by_kind(tx, ResourceKind::Media.as_str()).await?;
+                let docs = rows.into_iter().filter_map(media::get::parse_row);
+                let referenced: HashSet<String> = docs.map(|(_, doc)| doc.stored_name()).collect();
+                media_blobs::sweep(tx, &referenced, now).await
             })
         })
         .await;

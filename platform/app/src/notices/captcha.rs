@@ -1,34 +1,28 @@
-//! VoiceCaptchas: takes a request for one call that spells a code (RESOLUTIONS, captcha). It waits in
-//! a lane of its own, before notices and batches, and not for long.
+//! VoiceCaptchas: accepts a request for one call that reads out a code (RESOLUTIONS, captcha).
+//! Captchas have their own lane, ahead of notices and batches, with a short maximum wait.
 
 use super::submit::validate;
-use super::submit::validate::{Callee, Checked};
-use super::submit::{Accepted, Envelope, Single};
+use super::submit::validate::{Callee, ValidatedNotice};
+use super::submit::{AcceptedCall, RequestMetadata, SingleCallKind};
 use crate::auth::{Granted, SendNotices};
 use crate::compliance::caller_id_pools;
 use crate::notices;
 use crate::requests;
-use crate::requests::fields::{FieldText, json_fields, number, optional, required};
+use crate::requests::fields::{FieldText, json_fields, optional, parse_dialable_number, required};
 use crate::{App, AppError};
 use yunling_domain::contents::NoticeSpec;
 use yunling_domain::{Lang, parameter};
 
-/// The request, field by field as the document names them.
+/// The request's fields, named as in the published interface.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct CaptchaRequest {
-    /// `appid`
     pub appid: FieldText,
-    /// `code`
     pub code: FieldText,
-    /// `to`
     pub to: FieldText,
-    /// `from`
     pub from: FieldText,
     /// Additive `fromPool`: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
-    /// `lang`
     pub lang: FieldText,
-    /// `userdata`
     pub userdata: FieldText,
     /// Additive `cdrUrl`: where the result callback goes, instead of the application's URL.
     pub cdr_url: FieldText,
@@ -37,13 +31,13 @@ pub struct CaptchaRequest {
 }
 
 impl CaptchaRequest {
-    /// Reads a request's body, whatever its Content-Type said; unknown fields are passed over.
+    /// Parses a request body, regardless of its Content-Type. Unknown fields are ignored.
     ///
     /// # Errors
-    /// `MALFORMED_JSON` (`-2`): it is not a JSON object in UTF-8; the detail says where.
+    /// `MALFORMED_JSON` (`-2`), with the position, if it is not a UTF-8 JSON object.
     pub fn from_body(body: &[u8]) -> Result<Self, AppError> {
         let fields = json_fields(body)?;
-        let field = |name: &str| FieldText::of(fields.get(name));
+        let field = |name: &str| FieldText::from_json(fields.get(name));
         Ok(Self {
             appid: field("appid"),
             code: field("code"),
@@ -58,44 +52,56 @@ impl CaptchaRequest {
     }
 }
 
-/// Takes a captcha: checks its fields, asks the gate, and stores request and attempt in one
+/// Validates a captcha request, checks the gate, and stores the request and its attempt in one
 /// transaction.
 ///
 /// # Errors
-/// [`AppError`]: `-3` for the appid, `-2` for a missing field, `-4` for a bad one, `-5` and `-6` as
-/// for a notice. What was refused causes no call and no callback.
+/// [`AppError`]: `-3` for the appid, `-2` for a missing field, `-4` for an invalid one, `-5` and
+/// `-6` as for a notice. A rejected request causes no call and no callback.
 pub async fn submit_captcha(
     app: &App,
     caller: &Granted<SendNotices>,
     request: &CaptchaRequest,
-    envelope: Envelope,
-) -> Result<Accepted, AppError> {
+    envelope: RequestMetadata,
+) -> Result<AcceptedCall, AppError> {
     let times = app.settings().calls.captcha_times;
-    let check = |_: &_, _: &_| check(request, times);
-    notices::submit::submit_single(app, Single::Captcha, caller, &request.appid, check, envelope)
-        .await
+    let check = |_: &_, _: &_| validate_request(request, times);
+    notices::submit::submit_single(
+        app,
+        SingleCallKind::Captcha,
+        caller,
+        &request.appid,
+        check,
+        envelope,
+    )
+    .await
 }
 
-/// First what is missing, then what is wrong, in the document's order.
-fn check(request: &CaptchaRequest, times: u8) -> Result<Checked<Callee>, AppError> {
+/// Reports missing fields before invalid ones, each in the published order.
+fn validate_request(
+    request: &CaptchaRequest,
+    times: u8,
+) -> Result<ValidatedNotice<Callee>, AppError> {
     let code = required("code", &request.code)?;
     let to = required("to", &request.to)?;
-    let code = parameter::captcha_code(code.trim()).map_err(requests::fields::parameter)?;
-    let to = validate::callee(to)?;
-    let from = optional("from", &request.from)?.map(|text| number("from", text)).transpose()?;
+    let code = parameter::captcha_code(code.trim()).map_err(requests::fields::parameter_error)?;
+    let to = validate::parse_callee(to)?;
+    let from = optional("from", &request.from)?
+        .map(|text| parse_dialable_number("from", text))
+        .transpose()?;
     let lang = optional("lang", &request.lang)?
-        .map_or(Ok(Lang::default()), |text| validate::lang("lang", text))?;
+        .map_or(Ok(Lang::default()), |text| validate::parse_lang("lang", text))?;
     let userdata = optional("userdata", &request.userdata)?
         .map(parameter::userdata)
         .transpose()
-        .map_err(requests::fields::parameter)?;
-    Ok(Checked {
+        .map_err(requests::fields::parameter_error)?;
+    Ok(ValidatedNotice {
         to,
         from,
         from_pool: caller_id_pools::read_name("from", &request.from, &request.from_pool)?,
         spec: NoticeSpec::captcha(code, lang, times),
         userdata: userdata.map(str::to_owned),
-        cdr_url: requests::fields::url("cdrUrl", &request.cdr_url)?,
-        status_url: requests::fields::url("statusUrl", &request.status_url)?,
+        cdr_url: requests::fields::parse_callback_url("cdrUrl", &request.cdr_url)?,
+        status_url: requests::fields::parse_callback_url("statusUrl", &request.status_url)?,
     })
 }

@@ -1,4 +1,4 @@
-//! One request of an account.
+//! Reads one of an account's requests.
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
@@ -7,10 +7,10 @@ use yunling_domain::RequestId;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::requests::{self, Request};
 
-/// The request with this identifier.
+/// Returns the request with this ID.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's request.
 pub async fn get(
     app: &App,
     caller: &Granted<ReadCalls>,
@@ -19,6 +19,6 @@ pub async fn get(
     let found = requests::get(app.store().reader(), caller.account(), id).await?;
     let mut found = found
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail(format!("request {id} not found")))?;
-    number_privacy::of_request(caller, &mut found);
+    number_privacy::mask_request(caller, &mut found);
     Ok(found)
 }

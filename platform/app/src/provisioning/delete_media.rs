@@ -1,11 +1,11 @@
-//! Takes a recording out of an application's media library, where nothing plays it any more.
+//! Deletes an unused audio file from an application's media library.
 
 use super::apply;
 use crate::auth::{Granted, WriteMedia};
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::media;
-use crate::media::upload::sweep;
+use crate::media::upload::sweep_unused_audio;
 use crate::requests::click_spec::ClickSpec;
 use crate::{App, AppError};
 use serde_json::json;
@@ -17,115 +17,117 @@ use yunling_store::audit::{self, AuditEntry};
 use yunling_store::requests::{self, LiveWindow, Request};
 use yunling_store::{Lane, RequestKind, resources};
 
-/// Requests that are named in a refusal.
-const MOST_NAMED: usize = 5;
+/// The maximum number of request IDs in an error message.
+const MAX_LISTED_REQUESTS: usize = 5;
 
-/// Requests that are looked at at once: each holds what its call says.
-const PAGE: u64 = 200;
+/// Requests read per query; each row includes its contents.
+const PAGE_SIZE: u64 = 200;
 
-/// Takes the recording of this name out.
+/// Deletes the named audio file.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`: the account has none such. `MEDIA_IN_USE` while requests whose
-/// calls wait or run name it; `CONFLICT` where a file set manages it, which would only bring it back.
+/// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
+/// `MEDIA_IN_USE` while a request with queued or active calls uses it. `CONFLICT` if a file set
+/// manages it and would restore it.
 pub async fn delete_media(
     app: &App,
     caller: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<(), AppError> {
-    let (row, _) = media::get::stored(app, caller, application, name).await?;
+    let (row, _) = media::get::load_resource(app, caller, application, name).await?;
     if let Ok(Owner::Set(set)) = row.owner.parse() {
         return Err(AppError::new(CONFLICT).with_detail(format!(
             "this audio file is managed by the file set {set}: remove it from the file and apply with --prune"
         )));
     }
     let removal = (ResourceKind::Media, caller.account().as_str(), row.key.as_str());
-    if let Some(by) = apply::plan_removal(app, removal).await?.in_use_by() {
-        let detail = format!("this audio file is used by {by}");
+    if let Some(referrer) = apply::plan_removal(app, removal).await?.in_use_by() {
+        let detail = format!("this audio file is used by {referrer}");
         return Err(AppError::field(MEDIA_IN_USE, "mediaName", detail));
     }
     let now = app.clock().now();
-    let playing = playing(app, caller, application, name).await?;
-    if !playing.is_empty() {
-        return Err(in_use(&playing));
+    let users = requests_using(app, caller, application, name).await?;
+    if !users.is_empty() {
+        return Err(in_use_error(&users));
     }
     let entry = AuditEntry {
         at: now,
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "resource.delete".to_owned(),
         object: format!("{}/{}", ResourceKind::Media, row.key),
         detail: json!({ "sha256": row.doc["sha256"] }),
     };
     let (account, application, name) =
         (caller.account().clone(), application.clone(), name.to_owned());
-    let since = LiveWindow { after: None, accepted_since: Some(now) };
-    let since_then = app
+    let window = LiveWindow { after: None, accepted_since: Some(now) };
+    let outcome = app
         .store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 let stored = resources::get(tx, &row.kind, &row.account_sid, &row.key).await?;
                 if stored.is_none_or(|stored| stored.version != row.version) {
-                    return Ok(Since::Changed);
+                    return Ok(DeleteOutcome::Changed);
                 }
-                let accepted = requests::live(tx, &account, &application, &since, PAGE).await?;
-                let playing = accepted.iter().filter(|request| plays(request, &name));
-                let playing: Vec<_> = playing.map(|request| request.accepted.id.clone()).collect();
-                if !playing.is_empty() {
-                    return Ok(Since::Used(playing));
+                let accepted =
+                    requests::list_live(tx, &account, &application, &window, PAGE_SIZE).await?;
+                let users = accepted.iter().filter(|request| uses_file(request, &name));
+                let users: Vec<_> = users.map(|request| request.accepted.id.clone()).collect();
+                if !users.is_empty() {
+                    return Ok(DeleteOutcome::InUse(users));
                 }
                 resources::delete(tx, &row.kind, &row.account_sid, &row.key).await?;
                 audit::append(tx, &entry).await?;
-                Ok(Since::Deleted)
+                Ok(DeleteOutcome::Deleted)
             })
         })
         .await?;
-    match since_then {
-        Since::Deleted => {
-            app.follow().await;
-            sweep(app, now).await;
+    match outcome {
+        DeleteOutcome::Deleted => {
+            app.reload_after_commit().await;
+            sweep_unused_audio(app, now).await;
             Ok(())
         }
-        Since::Used(playing) => Err(in_use(&playing)),
-        Since::Changed => Err(AppError::new(CONFLICT)
+        DeleteOutcome::InUse(users) => Err(in_use_error(&users)),
+        DeleteOutcome::Changed => Err(AppError::new(CONFLICT)
             .with_detail("this audio file was just changed or deleted by another request")),
     }
 }
 
-/// What has happened since we looked.
-enum Since {
-    /// Nothing, so it is gone.
+/// The result of the delete transaction, which repeats the checks.
+enum DeleteOutcome {
     Deleted,
-    /// These requests play it.
-    Used(Vec<RequestId>),
-    /// It is another one, or none.
+    /// These newly accepted requests use the file.
+    InUse(Vec<RequestId>),
+    /// The file was replaced or deleted meanwhile.
     Changed,
 }
 
-/// The first requests that play the recording while their calls wait or run: one more at most than
-/// a refusal names.
-async fn playing(
+/// Finds requests with queued or active calls that use the file. Stops once it has more than an
+/// error message lists.
+async fn requests_using(
     app: &App,
     caller: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
 ) -> Result<Vec<RequestId>, AppError> {
-    let (mut window, mut playing) = (LiveWindow::default(), Vec::new());
-    while playing.len() <= MOST_NAMED {
+    let (mut window, mut users) = (LiveWindow::default(), Vec::new());
+    while users.len() <= MAX_LISTED_REQUESTS {
         let reader = app.store().reader();
-        let page = requests::live(reader, caller.account(), application, &window, PAGE).await?;
+        let page =
+            requests::list_live(reader, caller.account(), application, &window, PAGE_SIZE).await?;
         let Some(last) = page.last() else { break };
         window.after = Some(last.accepted.id.clone());
-        let found = page.iter().filter(|request| plays(request, name));
-        playing.extend(found.map(|request| request.accepted.id.clone()));
+        let found = page.iter().filter(|request| uses_file(request, name));
+        users.extend(found.map(|request| request.accepted.id.clone()));
     }
-    Ok(playing)
+    Ok(users)
 }
 
-/// Whether a request's contents name the recording. One that cannot be read may.
-fn plays(request: &Request, name: &str) -> bool {
+/// Whether a request's contents refer to the file. An unreadable request is assumed to.
+fn uses_file(request: &Request, name: &str) -> bool {
     // Their audio belongs to flows and queues, whose references are checked as resources.
     if request.accepted.kind.is_contact_centre() {
         return false;
@@ -149,15 +151,15 @@ fn plays(request: &Request, name: &str) -> bool {
     in_contents || spec.finish_voice.as_deref() == Some(name)
 }
 
-fn in_use(playing: &[RequestId]) -> AppError {
-    let named = playing.iter().take(MOST_NAMED).map(RequestId::as_str);
-    let named = named.collect::<Vec<_>>().join(", ");
-    let rest = if playing.len() > MOST_NAMED { ", …" } else { "" };
+fn in_use_error(users: &[RequestId]) -> AppError {
+    let listed = users.iter().take(MAX_LISTED_REQUESTS).map(RequestId::as_str);
+    let listed = listed.collect::<Vec<_>>().join(", ");
+    let rest = if users.len() > MAX_LISTED_REQUESTS { ", …" } else { "" };
     AppError::field(
         MEDIA_IN_USE,
         "mediaName",
         format!(
-            "this audio file is used by requests with queued or active calls: {named}{rest}; try again when they finish"
+            "this audio file is used by requests with queued or active calls: {listed}{rest}; try again when they finish"
         ),
     )
 }

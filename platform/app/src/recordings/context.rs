@@ -1,49 +1,49 @@
-use crate::ports::Objects;
+use crate::ports::ObjectStorage;
 use parking_lot::Mutex;
 use std::collections::HashSet;
 use std::sync::{Arc, OnceLock};
 use tokio::sync::Semaphore;
 use yunling_domain::RecordingId;
 
-/// Files that are moved to the object store at once; more wait for their turn.
-const MOVES_AT_ONCE: usize = 4;
+/// Further uploads to the object store wait.
+const MAX_CONCURRENT_UPLOADS: usize = 4;
 
-/// What recordings are kept with.
+/// This node's shared recording state.
 pub(crate) struct RecordingContext {
-    /// The object store, where one is configured.
-    pub(crate) objects: OnceLock<Arc<dyn Objects>>,
-    pub(super) moves: Semaphore,
-    /// What this process has begun and not ended: the engine may write it. As many as there are
-    /// recorded conversations, and those whose end the engine never told.
-    under_way: Mutex<HashSet<RecordingId>>,
+    /// The object store, if one is configured.
+    pub(crate) objects: OnceLock<Arc<dyn ObjectStorage>>,
+    pub(super) upload_permits: Semaphore,
+    /// Recordings that this process has started and not ended, which the engine may still be
+    /// writing. One per recorded conversation, plus any whose end the engine never reported.
+    active: Mutex<HashSet<RecordingId>>,
 }
 
 impl Default for RecordingContext {
     fn default() -> Self {
         Self {
             objects: OnceLock::new(),
-            moves: Semaphore::new(MOVES_AT_ONCE),
-            under_way: Mutex::default(),
+            upload_permits: Semaphore::new(MAX_CONCURRENT_UPLOADS),
+            active: Mutex::default(),
         }
     }
 }
 
 impl RecordingContext {
-    /// Says where complete recordings go; the first word counts.
-    pub(crate) fn move_to(&self, objects: Arc<dyn Objects>) {
+    /// Sets the object store for completed recordings. Later calls are ignored.
+    pub(crate) fn set_object_store(&self, objects: Arc<dyn ObjectStorage>) {
         // A process has one object store.
         let _ = self.objects.set(objects);
     }
 
-    pub(super) fn begun(&self, id: &RecordingId) {
-        self.under_way.lock().insert(id.clone());
+    pub(super) fn mark_started(&self, id: &RecordingId) {
+        self.active.lock().insert(id.clone());
     }
 
-    pub(super) fn ended(&self, id: &RecordingId) {
-        self.under_way.lock().remove(id);
+    pub(super) fn mark_ended(&self, id: &RecordingId) {
+        self.active.lock().remove(id);
     }
 
-    pub(super) fn is_under_way(&self, id: &RecordingId) -> bool {
-        self.under_way.lock().contains(id)
+    pub(super) fn is_active(&self, id: &RecordingId) -> bool {
+        self.active.lock().contains(id)
     }
 }

@@ -5,77 +5,78 @@ use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
 use yunling_domain::{AccountId, ApplicationId, Micros, RecordingId};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::centre::voicemails;
-use yunling_store::recordings::{self, Recording, RecordingPlace, platform_side};
+use yunling_store::recordings::{self, Recording, RecordingLocation, platform_side};
 use yunling_store::{Lane, StoreError};
 
-/// Recordings that are looked at in one turn.
-const TURN: u64 = 200;
+const PAGE_SIZE: u64 = 200;
 
-/// Deletes the files of recordings in this place whose time is over; their rows stay and say so. Gives
-/// how many.
+/// Deletes the expired recording files in this location, and returns their number. The rows stay,
+/// marked as deleted.
 ///
-/// An application's recordings are kept as long as it says, else as the node says; those of an
-/// application that is gone, as long as the longest. What lies on another node's disk is left to it.
+/// Retention is the application's setting, or else the node's. Recordings of a deleted application
+/// use the longest retention. Files on another node's disk are left to that node.
 ///
 /// # Errors
 /// The database cannot be read or written.
-pub async fn expire(app: &App, place: RecordingPlace) -> Result<u64, StoreError> {
+pub async fn expire(app: &App, location: RecordingLocation) -> Result<u64, StoreError> {
     let (directory, now) = (app.directory(), app.clock().now());
-    let usual_days = app.settings().recordings.keep_days;
-    let mut own: Vec<(AccountId, ApplicationId, u32)> = Vec::new();
+    let default_days = app.settings().recordings.keep_days;
+    let mut retentions: Vec<(AccountId, ApplicationId, u32)> = Vec::new();
     for account in directory.accounts() {
         for application in account.applications.values() {
-            let days = application.recording_keep_days.unwrap_or(usual_days);
-            own.push((account.id.clone(), application.id.clone(), days));
+            let days = application.recording_keep_days.unwrap_or(default_days);
+            retentions.push((account.id.clone(), application.id.clone(), days));
         }
     }
-    let longest_days = own.iter().map(|(_, _, days)| *days).max().unwrap_or(0).max(usual_days);
+    let max_days = retentions.iter().map(|(_, _, days)| *days).max().unwrap_or(0).max(default_days);
     let before = |days: u32| now.plus_days(-i64::from(days));
-    let mut deleted = delete_before(app, place, before(longest_days), None).await?;
-    for (account, application, days) in own.iter().filter(|(_, _, days)| *days < longest_days) {
-        deleted += delete_before(app, place, before(*days), Some((account, application))).await?;
+    let mut deleted = delete_before(app, location, before(max_days), None).await?;
+    for (account, application, days) in retentions.iter().filter(|(_, _, days)| *days < max_days) {
+        deleted +=
+            delete_before(app, location, before(*days), Some((account, application))).await?;
     }
     Ok(deleted)
 }
 
 async fn delete_before(
     app: &App,
-    place: RecordingPlace,
+    location: RecordingLocation,
     before: Micros,
-    of: Option<(&AccountId, &ApplicationId)>,
+    owner: Option<(&AccountId, &ApplicationId)>,
 ) -> Result<u64, StoreError> {
-    let (mut deleted, mut seen) = (0, None::<(Micros, RecordingId)>);
+    let (mut deleted, mut last_seen) = (0, None::<(Micros, RecordingId)>);
     loop {
-        let after = seen.as_ref().map(|(at, id)| (*at, id));
+        let after = last_seen.as_ref().map(|(at, id)| (*at, id));
         let reader = app.store().reader();
-        let some = platform_side::begun_before(reader, place, of, before, after, TURN).await?;
-        let Some(last) = some.last() else { return Ok(deleted) };
-        seen = Some((last.begun.created_at, last.begun.id.clone()));
-        for recording in &some {
-            if remove(app, recording).await && forget(app, recording, None).await? {
+        let page = platform_side::created_before(reader, location, owner, before, after, PAGE_SIZE)
+            .await?;
+        let Some(last) = page.last() else { return Ok(deleted) };
+        last_seen = Some((last.initial.created_at, last.initial.id.clone()));
+        for recording in &page {
+            if remove_file(app, recording).await && record_deletion(app, recording, None).await? {
                 deleted += 1;
             }
         }
     }
 }
 
-/// Whether the file is gone.
-async fn remove(app: &App, recording: &Recording) -> bool {
-    let key = &recording.begun.key;
+/// Deletes the file, and returns whether it is gone.
+async fn remove_file(app: &App, recording: &Recording) -> bool {
+    let key = &recording.initial.key;
     let path = app.settings().recordings.folder().join(key);
-    let is_own = recording.begun.node == app.settings().node.0.to_string();
-    match recording.place {
-        RecordingPlace::Disk => match tokio::fs::remove_file(&path).await {
+    let is_local = recording.initial.node == app.settings().node.0.to_string();
+    match recording.location {
+        RecordingLocation::Disk => match tokio::fs::remove_file(&path).await {
             Ok(()) => true,
-            // Gone already; or it lies on the disk of the node that recorded it.
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => is_own,
+            // Already deleted, or on the disk of the node that recorded it.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => is_local,
             Err(error) => {
                 tracing::warn!(path = %path.display(), %error, "failed to delete a recording");
                 false
             }
         },
-        RecordingPlace::Objects => {
-            let Some(objects) = app.objects().map(Arc::clone) else { return false };
+        RecordingLocation::ObjectStore => {
+            let Some(objects) = app.object_store().map(Arc::clone) else { return false };
             match objects.delete(key).await {
                 Ok(()) | Err(ObjectError::NotFound) => true,
                 Err(ObjectError::Unavailable(error)) => {
@@ -87,16 +88,16 @@ async fn remove(app: &App, recording: &Recording) -> bool {
     }
 }
 
-async fn forget(
+async fn record_deletion(
     app: &App,
     recording: &Recording,
     entry: Option<AuditEntry>,
 ) -> Result<bool, StoreError> {
-    let (account, id) = (recording.begun.account.clone(), recording.begun.id.clone());
+    let (account, id) = (recording.initial.account.clone(), recording.initial.id.clone());
     let now = app.clock().now();
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
                 voicemails::delete(tx, &account, &id).await?;
                 if let Some(entry) = entry {
@@ -114,19 +115,19 @@ pub(crate) async fn delete(
     recording: &Recording,
     entry: AuditEntry,
 ) -> Result<(), AppError> {
-    if !remove(app, recording).await {
-        if recording.place == RecordingPlace::Disk {
-            app.forward_to(&recording.begun.node)?;
+    if !remove_file(app, recording).await {
+        if recording.location == RecordingLocation::Disk {
+            app.forward_to(&recording.initial.node)?;
         }
         return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
     }
-    forget(app, recording, Some(entry)).await?;
+    record_deletion(app, recording, Some(entry)).await?;
     // It may have moved to the object store since it was read.
     let current =
-        recordings::get(app.store().reader(), &recording.begun.account, &recording.begun.id)
+        recordings::get(app.store().reader(), &recording.initial.account, &recording.initial.id)
             .await?;
-    if let Some(moved) = current.filter(|current| current.place != recording.place) {
-        remove(app, &moved).await;
+    if let Some(moved) = current.filter(|current| current.location != recording.location) {
+        remove_file(app, &moved).await;
     }
     Ok(())
 }

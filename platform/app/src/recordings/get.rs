@@ -1,4 +1,4 @@
-//! One recording: of an account, or by its signed link.
+//! Finds one recording, by account or by signed link.
 
 use crate::auth::{Granted, ReadRecordings};
 use crate::{App, AppError};
@@ -6,28 +6,29 @@ use yunling_domain::RecordingId;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::recordings::{self, Recording};
 
-/// The account's recording of this identifier.
+/// Returns the account's recording with this ID.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's recording.
 pub async fn get(
     app: &App,
     caller: &Granted<ReadRecordings>,
     id: &RecordingId,
 ) -> Result<Recording, AppError> {
     let found = recordings::get(app.store().reader(), caller.account(), id).await?;
-    found.ok_or_else(|| unknown(id))
+    found.ok_or_else(|| not_found(id))
 }
 
-/// The recording that a link names whose signature was checked: the signature stands for the tenant.
+/// Returns the recording for a link whose signature has been verified. The signature replaces the
+/// account check.
 ///
 /// # Errors
-/// `NOT_FOUND`: there is none, or its file has another name.
+/// `NOT_FOUND` if there is no such recording, or its path differs.
 pub async fn by_link(app: &App, id: &RecordingId, path: &str) -> Result<Recording, AppError> {
     let found = recordings::platform_side::get(app.store().reader(), id).await?;
-    found.filter(|recording| recording.begun.key == path).ok_or_else(|| unknown(id))
+    found.filter(|recording| recording.initial.key == path).ok_or_else(|| not_found(id))
 }
 
-fn unknown(id: &RecordingId) -> AppError {
+fn not_found(id: &RecordingId) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("recording {id} not found"))
 }

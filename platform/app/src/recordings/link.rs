@@ -1,26 +1,26 @@
-//! Links to recordings, signed: whoever has one can listen without credentials, until it expires.
+//! Signed links to recordings, which work without credentials until they expire.
 
 use crate::secrets::signed_link;
 use crate::{App, AppError};
 use yunling_domain::RecordingId;
 use yunling_store::recordings::Recording;
 
-/// What the signing key is for.
+/// The purpose of the signing key.
 const PURPOSE: &str = "recording links";
 
-/// A link that holds for as long as the application's recordings' links do.
-pub fn fresh(app: &App, recording: &Recording) -> String {
-    let begun = &recording.begun;
+/// Returns a new link, valid for the application's link lifetime or else the node's.
+pub fn signed_url(app: &App, recording: &Recording) -> String {
+    let info = &recording.initial;
     let directory = app.directory();
-    let own = directory
-        .application(&begun.account, &begun.application)
+    let application_ttl_s = directory
+        .application(&info.account, &info.application)
         .and_then(|application| application.recording_link_s);
-    let holds_s = own.unwrap_or(app.settings().recordings.link_s);
-    let (base, path) = (app.settings().public_url(), &begun.key);
-    format!("{base}/record/{path}{}", signed_link::query(app, PURPOSE, path, holds_s))
+    let ttl_s = application_ttl_s.unwrap_or(app.settings().recordings.link_s);
+    let (base, path) = (app.settings().public_url(), &info.key);
+    format!("{base}/record/{path}{}", signed_link::query(app, PURPOSE, path, ttl_s))
 }
 
-/// Whether a link is one of ours and holds still; gives the recording that its path names.
+/// Verifies a link's signature and expiry, and returns the recording ID in its path.
 ///
 /// # Errors
 /// `LINK_INVALID`, `LINK_EXPIRED`.

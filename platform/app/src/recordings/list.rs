@@ -1,14 +1,14 @@
-//! Recordings of an account, newest first.
+//! Lists an account's recordings, newest first.
 
 use crate::auth::{Granted, ReadRecordings};
 use crate::{App, AppError};
 use yunling_store::recordings::{self, Recording, RecordingFilter};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the recordings that the filter picks.
+/// Returns one page of the recordings that match the filter.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a cursor that is none of ours.
+/// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list(
     app: &App,
     caller: &Granted<ReadRecordings>,

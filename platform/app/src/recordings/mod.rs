@@ -1,37 +1,41 @@
-//! Recordings of conversations, from the folder in which the engine writes them to whoever listens.
+//! The life cycle of call recordings.
 //!
-//! [`begin`] names a file and notes it; the engine writes it; [`publish`] notes that it is complete,
-//! and from then on it can be had from the node's own disk. Where an object store is configured, the
-//! file is moved there afterwards ([`move_out`]): a store that is away delays no call record.
-//! [`settle`] does the same for what a crash left, [`settle_late`] for what was not noted; [`expire`]
-//! deletes what has served its time. What lies on a node's disk that node [keeps](keep) by itself.
+//! [`begin`] names a file and stores its row, and the engine writes it. [`publish`] marks it
+//! complete, after which it is served from the node's disk. If an object store is configured, the
+//! file is uploaded afterwards ([`upload_recording`]), so an outage there delays no CDR.
+//!
+//! [`recover_after_crash`] publishes recordings left by a crash, and [`recover_unpublished`] those
+//! whose end was not stored. [`expire`] deletes those past retention. Each node maintains its own
+//! disk ([`run_maintenance`]).
 
 mod begin;
 mod context;
 mod expire;
 pub mod get;
-mod keep;
 mod link;
 pub mod list;
-mod move_out;
+mod maintenance;
 mod open;
 mod publish;
 pub(crate) mod range;
-mod settle;
+mod recovery;
+mod upload;
 pub(crate) mod voicemail_callback;
 
-pub use begin::{NotBegun, Place, begin, discard};
+pub use begin::{BeginRecordingError, RecordingTarget, begin, discard};
 pub(crate) use context::RecordingContext;
 pub(crate) use expire::delete;
 pub use expire::expire;
 pub use get::get;
-pub use keep::keep;
-pub use link::{check as check_link, fresh as fresh_link};
+pub use link::{check as check_link, signed_url};
 pub use list::list;
-pub use move_out::{move_leftovers, move_out};
-pub use open::{Sound, open};
-pub use publish::{End, RecordingFacts, facts, of_conversation, publish};
-pub use settle::{Found, settle, settle_late};
+pub use maintenance::run_maintenance;
+pub use open::{RecordingDownload, open};
+pub use publish::{
+    RecordingOutcome, RecordingSummary, publish, summarise, summary_for_conversation,
+};
+pub use recovery::{RepairedFile, recover_after_crash, recover_unpublished};
+pub use upload::{upload_pending, upload_recording};
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,4 @@
-use super::range::{NotSatisfiable, part};
+use super::range::{NotSatisfiable, resolve_range};
 use crate::ports::ObjectError;
 use crate::{App, AppError};
 use std::io::SeekFrom;
@@ -7,43 +7,41 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
 use yunling_domain::error_code::{
     RANGE_NOT_SATISFIABLE, RECORDING_DELETED, RECORDING_NOT_READY, RECORDING_STORE_UNAVAILABLE,
 };
-use yunling_store::recordings::{self, Recording, RecordingPlace, RecordingState};
+use yunling_store::recordings::{self, Recording, RecordingLocation, RecordingState};
 
-/// A recording's bytes on their way out.
-pub struct Sound {
+/// A recording opened for download.
+pub struct RecordingDownload {
     /// The file's name.
     pub name: String,
-    /// The whole file's length.
-    pub whole: u64,
-    /// The first and the last byte of what is sent, where only a part was asked for.
-    pub part: Option<(u64, u64)>,
-    /// They come as they are read.
+    pub total_bytes: u64,
+    /// The first and last byte to send, if a range was requested.
+    pub byte_range: Option<(u64, u64)>,
     pub bytes: Pin<Box<dyn AsyncRead + Send>>,
 }
 
-impl std::fmt::Debug for Sound {
+impl std::fmt::Debug for RecordingDownload {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Sound({}, {:?} of {})", self.name, self.part, self.whole)
+        write!(f, "RecordingDownload({}, {:?} of {})", self.name, self.byte_range, self.total_bytes)
     }
 }
 
-impl Sound {
-    /// How many bytes are sent.
+impl RecordingDownload {
+    /// The number of bytes to send.
     pub fn length(&self) -> u64 {
-        self.part.map_or(self.whole, |(first, last)| last - first + 1)
+        self.byte_range.map_or(self.total_bytes, |(first, last)| last - first + 1)
     }
 }
 
-/// Opens a recording, whole or the part that a `Range` header asks for.
+/// Opens a recording, or the part selected by a `Range` header.
 ///
 /// # Errors
 /// `RECORDING_NOT_READY`, `RECORDING_DELETED`, `RANGE_NOT_SATISFIABLE`;
-/// `RECORDING_STORE_UNAVAILABLE` where the file cannot be read now, or its node is down.
+/// `RECORDING_STORE_UNAVAILABLE` if the file cannot be read now, or its node is down.
 pub async fn open(
     app: &App,
     recording: &Recording,
     range: Option<&str>,
-) -> Result<Sound, AppError> {
+) -> Result<RecordingDownload, AppError> {
     match recording.state {
         RecordingState::Ready => {}
         RecordingState::Deleted => return Err(AppError::new(RECORDING_DELETED)),
@@ -51,36 +49,37 @@ pub async fn open(
             return Err(AppError::new(RECORDING_NOT_READY).with_detail("the call has not ended"));
         }
         RecordingState::Failed => {
-            let why = recording.failure.as_deref().unwrap_or("nothing was recorded");
-            tracing::debug!(recording = %recording.begun.id, why, "a recording has no file");
+            let reason = recording.failure.as_deref().unwrap_or("nothing was recorded");
+            tracing::debug!(recording = %recording.initial.id, why = reason, "a recording has no file");
             return Err(AppError::new(RECORDING_NOT_READY).with_detail("the recording has no file"));
         }
     }
-    let whole = recording.octets;
-    let part = part(range, whole).map_err(|NotSatisfiable| {
-        AppError::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
+    let total_bytes = recording.bytes;
+    let byte_range = resolve_range(range, total_bytes).map_err(|NotSatisfiable| {
+        AppError::new(RANGE_NOT_SATISFIABLE)
+            .with_detail(format!("the file has {total_bytes} bytes"))
     })?;
-    let key = &recording.begun.key;
+    let key = &recording.initial.key;
     let name = key.rsplit('/').next().unwrap_or(key).to_owned();
-    if recording.place == RecordingPlace::Disk {
-        if let Some(bytes) = on_disk(app, key, part).await? {
-            return Ok(Sound { name, whole, part, bytes });
+    if recording.location == RecordingLocation::Disk {
+        if let Some(bytes) = open_local(app, key, byte_range).await? {
+            return Ok(RecordingDownload { name, total_bytes, byte_range, bytes });
         }
-        // It may have been moved in between.
-        let (account, id) = (&recording.begun.account, &recording.begun.id);
-        let again = recordings::get(app.store().reader(), account, id).await?;
-        if again.is_none_or(|again| again.place == RecordingPlace::Disk) {
-            app.forward_to(&recording.begun.node)?;
-            return Err(lost(app, recording));
+        // It may have moved to the object store meanwhile.
+        let (account, id) = (&recording.initial.account, &recording.initial.id);
+        let reloaded = recordings::get(app.store().reader(), account, id).await?;
+        if reloaded.is_none_or(|reloaded| reloaded.location == RecordingLocation::Disk) {
+            app.forward_to(&recording.initial.node)?;
+            return Err(missing_file_error(app, recording));
         }
     }
-    let objects = app.objects().ok_or_else(|| {
+    let objects = app.object_store().ok_or_else(|| {
         tracing::error!(key, "a recording is in an object store, but none is configured");
         AppError::new(RECORDING_STORE_UNAVAILABLE)
     })?;
-    match objects.get(key, part).await {
-        Ok(bytes) => Ok(Sound { name, whole, part, bytes }),
-        Err(ObjectError::NotFound) => Err(lost(app, recording)),
+    match objects.get(key, byte_range).await {
+        Ok(bytes) => Ok(RecordingDownload { name, total_bytes, byte_range, bytes }),
+        Err(ObjectError::NotFound) => Err(missing_file_error(app, recording)),
         Err(ObjectError::Unavailable(error)) => {
             tracing::error!(key, error, "failed to fetch a recording from the object store");
             Err(AppError::new(RECORDING_STORE_UNAVAILABLE))
@@ -88,11 +87,11 @@ pub async fn open(
     }
 }
 
-/// Nothing where the file is not there.
-async fn on_disk(
+/// Returns `None` if the file does not exist.
+async fn open_local(
     app: &App,
     key: &str,
-    part: Option<(u64, u64)>,
+    byte_range: Option<(u64, u64)>,
 ) -> Result<Option<Pin<Box<dyn AsyncRead + Send>>>, AppError> {
     let path = app.settings().recordings.folder().join(key);
     let unreadable = |error: std::io::Error| {
@@ -104,20 +103,20 @@ async fn on_disk(
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(unreadable(error)),
     };
-    let Some((first, last)) = part else {
+    let Some((first, last)) = byte_range else {
         return Ok(Some(Box::pin(file)));
     };
     file.seek(SeekFrom::Start(first)).await.map_err(unreadable)?;
     Ok(Some(Box::pin(file.take(last - first + 1))))
 }
 
-fn lost(app: &App, recording: &Recording) -> AppError {
-    let own = app.settings().node.0.to_string();
-    let begun = &recording.begun;
-    if recording.place == RecordingPlace::Disk && begun.node != own {
+fn missing_file_error(app: &App, recording: &Recording) -> AppError {
+    let this_node = app.settings().node.0.to_string();
+    let info = &recording.initial;
+    if recording.location == RecordingLocation::Disk && info.node != this_node {
         return AppError::new(RECORDING_STORE_UNAVAILABLE)
-            .with_detail(format!("the recording is on the disk of node {}", begun.node));
+            .with_detail(format!("the recording is on the disk of node {}", info.node));
     }
-    tracing::error!(key = begun.key, "a recording file is missing");
+    tracing::error!(key = info.key, "a recording file is missing");
     AppError::new(RECORDING_STORE_UNAVAILABLE)
 }

@@ -1,32 +1,35 @@
-//! The `Range` header of RFC 9110 §14, as far as players use it: one range of bytes.
+//! The subset of the `Range` header (RFC 9110 §14) that players use: a single byte range.
 
-/// No part of the file lies in the range that was asked for.
+/// The requested range lies outside the file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct NotSatisfiable;
 
-/// The first and the last byte that are asked for; `None` where the whole file is to be sent: no
-/// header, one that is not understood, or several ranges, which may be answered so (§14.2).
+/// Returns the first and last byte requested, or `None` to send the whole file: if the header is
+/// absent, is not understood, or has several ranges (§14.2 allows this).
 ///
 /// # Errors
 /// [`NotSatisfiable`].
-pub(crate) fn part(header: Option<&str>, whole: u64) -> Result<Option<(u64, u64)>, NotSatisfiable> {
-    let Some((first, last)) = header.and_then(read) else {
+pub(crate) fn resolve_range(
+    header: Option<&str>,
+    total_bytes: u64,
+) -> Result<Option<(u64, u64)>, NotSatisfiable> {
+    let Some((first, last)) = header.and_then(parse_range) else {
         return Ok(None);
     };
-    let end = whole.checked_sub(1).ok_or(NotSatisfiable)?;
+    let end = total_bytes.checked_sub(1).ok_or(NotSatisfiable)?;
     match (first, last) {
         (Some(first), last) => {
             let last = last.unwrap_or(end).min(end);
             if first > end { Err(NotSatisfiable) } else { Ok(Some((first, last))) }
         }
         (None, Some(0)) => Err(NotSatisfiable),
-        (None, Some(suffix)) => Ok(Some((whole.saturating_sub(suffix), end))),
+        (None, Some(suffix)) => Ok(Some((total_bytes.saturating_sub(suffix), end))),
         (None, None) => Ok(None),
     }
 }
 
-/// `bytes=first-last`, each of which may be left out.
-fn read(header: &str) -> Option<(Option<u64>, Option<u64>)> {
+/// Parses `bytes=first-last`, where either position may be omitted.
+fn parse_range(header: &str) -> Option<(Option<u64>, Option<u64>)> {
     let (unit, ranges) = header.split_once('=')?;
     if !unit.trim().eq_ignore_ascii_case("bytes") {
         return None;
@@ -41,7 +44,7 @@ fn read(header: &str) -> Option<(Option<u64>, Option<u64>)> {
         }
     };
     let (first, last) = (position(first)?, position(last)?);
-    // A range that ends before it begins is not valid, and is passed over (§14.1.1).
+    // A range that ends before it starts is invalid, and is ignored (§14.1.1).
     match (first, last) {
         (Some(first), Some(last)) if last < first => None,
         both => Some(both),
@@ -53,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_range_is_served_and_odd_ones_are_passed_over() {
+    fn single_range_is_served_and_invalid_ones_are_ignored() {
         let cases = [
             (None, Ok(None)),
             (Some("bytes=0-"), Ok(Some((0, 99)))),
@@ -73,9 +76,9 @@ mod tests {
             (Some(""), Ok(None)),
         ];
         for (header, expected) in cases {
-            assert_eq!(part(header, 100), expected, "{header:?}");
+            assert_eq!(resolve_range(header, 100), expected, "{header:?}");
         }
-        assert_eq!(part(Some("bytes=0-"), 0), Err(NotSatisfiable));
-        assert_eq!(part(None, 0), Ok(None));
+        assert_eq!(resolve_range(Some("bytes=0-"), 0), Err(NotSatisfiable));
+        assert_eq!(resolve_range(None, 0), Ok(None));
     }
 }

@@ -13,10 +13,14 @@ pub(crate) fn callback_id(ready: &str) -> String {
 }
 
 /// Extends a recording's `recording.ready` callback, whose body is `body`, with the message's origin.
-pub(crate) fn received(ready: &NewDelivery, mut body: Value, voicemail: &Voicemail) -> NewDelivery {
+pub(crate) fn build_callback(
+    ready: &NewDelivery,
+    mut body: Value,
+    voicemail: &Voicemail,
+) -> NewDelivery {
     let origin = &voicemail.origin;
     body["type"] = KIND.into();
-    body["from"] = shown_caller(origin).into();
+    body["from"] = display_caller(origin).into();
     body["to"] = origin.called.as_str().into();
     body["flow"] = origin.flow.as_str().into();
     body["step"] = origin.step.as_str().into();
@@ -29,7 +33,7 @@ pub(crate) fn received(ready: &NewDelivery, mut body: Value, voicemail: &Voicema
 }
 
 /// The caller's number as shown without `numbers:read`.
-pub(crate) fn shown_caller(origin: &NewVoicemail) -> String {
+pub(crate) fn display_caller(origin: &NewVoicemail) -> String {
     if origin.is_masked && !origin.caller.is_empty() {
         masked(&origin.caller)
     } else {

@@ -16,13 +16,13 @@ const HEADER: &str = "agentNo,name,calls,missed,queueCalls,talkMs,holdMs,wrapUpM
     activityReadyMs,activityPausedMs,activityRingingMs,activityTalkingMs,activityWrapUpMs\r\n";
 
 #[derive(Debug)]
-pub struct Report {
+pub struct AgentReport {
     pub window: Window,
-    pub agents: Vec<Summary>,
+    pub agents: Vec<AgentSummary>,
 }
 
 #[derive(Debug)]
-pub struct Summary {
+pub struct AgentSummary {
     pub number: String,
     pub name: Option<String>,
     pub totals: AgentTotals,
@@ -34,7 +34,7 @@ pub async fn report(
     app: &App,
     caller: &Granted<ReadCalls>,
     range: TimeRange,
-) -> Result<Report, AppError> {
+) -> Result<AgentReport, AppError> {
     let account = caller.account();
     let window = Window::new(app, account, range, Interval::Day)?;
     let agents =
@@ -46,21 +46,21 @@ pub async fn report(
         }
         let handle_ms = totals.talk_ms + totals.hold_ms + totals.wrap_up_ms;
         let name = routing.agents.get(number.as_str()).and_then(|agent| agent.name.clone());
-        Summary {
+        AgentSummary {
             number,
             name,
             average_handle_ms: handle_ms.checked_div(totals.queue_calls),
             totals,
         }
     });
-    Ok(Report { window, agents: agents.collect() })
+    Ok(AgentReport { window, agents: agents.collect() })
 }
 
-impl Report {
+impl AgentReport {
     /// One row per agent.
     pub fn to_csv(&self) -> String {
         let mut text = HEADER.to_owned();
-        for Summary { number, name, totals, average_handle_ms } in &self.agents {
+        for AgentSummary { number, name, totals, average_handle_ms } in &self.agents {
             let counts = [
                 totals.calls,
                 totals.missed,

@@ -3,7 +3,7 @@
 use yunling_store::centre::reports::VisitGroup;
 
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Metrics {
+pub struct QueueStats {
     pub offered: i64,
     pub answered: i64,
     pub answered_in_target: i64,
@@ -19,7 +19,7 @@ pub struct Metrics {
     answered_wait_ms: i64,
 }
 
-impl Metrics {
+impl QueueStats {
     pub(super) fn add(&mut self, group: &VisitGroup) {
         self.offered += group.visits;
         self.max_wait_ms = self.max_wait_ms.max(group.max_wait_ms);

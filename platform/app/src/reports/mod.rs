@@ -1,5 +1,4 @@
 //! Historical queue, agent and usage reports.
-#![expect(missing_docs, reason = "docs/reference/reports.md defines each figure")]
 
 pub mod agents;
 mod metrics;
@@ -7,10 +6,10 @@ pub mod queues;
 pub mod usage;
 mod window;
 
-pub use metrics::Metrics;
+pub use metrics::QueueStats;
 pub use window::{Interval, Window};
 
-/// A CSV cell that is empty for an undefined figure.
+/// Formats a CSV cell, which is empty for an undefined metric.
 fn cell(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }

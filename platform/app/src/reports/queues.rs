@@ -8,7 +8,7 @@ use yunling_domain::{Micros, csv};
 use yunling_store::TimeRange;
 use yunling_store::centre::reports;
 
-use super::{Interval, Metrics, Window, cell};
+use super::{Interval, QueueStats, Window, cell};
 use crate::auth::ReadCalls;
 use crate::{App, AppError, Granted};
 
@@ -17,18 +17,18 @@ const HEADER: &str = "queue,start,offered,answered,answeredInTarget,abandoned,sh
     averageSpeedOfAnswerMs,averageHandleMs,targetPercent,targetWithinS,dispositions\r\n";
 
 #[derive(Debug)]
-pub struct Report {
+pub struct QueueReport {
     pub window: Window,
-    pub total: Metrics,
-    pub queues: BTreeMap<String, Summary>,
+    pub total: QueueStats,
+    pub queues: BTreeMap<String, QueueSummary>,
 }
 
 #[derive(Debug, Default)]
-pub struct Summary {
+pub struct QueueSummary {
     /// Absent for a deleted queue.
     pub config: Option<Arc<Queue>>,
-    pub total: Metrics,
-    pub intervals: BTreeMap<Micros, Metrics>,
+    pub total: QueueStats,
+    pub intervals: BTreeMap<Micros, QueueStats>,
     pub dispositions: BTreeMap<String, i64>,
 }
 
@@ -39,25 +39,25 @@ pub async fn report(
     range: TimeRange,
     interval: Interval,
     queue: Option<&str>,
-) -> Result<Report, AppError> {
+) -> Result<QueueReport, AppError> {
     let account = caller.account();
     let window = Window::new(app, account, range, interval)?;
     let groups =
         reports::visits(app.store().reader(), account, &window.bounds(interval), queue).await?;
     let routing = app.directory().routing_of(account);
-    let mut report = Report { window, total: Metrics::default(), queues: BTreeMap::new() };
+    let mut report = QueueReport { window, total: QueueStats::default(), queues: BTreeMap::new() };
     for group in groups {
-        let summary = report.queues.entry(group.queue.clone()).or_insert_with(|| Summary {
+        let summary = report.queues.entry(group.queue.clone()).or_insert_with(|| QueueSummary {
             config: routing.queues.get(group.queue.as_str()).cloned(),
-            ..Summary::default()
+            ..QueueSummary::default()
         });
         report.total.add(&group);
         summary.total.add(&group);
         summary.intervals.entry(Micros(group.starts_at)).or_default().add(&group);
     }
-    let chosen =
+    let disposition_counts =
         reports::dispositions(app.store().reader(), account, &report.window.range, queue).await?;
-    for (queue, disposition, count) in chosen {
+    for (queue, disposition, count) in disposition_counts {
         if let Some(summary) = report.queues.get_mut(&queue) {
             summary.dispositions.insert(disposition, count);
         }
@@ -65,7 +65,7 @@ pub async fn report(
     Ok(report)
 }
 
-impl Report {
+impl QueueReport {
     /// One row per queue and interval, and a `total` row per queue.
     pub fn to_csv(&self) -> String {
         let mut text = HEADER.to_owned();
@@ -73,12 +73,12 @@ impl Report {
             let target = summary.config.as_ref().map(|queue| queue.service_level);
             let target =
                 [target.map(|level| level.percent), target.map(|level| level.within_s)].map(cell);
-            let mut push = |start: &str, metrics: &Metrics, dispositions: &str| {
-                let figures = cells(metrics);
-                let figures = figures.iter().chain(&target).map(String::as_str);
+            let mut push = |start: &str, metrics: &QueueStats, dispositions: &str| {
+                let values = cells(metrics);
+                let values = values.iter().chain(&target).map(String::as_str);
                 csv::push_record(
                     &mut text,
-                    [queue.as_str(), start].into_iter().chain(figures).chain([dispositions]),
+                    [queue.as_str(), start].into_iter().chain(values).chain([dispositions]),
                 );
             };
             for (start, metrics) in &summary.intervals {
@@ -95,7 +95,7 @@ impl Report {
     }
 }
 
-fn cells(metrics: &Metrics) -> Vec<String> {
+fn cells(metrics: &QueueStats) -> Vec<String> {
     let counts = [
         metrics.offered,
         metrics.answered,

@@ -26,7 +26,7 @@ pub struct MonthlyUsage {
 ///
 /// # Errors
 /// `BAD_PARAMETER` for an invalid month.
-pub async fn of_month(
+pub async fn monthly_usage(
     app: &App,
     caller: &Granted<ReadCalls>,
     month: Option<&str>,
@@ -43,8 +43,8 @@ pub async fn of_month(
     })?;
     let end = first_day + Months::new(1);
     let range = TimeRange {
-        from: Some(Micros::of_date(first_day, zone)),
-        to: Some(Micros::of_date(end, zone)),
+        from: Some(Micros::from_date(first_day, zone)),
+        to: Some(Micros::from_date(end, zone)),
     };
     let filter = UsageFilter { range, application };
     let dates = first_day.iter_days().take_while(|date| *date < end);

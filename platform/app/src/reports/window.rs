@@ -34,7 +34,8 @@ impl Window {
         range: TimeRange,
         interval: Interval,
     ) -> Result<Self, AppError> {
-        let zone = app.directory().account(account).map_or(app.settings().zone.0, |one| one.zone);
+        let zone =
+            app.directory().account(account).map_or(app.settings().zone.0, |known| known.zone);
         let until = range.to.unwrap_or_else(|| app.clock().now());
         let since = range.from.unwrap_or_else(|| until.day_start(zone));
         if !CALENDAR_S.contains(&since.second()) {

@@ -1,48 +1,49 @@
-//! From an exchange to a row: what the answer says, and bodies without secrets.
+//! Converts an exchange to a row, extracting the response's codes and redacting the bodies.
 
 use super::Exchange;
-use super::who::Caller;
-use yunling_domain::redact::{Said, redact};
+use super::identify::ApiClient;
+use yunling_domain::redact::{BodyKind, redact};
 use yunling_store::api_requests::ApiRequest;
 
-/// Beginnings of paths whose bodies are all about secrets.
-const PRIVATE: [&str; 5] =
+/// Bodies are not logged for paths with these prefixes, because they carry secrets.
+const SECRET_PATH_PREFIXES: [&str; 5] =
     ["/api/v1/sessions", "/api/v1/me", "/api/v1/invitations", "/api/v1/api-keys", "/api/v1/oidc"];
-/// The same for a part anywhere.
-const PRIVATE_PARTS: [&str; 3] = ["/browser-tokens", "/password-reset", "/rotate"];
-/// The longest path that is kept, with its query.
-const LONGEST_PATH: usize = 1_000;
+/// Bodies are not logged for paths that contain these segments.
+const SECRET_PATH_SEGMENTS: [&str; 3] = ["/browser-tokens", "/password-reset", "/rotate"];
+/// Includes the query.
+const MAX_PATH_BYTES: usize = 1_000;
 
-/// Whether the surface took the request.
+/// Whether the API accepted the request, judged by the HTTP status and the body's `statusCode`.
 pub(super) fn is_success(exchange: &Exchange) -> bool {
-    let code = field(&exchange.response_body, "statusCode");
+    let code = string_field(&exchange.response_body, "statusCode");
     exchange.status < 400 && code.is_none_or(|code| code.bytes().all(|digit| digit == b'0'))
 }
 
-pub(super) fn row(exchange: Exchange, caller: Caller, body_bytes: usize) -> ApiRequest {
+pub(super) fn to_row(exchange: Exchange, caller: ApiClient, body_bytes: usize) -> ApiRequest {
     let is_success = is_success(&exchange);
-    let answer = &exchange.response_body;
-    let named = |name| field(answer, name);
-    let code = named("statusCode").or_else(|| named("code").filter(|_| !is_success));
-    let error_code = named("errorCode").filter(|code| !is_success && !code.is_empty());
-    let is_private = PRIVATE.iter().any(|start| exchange.path.starts_with(start))
-        || PRIVATE_PARTS.iter().any(|part| exchange.path.contains(part));
-    // What was read is there to be read again.
-    let shows_answer = !is_success || exchange.method != "GET";
-    let body = |bytes: &[u8], said| {
+    let response = &exchange.response_body;
+    let response_field = |name| string_field(response, name);
+    let code =
+        response_field("statusCode").or_else(|| response_field("code").filter(|_| !is_success));
+    let error_code = response_field("errorCode").filter(|code| !is_success && !code.is_empty());
+    let is_private = SECRET_PATH_PREFIXES.iter().any(|start| exchange.path.starts_with(start))
+        || SECRET_PATH_SEGMENTS.iter().any(|segment| exchange.path.contains(segment));
+    // A successful GET can be repeated, so its response is not logged.
+    let logs_response = !is_success || exchange.method != "GET";
+    let body = |bytes: &[u8], source| {
         let text = String::from_utf8_lossy(bytes);
         let text = text.trim_start_matches('\u{feff}').trim();
-        // Of what is no JSON, such as a form or YAML under a wrong name, nobody knows what is secret.
+        // Secrets cannot be located in a body that is not JSON, such as a mislabelled form or YAML.
         if is_private || !text.starts_with(['{', '[']) {
             return None;
         }
-        let clean = redact(text, said);
-        let end = clean.floor_char_boundary(body_bytes);
-        Some(clean[..end].to_owned()).filter(|text| !text.is_empty())
+        let redacted = redact(text, source);
+        let end = redacted.floor_char_boundary(body_bytes);
+        Some(redacted[..end].to_owned()).filter(|text| !text.is_empty())
     };
     let is_creation = is_success && exchange.method != "GET";
     let mut path = exchange.path;
-    path.truncate(path.floor_char_boundary(LONGEST_PATH));
+    path.truncate(path.floor_char_boundary(MAX_PATH_BYTES));
     ApiRequest {
         id: exchange.id,
         account: caller.account,
@@ -53,19 +54,20 @@ pub(super) fn row(exchange: Exchange, caller: Caller, body_bytes: usize) -> ApiR
         latency_ms: exchange.latency_ms,
         credential: caller.credential,
         address: exchange.address,
-        request_id: named("requestid")
-            .or_else(|| named("conversationSid"))
+        request_id: response_field("requestid")
+            .or_else(|| response_field("conversationSid"))
             .filter(|id| !id.is_empty() && is_creation)
             .map(str::to_owned),
-        request_body: body(&exchange.request_body, Said::ByCaller),
-        response_body: body(answer, Said::ByUs).filter(|_| shows_answer),
+        request_body: body(&exchange.request_body, BodyKind::Request),
+        response_body: body(response, BodyKind::Response).filter(|_| logs_response),
         code: code.map(str::to_owned),
         path,
     }
 }
 
-/// The text of a field near the beginning of an answer of ours, whose names and codes have no escapes.
-fn field<'a>(json: &'a [u8], name: &str) -> Option<&'a str> {
+/// Finds a string field in the start of one of our responses, whose names and codes contain no
+/// escapes.
+fn string_field<'a>(json: &'a [u8], name: &str) -> Option<&'a str> {
     let text = std::str::from_utf8(json)
         .or_else(|error| std::str::from_utf8(&json[..error.valid_up_to()]));
     let text = text.ok()?;

@@ -1,74 +1,70 @@
-//! The log of the requests that accounts' programs make, for whoever looks for a mistake in them.
+//! A log of accounts' API requests, for debugging their integrations.
 //!
-//! The HTTP server [notes](RequestLog::note) what went by; nothing waits for that. A task of its own
-//! finds out whose it was, takes secrets out and writes it down in bulk ([`keep`]). Requests of people
-//! in the console are not logged: what they change stands in the audit log.
+//! The HTTP server [records](RequestLog::record) each exchange without waiting. A separate task
+//! ([`run_writer`]) identifies the account, redacts secrets and writes in bulk. Console users'
+//! requests are not logged; their changes are in the audit log.
 
 mod compose;
-mod keep;
+mod identify;
 mod list;
-mod pace;
-mod who;
+mod rate_limit;
+mod writer;
 
-pub use keep::{expire, keep};
-pub use list::run as list;
+pub use list::list_requests as list;
+pub use writer::{expire, run_writer};
 
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use yunling_domain::Micros;
 
-/// Requests that may wait to be written: some seconds of a busy node. What comes beyond is dropped and
-/// counted.
-const QUEUE: usize = 4_096;
+/// A few seconds of a busy node's requests. Further ones are dropped and counted.
+const QUEUE_CAPACITY: usize = 4_096;
 
-/// An exchange that went by.
+/// An HTTP request and its response.
 pub struct Exchange {
-    /// The answer's `x-request-id`.
+    /// The response's `x-request-id`.
     pub id: String,
-    /// When the request came.
+    /// When the request arrived.
     pub at: Micros,
-    /// Its HTTP method.
     pub method: String,
-    /// Its path with the query.
+    /// The path and query.
     pub path: String,
-    /// From where it came.
+    /// The client's address.
     pub address: String,
-    /// Its `Authorization` header.
-    pub authorization: Option<Plain>,
-    /// The beginning of its body, where that is JSON.
+    pub authorization: Option<PlainSecret>,
+    /// The start of the request body, if it is JSON.
     pub request_body: Vec<u8>,
-    /// The HTTP status of the answer.
     pub status: u16,
-    /// Until the answer began.
+    /// The time until the response started.
     pub latency_ms: u32,
-    /// The beginning of the answer, where that is JSON.
+    /// The start of the response body, if it is JSON.
     pub response_body: Vec<u8>,
 }
 
-/// Where exchanges are noted.
+/// The queue of exchanges waiting to be written.
 pub struct RequestLog {
-    noted: mpsc::Sender<Exchange>,
-    /// Until somebody [keeps](keep) them.
-    unread: Mutex<Option<mpsc::Receiver<Exchange>>>,
+    sender: mpsc::Sender<Exchange>,
+    /// Held until [`run_writer`] takes it.
+    receiver: Mutex<Option<mpsc::Receiver<Exchange>>>,
 }
 
 impl Default for RequestLog {
     fn default() -> Self {
-        let (noted, unread) = mpsc::channel(QUEUE);
-        Self { noted, unread: Mutex::new(Some(unread)) }
+        let (sender, receiver) = mpsc::channel(QUEUE_CAPACITY);
+        Self { sender, receiver: Mutex::new(Some(receiver)) }
     }
 }
 
 impl RequestLog {
-    /// Notes an exchange, or drops it where too many wait.
-    pub fn note(&self, exchange: Exchange) {
-        if self.noted.try_send(exchange).is_err() {
-            dropped("queue", 1);
+    /// Queues an exchange, or drops it if the queue is full.
+    pub fn record(&self, exchange: Exchange) {
+        if self.sender.try_send(exchange).is_err() {
+            count_dropped("queue", 1);
         }
     }
 }
 
-fn dropped(why: &'static str, count: u64) {
-    metrics::counter!("yunling_request_log_dropped_total", "why" => why).increment(count);
+fn count_dropped(reason: &'static str, count: u64) {
+    metrics::counter!("yunling_request_log_dropped_total", "why" => reason).increment(count);
 }

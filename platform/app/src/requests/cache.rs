@@ -1,4 +1,5 @@
-//! The requests of calls in progress. A batch's request is read once, not twice for each number.
+//! Caches the requests of calls in progress, so that a batch's request is read once instead of
+//! twice per number.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,10 +13,10 @@ use yunling_store::{RequestKind, StoreError};
 
 use crate::App;
 
-/// A cache with this many requests is emptied.
+/// The cache is cleared when it reaches this size.
 const CAPACITY: usize = 1_024;
 
-/// Notices, captchas and batches, which do not change once they are accepted.
+/// Holds notices, captchas and batches, which do not change once accepted.
 #[derive(Default)]
 pub(crate) struct RequestCache(Mutex<HashMap<(AccountId, RequestId), Arc<OnceCell<NewRequest>>>>);
 
@@ -34,10 +35,10 @@ impl RequestCache {
     }
 }
 
-/// The request of an attempt. Concurrent callers share one read.
+/// Returns an attempt's request. Concurrent callers share one read.
 ///
 /// # Errors
-/// [`StoreError::NotFound`], or those of a read.
+/// [`StoreError::NotFound`], or a failed read.
 pub async fn request_of(app: &App, row: &NewAttempt) -> Result<NewRequest, StoreError> {
     let cell = app.request_cache().cell(row);
     let read = || async {

@@ -1,5 +1,5 @@
-//! Room in an account's queues: how many of its calls wait in a lane is counted in the database from time to
-//! time and not for each request, which would cost more the longer the queue is.
+//! Enforces an account's queue limit per lane. Queue lengths are counted in the database
+//! periodically, not per request, because a count costs more as the queue grows.
 
 use std::collections::HashMap;
 
@@ -11,138 +11,147 @@ use yunling_store::attempts::{self, AttemptLane};
 use crate::config::directory::Account;
 use crate::{App, AppError};
 
-/// A count is believed for so long. Calls that leave the queue meanwhile make it too high, never too
-/// low, so it is only doubted where it refuses.
-const BELIEVED_MS: i64 = 1_000;
-/// A count that refuses is believed for so long: a customer who tries again and again must not make
-/// us count again and again.
-const BELIEVED_FULL_MS: i64 = 50;
+/// How long a count is cached. Calls leaving the queue can make it too high but never too low, so
+/// it is refreshed early only when it would reject a request.
+const COUNT_TTL_MS: i64 = 1_000;
+/// How long a count that rejects requests is cached, so that a retrying client does not cause a
+/// query each time.
+const FULL_COUNT_TTL_MS: i64 = 50;
 
-/// An account's calls of one lane: each lane has room of its own, so that neither a flood of notices
-/// nor a batch keeps a captcha out.
-type Queue = (AccountId, AttemptLane);
+/// An account and a lane. Each lane has its own capacity, so that notices and batches cannot crowd
+/// out a captcha.
+type QueueKey = (AccountId, AttemptLane);
 
-/// What was counted, of each queue.
+/// The cached length of each queue.
 #[derive(Debug, Default)]
-pub(crate) struct QueueCapacity(Mutex<HashMap<Queue, Counted>>);
+pub(crate) struct QueueCapacity(Mutex<HashMap<QueueKey, CachedCount>>);
 
 #[derive(Debug, Clone, Copy)]
-struct Counted {
+struct CachedCount {
     at: Micros,
     waiting: u64,
 }
 
-/// When room is taken.
+/// When calls are added to the cached count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Taking {
-    /// Now: no burst gets more than there is.
-    AtOnce,
-    /// When it is used: of requests that may be repetitions of one another, one alone needs it.
-    WhenUsed,
+pub(crate) enum ReserveMode {
+    /// Immediately, so that a burst cannot exceed the limit.
+    Immediate,
+    /// On commit, because of several requests that may be duplicates, only one needs the capacity.
+    OnCommit,
 }
 
-/// Room that was found; what was taken at once is given back where it is dropped unused.
-pub(crate) struct Room<'a> {
-    room: &'a QueueCapacity,
-    queue: Queue,
-    more: u64,
+/// Capacity in a queue. An immediate reservation is released if dropped without a commit.
+pub(crate) struct QueueReservation<'a> {
+    capacity: &'a QueueCapacity,
+    queue: QueueKey,
+    calls: u64,
     counted_at: Micros,
-    holds: bool,
+    is_reserved: bool,
 }
 
-impl Room<'_> {
-    /// The calls are in the queue.
-    pub(crate) fn used(mut self) {
-        if !std::mem::take(&mut self.holds) {
-            self.room.change(&self.queue, self.counted_at, |waiting| waiting + self.more);
+impl QueueReservation<'_> {
+    /// Confirms that the calls were queued.
+    pub(crate) fn commit(mut self) {
+        if !std::mem::take(&mut self.is_reserved) {
+            self.capacity.adjust(&self.queue, self.counted_at, |waiting| waiting + self.calls);
         }
     }
 }
 
-impl Drop for Room<'_> {
+impl Drop for QueueReservation<'_> {
     fn drop(&mut self) {
-        if self.holds {
-            self.room
-                .change(&self.queue, self.counted_at, |waiting| waiting.saturating_sub(self.more));
+        if self.is_reserved {
+            self.capacity
+                .adjust(&self.queue, self.counted_at, |waiting| waiting.saturating_sub(self.calls));
         }
     }
 }
 
-/// What is known without counting.
+/// The result of checking the cached count.
 #[derive(Debug, PartialEq, Eq)]
-enum Known {
-    /// There is room by the count of that moment.
-    Room(Micros),
-    /// This many wait: too many.
+enum Availability {
+    /// There is capacity, according to the count taken at this time.
+    Available(Micros),
+    /// The queue is full, with this many calls waiting.
     Full(u64),
-    /// Nobody has counted lately.
+    /// There is no recent count.
     Stale,
 }
 
 impl QueueCapacity {
-    /// Looks for room for more calls, and takes it where that is wished.
-    fn take(&self, queue: &Queue, (more, taken): (u64, bool), limit: u64, now: Micros) -> Known {
+    /// Checks for capacity, and reserves it if `should_reserve` is set.
+    fn try_reserve(
+        &self,
+        queue: &QueueKey,
+        (calls, should_reserve): (u64, bool),
+        limit: u64,
+        now: Micros,
+    ) -> Availability {
         let mut counts = self.0.lock();
-        let Some(counted) = counts.get_mut(queue) else { return Known::Stale };
-        let age_ms = now.ms_since(counted.at);
-        if counted.waiting.saturating_add(more) <= limit {
-            if age_ms >= BELIEVED_MS {
-                return Known::Stale;
+        let Some(cached) = counts.get_mut(queue) else { return Availability::Stale };
+        let age_ms = now.ms_since(cached.at);
+        if cached.waiting.saturating_add(calls) <= limit {
+            if age_ms >= COUNT_TTL_MS {
+                return Availability::Stale;
             }
-            if taken {
-                counted.waiting += more;
+            if should_reserve {
+                cached.waiting += calls;
             }
-            return Known::Room(counted.at);
+            return Availability::Available(cached.at);
         }
-        if age_ms >= BELIEVED_FULL_MS {
-            return Known::Stale;
+        if age_ms >= FULL_COUNT_TTL_MS {
+            return Availability::Stale;
         }
-        Known::Full(counted.waiting)
+        Availability::Full(cached.waiting)
     }
 
-    /// Changes the count of that moment; a later one knows better.
-    fn change(&self, queue: &Queue, counted_at: Micros, to: impl FnOnce(u64) -> u64) {
+    /// Adjusts the count taken at `counted_at`. Does nothing if a newer count has replaced it.
+    fn adjust(&self, queue: &QueueKey, counted_at: Micros, update: impl FnOnce(u64) -> u64) {
         let mut counts = self.0.lock();
-        let counted = counts.get_mut(queue).filter(|counted| counted.at == counted_at);
-        if let Some(counted) = counted {
-            counted.waiting = to(counted.waiting);
+        let cached = counts.get_mut(queue).filter(|cached| cached.at == counted_at);
+        if let Some(cached) = cached {
+            cached.waiting = update(cached.waiting);
         }
     }
 
-    fn learn(&self, queue: &Queue, waiting: u64, at: Micros) {
-        self.0.lock().insert(queue.clone(), Counted { at, waiting });
+    fn set_count(&self, queue: &QueueKey, waiting: u64, at: Micros) {
+        self.0.lock().insert(queue.clone(), CachedCount { at, waiting });
     }
 }
 
-/// Takes room for so many calls in the account's queue of a lane.
+/// Reserves capacity for `calls` in one of the account's lanes.
 ///
 /// # Errors
-/// `QUEUE_FULL` with the time to wait, or the database cannot be read.
-pub(crate) async fn take<'a>(
+/// `QUEUE_FULL` with a retry delay, or the database cannot be read.
+pub(crate) async fn reserve<'a>(
     app: &'a App,
     (account, lane): (&Account, AttemptLane),
-    (more, taking): (u64, Taking),
+    (calls, mode): (u64, ReserveMode),
     now: Micros,
     retry_after_s: u32,
-) -> Result<Room<'a>, AppError> {
+) -> Result<QueueReservation<'a>, AppError> {
     let limit = u64::from(account.queue_max_len);
-    let (room, queue) = (app.queue_capacity(), (account.id.clone(), lane));
-    let holds = taking == Taking::AtOnce;
-    let mut known = room.take(&queue, (more, holds), limit, now);
-    if known == Known::Stale {
+    let (capacity, queue) = (app.queue_capacity(), (account.id.clone(), lane));
+    let is_reserved = mode == ReserveMode::Immediate;
+    let mut availability = capacity.try_reserve(&queue, (calls, is_reserved), limit, now);
+    if availability == Availability::Stale {
         let waiting = attempts::queue_len(app.store().reader(), &account.id, lane).await?;
-        room.learn(&queue, waiting, now);
-        known = room.take(&queue, (more, holds), limit, now);
+        capacity.set_count(&queue, waiting, now);
+        availability = capacity.try_reserve(&queue, (calls, is_reserved), limit, now);
     }
-    match known {
-        Known::Room(counted_at) => Ok(Room { room, queue, more, counted_at, holds }),
-        Known::Full(waiting) => Err(full(waiting, limit, retry_after_s)),
-        // A count of this moment is never stale; if clocks say so, it is still the best there is.
-        Known::Stale => Err(full(limit, limit, retry_after_s)),
+    match availability {
+        Availability::Available(counted_at) => {
+            Ok(QueueReservation { capacity, queue, calls, counted_at, is_reserved })
+        }
+        Availability::Full(waiting) => Err(queue_full(waiting, limit, retry_after_s)),
+        // A count that was just taken is stale only if the clocks disagree. Treat the queue as
+        // full.
+        Availability::Stale => Err(queue_full(limit, limit, retry_after_s)),
     }
 }
 
-fn full(waiting: u64, limit: u64, retry_after_s: u32) -> AppError {
+fn queue_full(waiting: u64, limit: u64, retry_after_s: u32) -> AppError {
     let detail = format!("the account has {waiting} calls in this queue: the limit is {limit}");
     AppError::new(QUEUE_FULL).with_detail(detail).retry_after(retry_after_s)
 }
@@ -151,43 +160,47 @@ fn full(waiting: u64, limit: u64, retry_after_s: u32) -> AppError {
 mod tests {
     use super::*;
 
-    fn notices_of(account: &str) -> Queue {
+    fn notices_of(account: &str) -> QueueKey {
         (AccountId::new(account), AttemptLane::Notice)
     }
 
     #[test]
-    fn room_is_taken_until_there_is_none_and_counts_grow_old() {
-        let (room, queue) = (QueueCapacity::default(), notices_of("a"));
+    fn reserves_until_full_and_counts_expire() {
+        let (capacity, queue) = (QueueCapacity::default(), notices_of("a"));
         let at = |ms: i64| Micros(0).plus_ms(ms);
-        let take = |more, ms| room.take(&queue, (more, true), 3, at(ms));
-        assert_eq!(take(1, 0), Known::Stale);
-        room.learn(&queue, 1, at(0));
-        // (at, calls, what is known)
+        let reserve_at = |calls, ms| capacity.try_reserve(&queue, (calls, true), 3, at(ms));
+        assert_eq!(reserve_at(1, 0), Availability::Stale);
+        capacity.set_count(&queue, 1, at(0));
+        // (time, calls, expected availability)
         let rows = [
-            (0, 1, Known::Room(at(0))),
-            (1, 2, Known::Full(2)),
-            (2, 1, Known::Room(at(0))),
-            (3, 1, Known::Full(3)),
-            (BELIEVED_FULL_MS, 1, Known::Stale),
+            (0, 1, Availability::Available(at(0))),
+            (1, 2, Availability::Full(2)),
+            (2, 1, Availability::Available(at(0))),
+            (3, 1, Availability::Full(3)),
+            (FULL_COUNT_TTL_MS, 1, Availability::Stale),
         ];
-        for (ms, more, known) in rows {
-            assert_eq!(take(more, ms), known, "{ms}");
+        for (ms, calls, availability) in rows {
+            assert_eq!(reserve_at(calls, ms), availability, "{ms}");
         }
-        room.learn(&queue, 0, at(100));
-        assert_eq!(take(1, 99 + BELIEVED_MS), Known::Room(at(100)));
-        assert_eq!(take(1, 100 + BELIEVED_MS), Known::Stale);
+        capacity.set_count(&queue, 0, at(100));
+        assert_eq!(reserve_at(1, 99 + COUNT_TTL_MS), Availability::Available(at(100)));
+        assert_eq!(reserve_at(1, 100 + COUNT_TTL_MS), Availability::Stale);
         for other in [notices_of("b"), (queue.0, AttemptLane::Captcha)] {
-            assert_eq!(room.take(&other, (1, true), 3, at(100)), Known::Stale, "{other:?}");
+            assert_eq!(
+                capacity.try_reserve(&other, (1, true), 3, at(100)),
+                Availability::Stale,
+                "{other:?}"
+            );
         }
     }
 
     #[test]
-    fn only_room_that_is_used_stays_taken() {
-        let (room, queue) = (QueueCapacity::default(), notices_of("a"));
+    fn only_committed_reservations_stay_counted() {
+        let (capacity, queue) = (QueueCapacity::default(), notices_of("a"));
         let now = Micros(7);
-        room.learn(&queue, 0, now);
-        let waiting = || room.0.lock().get(&queue).map(|counted| counted.waiting);
-        // (taken at once, used, a new count in between, what is counted then)
+        capacity.set_count(&queue, 0, now);
+        let waiting = || capacity.0.lock().get(&queue).map(|recounted| recounted.waiting);
+        // (reserved immediately, committed, recounted meanwhile, expected count)
         let rows = [
             (true, true, false, 1),
             (true, false, false, 0),
@@ -196,20 +209,26 @@ mod tests {
             (true, false, true, 5),
             (false, true, true, 5),
         ];
-        for (holds, used, counted, left) in rows {
-            room.learn(&queue, 0, now);
-            let known = room.take(&queue, (1, holds), 3, now);
-            assert_eq!(known, Known::Room(now));
-            let found = Room { room: &room, queue: queue.clone(), more: 1, counted_at: now, holds };
-            if counted {
-                room.learn(&queue, 5, Micros(8));
+        for (is_reserved, committed, recounted, left) in rows {
+            capacity.set_count(&queue, 0, now);
+            let availability = capacity.try_reserve(&queue, (1, is_reserved), 3, now);
+            assert_eq!(availability, Availability::Available(now));
+            let reservation = QueueReservation {
+                capacity: &capacity,
+                queue: queue.clone(),
+                calls: 1,
+                counted_at: now,
+                is_reserved,
+            };
+            if recounted {
+                capacity.set_count(&queue, 5, Micros(8));
             }
-            if used {
-                found.used();
+            if committed {
+                reservation.commit();
             } else {
-                drop(found);
+                drop(reservation);
             }
-            assert_eq!(waiting(), Some(left), "{holds} {used} {counted}");
+            assert_eq!(waiting(), Some(left), "{is_reserved} {committed} {recounted}");
         }
     }
 }

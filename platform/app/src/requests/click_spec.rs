@@ -1,30 +1,30 @@
-//! What a click-to-call request asks for, as it is stored.
+//! The stored parameters of a click-to-call request.
 
 use serde::{Deserialize, Serialize};
-use yunling_domain::conversation::{Record, Ringback};
+use yunling_domain::conversation::{RecordMode, Ringback};
 
-/// What a click2call asks for, as it is stored with the request: every default is settled.
+/// A click2call request as stored, with all defaults resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClickSpec {
-    /// `caller`: rung first.
-    pub caller: Side,
-    /// `callee`: rung on the caller's behalf.
-    pub callee: Side,
-    /// What is played round the callee's call.
+    /// `caller`: dialled first.
+    pub caller: PartySpec,
+    /// `callee`: dialled on the caller's behalf.
+    pub callee: PartySpec,
+    /// The prompts for the callee's call.
     pub voices: VoiceNames,
     /// `ringbackMode`.
     pub ringback: Ringback,
     /// `record`.
-    pub record: Record,
-    /// `maxDuration`, seconds from the first bridge; absent: no limit.
+    pub record: RecordMode,
+    /// `maxDuration`, counted from the first bridge; `None` means no limit.
     pub max_duration_s: Option<u32>,
     /// `lastMinVoice`, by its name in the application's media library.
     pub last_minute_voice: Option<String>,
-    /// Additive `maskedCallee`: numbers of those who are called are shown masked.
+    /// Additive `maskedCallee`: masks the called parties' numbers wherever they are shown.
     #[serde(default)]
     pub masked: bool,
-    /// For whom a browser token made it: the token's subject, who may read and cancel it; absent
-    /// where it was made with other credentials.
+    /// The subject of the browser token that made the request, who may read and cancel it. `None`
+    /// for other credentials.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
     /// The e-mail address of the console user who requested it.
@@ -33,7 +33,7 @@ pub struct ClickSpec {
 }
 
 impl ClickSpec {
-    /// The prompts of the media library that it names.
+    /// Returns the names of the audio files that the request uses.
     pub(crate) fn prompts(&self) -> impl Iterator<Item = &str> {
         let VoiceNames { greet, ringback, fail, caller, callee } = &self.voices;
         let names = [greet, ringback, fail, caller, callee, &self.last_minute_voice];
@@ -41,19 +41,19 @@ impl ClickSpec {
     }
 }
 
-/// One party as it is reached.
+/// The numbers used to call one party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Side {
+pub struct PartySpec {
     /// The number as it is stored and dialled ([`yunling_domain::Number::stored`]).
     pub number: String,
-    /// The same as callbacks show it: the national form.
+    /// The national form, as shown in callbacks.
     pub shown: String,
-    /// The line number shown to the party, as it is stored.
+    /// The caller ID presented to the party, in stored form.
     pub line: String,
 }
 
-/// Prompts by their names in the application's media library; absent: the default, or none where
-/// there is no default.
+/// Prompts, by name in the application's media library. `None` selects the default, if there is
+/// one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct VoiceNames {
@@ -69,17 +69,17 @@ pub struct VoiceNames {
     pub callee: Option<String>,
 }
 
-/// What an addCall asks for.
+/// The parameters of an addCall request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AdditionSpec {
+pub struct AddCallSpec {
     /// The third party.
-    pub callee: Side,
-    /// What is played round its call.
+    pub callee: PartySpec,
+    /// The prompts for the third party's call.
     pub voices: VoiceNames,
     /// `ringbackMode`.
     pub ringback: Ringback,
-    /// `record`: from when a recording is started where none runs.
-    pub record: Record,
-    /// `timeout`: how long it may ring, seconds.
+    /// `record`: when to start recording, if none is running.
+    pub record: RecordMode,
+    /// `timeout`: the maximum ring time.
     pub timeout_s: u32,
 }

@@ -5,14 +5,14 @@ use std::pin::Pin;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::transition::{self, Changed, RunState};
+use yunling_store::transition::{self, RunState, Transition};
 use yunling_store::{DatabaseTransaction, Lane, StoreError};
 
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
 
-type Write<'t, S> =
-    Pin<Box<dyn Future<Output = Result<Option<Changed<S>>, StoreError>> + Send + 't>>;
+type WriteFuture<'t, S> =
+    Pin<Box<dyn Future<Output = Result<Option<Transition<S>>, StoreError>> + Send + 't>>;
 
 /// Commits `write` together with its audit entry, and wakes the dispatcher.
 pub(crate) async fn apply<S: RunState>(
@@ -20,13 +20,13 @@ pub(crate) async fn apply<S: RunState>(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     action: &str,
-    write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> Write<'t, S> + Send + 'static,
+    write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Send + 'static,
 ) -> Result<(), AppError> {
     let noun = S::TABLE;
     let entry = AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: action.to_owned(),
         object: format!("{noun}/{id}"),
         detail: serde_json::json!({}),
@@ -34,7 +34,7 @@ pub(crate) async fn apply<S: RunState>(
     let changed = app.store().writer().write(Lane::Live, move |tx| {
         Box::pin(async move {
             let changed = write(tx).await?;
-            if changed == Some(Changed::Yes) {
+            if changed == Some(Transition::Applied) {
                 audit::append(tx, &entry).await?;
             }
             Ok(changed)
@@ -42,12 +42,14 @@ pub(crate) async fn apply<S: RunState>(
     });
     let (code, detail) = match changed.await? {
         None => (NOT_FOUND, format!("{noun} {id} not found")),
-        Some(Changed::NotIn(state)) => (CONFLICT, format!("the {noun} is {}", state.name())),
-        Some(Changed::Empty) => {
+        Some(Transition::NotAllowedIn(state)) => {
+            (CONFLICT, format!("the {noun} is {}", state.name()))
+        }
+        Some(Transition::Empty) => {
             (CONFLICT, format!("the {noun} has no numbers: upload its list first"))
         }
-        Some(Changed::Yes | Changed::AlreadySo) => {
-            app.poke().dispatcher();
+        Some(Transition::Applied | Transition::Unchanged) => {
+            app.wake().dispatcher();
             return Ok(());
         }
     };
@@ -60,12 +62,12 @@ pub(crate) async fn pause_for<S: RunState>(
     app: &App,
     (account, id): (&AccountId, &RequestId),
     reason: &'static str,
-    pause: impl for<'t> FnOnce(&'t DatabaseTransaction) -> Write<'t, S> + Send + 'static,
+    pause: impl for<'t> FnOnce(&'t DatabaseTransaction) -> WriteFuture<'t, S> + Send + 'static,
 ) -> Result<(), AppError> {
     let entry = AuditEntry {
         at: app.clock().now(),
         account: account.clone(),
-        who: "platform".to_owned(),
+        actor: "platform".to_owned(),
         action: format!("{}.pause", S::TABLE),
         object: format!("{}/{id}", S::TABLE),
         detail: serde_json::json!({ "reason": reason }),
@@ -73,7 +75,7 @@ pub(crate) async fn pause_for<S: RunState>(
     let request = id.clone();
     let paused = app.store().writer().write(Lane::Live, move |tx| {
         Box::pin(async move {
-            let is_paused = pause(tx).await? == Some(Changed::Yes);
+            let is_paused = pause(tx).await? == Some(Transition::Applied);
             if is_paused {
                 transition::set_pause_reason::<S>(tx, &entry.account, &request, reason).await?;
                 audit::append(tx, &entry).await?;

@@ -1,6 +1,6 @@
-//! Fields of the published requests as they come: any JSON scalar counts as its text, `""` and
-//! `null` as absent (RESOLUTIONS.md, "Everywhere"). What is neither is kept as such, so that it is
-//! refused for its field and not for the whole.
+//! Lenient parsing of the published requests' fields. Any JSON scalar counts as its text, and `""`
+//! and `null` as absent (RESOLUTIONS.md, "Everywhere"). Other values are marked as such, so that
+//! the error names the field instead of rejecting the whole body.
 
 use super::json_body;
 use crate::AppError;
@@ -18,29 +18,27 @@ use crate::config::directory::Application;
 /// One field's text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum FieldText {
-    /// Not there, `null` or `""`.
+    /// Missing, `null` or `""`.
     #[default]
     Absent,
-    /// A string as it is, a number or a boolean as JSON writes it.
+    /// A string, or the JSON text of a number or boolean.
     Text(String),
-    /// An object or a list where a text belongs.
+    /// An object or a list.
     NotText,
 }
 
 impl FieldText {
-    /// Reads a JSON value.
-    pub fn of(value: Option<&Value>) -> Self {
+    pub fn from_json(value: Option<&Value>) -> Self {
         match value {
             None | Some(Value::Null) => Self::Absent,
             Some(Value::String(text)) if text.is_empty() => Self::Absent,
             Some(Value::String(text)) => Self::Text(text.clone()),
             Some(Value::Number(number)) => Self::Text(number.to_string()),
-            Some(Value::Bool(truth)) => Self::Text(truth.to_string()),
+            Some(Value::Bool(flag)) => Self::Text(flag.to_string()),
             Some(Value::Array(_) | Value::Object(_)) => Self::NotText,
         }
     }
 
-    /// The text, if it is one.
     pub fn text(&self) -> Option<&str> {
         match self {
             Self::Text(text) => Some(text),
@@ -49,10 +47,10 @@ impl FieldText {
     }
 }
 
-/// The fields of a JSON object, whatever the Content-Type said.
+/// Parses a JSON object's fields, regardless of the Content-Type.
 ///
 /// # Errors
-/// `MALFORMED_JSON`: it is not a JSON object in UTF-8; the detail says where.
+/// `MALFORMED_JSON`, with the position, if it is not a UTF-8 JSON object.
 pub(crate) fn json_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
     let mut value: Value = json_body::parse(body)?;
     if let Some(quoted) = json_body::quote_long_integers(body) {
@@ -64,20 +62,20 @@ pub(crate) fn json_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
     }
 }
 
-pub(crate) fn missing(field: &str) -> AppError {
+pub(crate) fn missing_field(field: &str) -> AppError {
     AppError::field(MISSING_PARAMETER, field, format!("missing {field}"))
 }
 
-pub(crate) fn bad(field: impl Into<String>, expected: impl Display) -> AppError {
+pub(crate) fn bad_field(field: impl Into<String>, expected: impl Display) -> AppError {
     AppError::field(BAD_PARAMETER, field, expected.to_string())
 }
 
-pub(crate) fn parameter(error: ParameterError) -> AppError {
+pub(crate) fn parameter_error(error: ParameterError) -> AppError {
     AppError::field(error.code, error.field, format!("expected {}", error.expected))
 }
 
 pub(crate) fn required<'a>(field: &str, text: &'a FieldText) -> Result<&'a str, AppError> {
-    optional(field, text)?.ok_or_else(|| missing(field))
+    optional(field, text)?.ok_or_else(|| missing_field(field))
 }
 
 pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'a str>, AppError> {
@@ -85,13 +83,14 @@ pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'
         FieldText::Absent => Ok(None),
         FieldText::Text(text) => Ok(Some(text)),
         FieldText::NotText => {
-            Err(bad(field, "expected a string or a number, found an object or a list"))
+            Err(bad_field(field, "expected a string or a number, found an object or a list"))
         }
     }
 }
 
-/// A destination of a notice. An emergency number is a number; the gate refuses it by name.
-pub(crate) fn voice_number(field: &str, text: &str) -> Result<Number, AppError> {
+/// Parses a notice's destination. Emergency numbers pass, so that the gate can reject them with a
+/// specific error.
+pub(crate) fn parse_voice_number(field: &str, text: &str) -> Result<Number, AppError> {
     match Number::parse_dialable(text) {
         Ok(number) if number.class() == NumberClass::Emergency => Ok(number),
         _ => Number::parse_voice(text)
@@ -99,24 +98,26 @@ pub(crate) fn voice_number(field: &str, text: &str) -> Result<Number, AppError> 
     }
 }
 
-/// Any number of the grammar: a destination of click-to-call, or a line number.
-pub(crate) fn number(field: &str, text: &str) -> Result<Number, AppError> {
+/// Parses any dialable number: a click-to-call destination, or a caller ID.
+pub(crate) fn parse_dialable_number(field: &str, text: &str) -> Result<Number, AppError> {
     Number::parse_dialable(text)
         .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }
 
-/// A callback's address.
-pub(crate) fn url(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
+pub(crate) fn parse_callback_url(
+    field: &str,
+    text: &FieldText,
+) -> Result<Option<String>, AppError> {
     let Some(text) = optional(field, text)? else {
         return Ok(None);
     };
     text.parse::<CallbackUrl>()
         .map(|url| Some(url.to_string()))
-        .map_err(|problem| bad(field, problem))
+        .map_err(|problem| bad_field(field, problem))
 }
 
-/// The application's media library has this file.
-pub(crate) fn media_is_there(
+/// Checks that the application's media library has this file.
+pub(crate) fn require_media(
     field: &str,
     name: &str,
     application: &Application,

@@ -28,8 +28,8 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, AppError> {
     })
 }
 
-/// Valid JSON with its long integers, such as order numbers, turned into strings: as numbers they
-/// would be rounded. None if it has no such integer.
+/// Quotes the long integers in valid JSON, such as order numbers, which would otherwise be rounded.
+/// Returns `None` if there are none.
 pub(super) fn quote_long_integers(json: &[u8]) -> Option<Vec<u8>> {
     let (mut quoted, mut copied, mut at, mut in_string) = (Vec::new(), 0_usize, 0_usize, false);
     while let Some(byte) = json.get(at) {

@@ -1,4 +1,4 @@
-//! What API requests share: field parsing, idempotency, capacity and state changes.
+//! Code shared by API requests: field parsing, idempotency, capacity and state changes.
 
 pub mod cache;
 pub(crate) mod capacity;

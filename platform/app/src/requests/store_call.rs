@@ -1,69 +1,68 @@
-//! Storing a request for one call: request, attempt, whatever goes with them and the key's answer, in
-//! one transaction.
+//! Stores a single-call request, its attempt, related rows and idempotent response in one
+//! transaction.
 
 use super::idempotency;
 use crate::{App, AppError};
 use serde::de::DeserializeOwned;
 use yunling_store::attempts::NewAttempt;
-use yunling_store::clicks::{self, Click};
-use yunling_store::idempotency::{KeptAnswer, Known, keep};
+use yunling_store::conversation_starts::{self, ConversationStart};
+use yunling_store::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::NewRequest;
-use yunling_store::trace_contexts::platform_side::note;
+use yunling_store::trace_contexts::platform_side::insert;
 use yunling_store::{Lane, StoreError, attempts, requests};
 
-/// What is stored of a request that is accepted.
-pub(crate) struct Stored {
+/// The rows to store for an accepted request.
+pub(crate) struct CallRows {
     pub(crate) request: NewRequest,
-    /// Its call.
     pub(crate) attempt: NewAttempt,
-    /// Where it is a click.
-    pub(crate) click: Option<Click>,
-    /// What makes the call a part of the caller's trace.
+    /// Set for click-to-call.
+    pub(crate) conversation_start: Option<ConversationStart>,
+    /// Links the call to the client's trace.
     pub(crate) traceparent: Option<String>,
-    /// What its `Idempotency-Key` stands for from now on.
-    pub(crate) answer: Option<KeptAnswer>,
+    /// The response to store for the request's `Idempotency-Key`.
+    pub(crate) idempotent_response: Option<StoredResponse>,
 }
 
-/// Stores it. Where the key was taken by another request in the meantime nothing is stored, and that
-/// one's answer comes back.
+/// Stores the rows. If another request has taken the idempotency key meanwhile, stores nothing and
+/// returns that request's response.
 ///
 /// # Errors
-/// Those of a write, and of a key that stands for something else.
+/// The write failed, or the key belongs to a different request.
 pub(crate) async fn store_call<T: DeserializeOwned>(
     app: &App,
-    stored: Stored,
+    rows: CallRows,
 ) -> Result<Option<T>, AppError> {
-    let Stored { request, attempt, click, traceparent, answer } = stored;
+    let CallRows { request, attempt, conversation_start, traceparent, idempotent_response } = rows;
     let now = request.created_at;
-    // This node has reserved a click's first channel, so no other should claim the row.
-    let pinned = (click.is_some() && app.conversations().is_some() && app.has_peers())
+    // This node has reserved the click-to-call's first channel, so no other should claim the row.
+    let pinned = (conversation_start.is_some() && app.conversations().is_some() && app.has_peers())
         .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
-    let known = attempt
+    let key_state = attempt
         .lane
         .writer(app.store())
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                let known = keep(tx, answer.as_ref(), now).await?;
-                if known != Known::New {
-                    return Ok(known);
+                let key_state = store_response(tx, idempotent_response.as_ref(), now).await?;
+                if key_state != KeyState::New {
+                    return Ok(key_state);
                 }
                 requests::insert(tx, &request).await?;
-                if let Some(click) = &click {
-                    clicks::insert(tx, click).await?;
+                if let Some(conversation_start) = &conversation_start {
+                    conversation_starts::insert(tx, conversation_start).await?;
                 }
                 attempts::insert(tx, &[attempt]).await?;
                 if let Some((call, node)) = &pinned {
                     attempts::pin(tx, &request.account, call, node).await?;
                 }
                 if let Some(traceparent) = &traceparent {
-                    note(tx, request.id.as_str(), traceparent, now).await?;
+                    insert(tx, request.id.as_str(), traceparent, now).await?;
                 }
-                Ok::<_, StoreError>(Known::New)
+                Ok::<_, StoreError>(KeyState::New)
             })
         })
         .await?;
-    match known {
-        Known::New => Ok(None),
-        taken => idempotency::answer_of_another(taken).map(Some),
+    match key_state {
+        KeyState::New => Ok(None),
+        taken => idempotency::competing_response(taken).map(Some),
     }
 }

@@ -1,58 +1,57 @@
-//! Whether the keys of `secret.key` are those under which the database's tokens are hashed and its
-//! secrets sealed. With others a node would start and refuse every tenant: so the database remembers
-//! a check number of every key that ever was used on it.
+//! Checks that `secret.key` holds the keys that hashed the database's tokens and sealed its
+//! secrets. With the wrong keys, a node would start and reject every tenant, so the database stores
+//! a check value for every key ever used with it.
 
 use crate::secrets::Keyring;
 use std::collections::BTreeMap;
 use yunling_store::{Lane, Store, StoreError, key_checks};
 
-/// What the database says of the keys.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Verdict {
-    /// They are its own; new ones are now remembered.
-    Own,
-    /// They are not.
-    Foreign {
-        /// The name of a key that it knows.
+pub(crate) enum KeyCheck {
+    /// The keys belong to this database. Any new ones have been recorded.
+    Match,
+    Mismatch {
+        /// The name of a key that the database knows.
         expected: String,
     },
 }
 
-/// Compares, and remembers keys that are new.
+/// Compares the keys with the stored check values, and records new ones.
 ///
 /// # Errors
-/// The database.
-pub(crate) async fn check_key(store: &Store, keyring: &Keyring) -> Result<Verdict, StoreError> {
-    let (known, held) = (key_checks::load(store.reader()).await?, keyring.checks());
-    let verdict = judge(&known, &held);
-    let fresh: Vec<_> = held.into_iter().filter(|(id, _)| !known.contains_key(id)).collect();
-    if verdict == Verdict::Own && !fresh.is_empty() {
+/// The database cannot be read or written.
+pub(crate) async fn check_key(store: &Store, keyring: &Keyring) -> Result<KeyCheck, StoreError> {
+    let (known, held) = (key_checks::load(store.reader()).await?, keyring.check_values());
+    let result = compare_keys(&known, &held);
+    let new_keys: Vec<_> = held.into_iter().filter(|(id, _)| !known.contains_key(id)).collect();
+    if result == KeyCheck::Match && !new_keys.is_empty() {
         store
             .writer()
             .write(Lane::Live, move |tx| {
-                let fresh = fresh.clone();
+                let new_keys = new_keys.clone();
                 Box::pin(async move {
-                    for (id, check) in &fresh {
-                        key_checks::remember(tx, id, *check).await?;
+                    for (id, check) in &new_keys {
+                        key_checks::insert(tx, id, *check).await?;
                     }
                     Ok(())
                 })
             })
             .await?;
     }
-    Ok(verdict)
+    Ok(result)
 }
 
-/// A fresh database knows none. Later one of its keys must be held, and none under another's name:
-/// a rotation puts a new key beside the old one before the old one goes.
-fn judge(known: &BTreeMap<String, i64>, held: &[(String, i64)]) -> Verdict {
-    let of_known = |id: &String| known.get(id).copied();
-    let other = held.iter().find(|(id, check)| of_known(id).is_some_and(|of| of != *check));
-    let shared = held.iter().any(|(id, check)| of_known(id) == Some(*check));
-    match (other, known.keys().next()) {
-        (Some((id, _)), _) => Verdict::Foreign { expected: id.clone() },
-        (None, Some(id)) if !shared => Verdict::Foreign { expected: id.clone() },
-        (None, _) => Verdict::Own,
+/// A new database accepts any keys. Otherwise the keyring must hold one known key, and no different
+/// key under a known name. A rotation passes because it adds the new key before removing the old.
+fn compare_keys(known: &BTreeMap<String, i64>, held: &[(String, i64)]) -> KeyCheck {
+    let stored_check = |id: &String| known.get(id).copied();
+    let conflicting =
+        held.iter().find(|(id, check)| stored_check(id).is_some_and(|stored| stored != *check));
+    let shared = held.iter().any(|(id, check)| stored_check(id) == Some(*check));
+    match (conflicting, known.keys().next()) {
+        (Some((id, _)), _) => KeyCheck::Mismatch { expected: id.clone() },
+        (None, Some(id)) if !shared => KeyCheck::Mismatch { expected: id.clone() },
+        (None, _) => KeyCheck::Match,
     }
 }
 
@@ -63,11 +62,11 @@ mod tests {
     use crate::fakes::World;
 
     #[tokio::test]
-    async fn a_database_takes_its_own_keys_only_and_follows_their_rotation() {
+    async fn database_accepts_only_its_own_keys_and_follows_rotation() {
         let world = World::open().await;
         let line = |name: &str, digits: &str| format!("{name} {}\n", digits.repeat(32));
         let own = line("test", "2a");
-        // In this order: what was taken is remembered.
+        // The order matters, because accepted keys are recorded.
         let cases = [
             ("its own", own.clone(), None),
             ("another", line("k2", "01"), Some("test")),
@@ -78,20 +77,20 @@ mod tests {
         ];
         for (case, text, expected) in cases {
             let keyring = Keyring::parse("secret.key", &text).unwrap();
-            let verdict = check_key(world.app.store(), &keyring).await.unwrap();
-            let expected =
-                expected.map_or(Verdict::Own, |id| Verdict::Foreign { expected: id.to_owned() });
-            assert_eq!(verdict, expected, "{case}");
+            let result = check_key(world.app.store(), &keyring).await.unwrap();
+            let expected = expected
+                .map_or(KeyCheck::Match, |id| KeyCheck::Mismatch { expected: id.to_owned() });
+            assert_eq!(result, expected, "{case}");
         }
     }
 
     #[tokio::test]
-    async fn an_application_is_not_put_together_with_a_foreign_key() {
+    async fn app_does_not_open_with_the_wrong_key() {
         let world = World::open().await;
         let keyring = Keyring::parse("secret.key", &format!("other {}\n", "01".repeat(32)));
-        let error = world.reopened_with(keyring.unwrap()).await.unwrap_err().to_string();
+        let error = world.reopen_with_keyring(keyring.unwrap()).await.unwrap_err().to_string();
         assert!(error.contains("data/secret.key does not match this database"), "{error}");
         assert!(error.contains("use the key test"), "{error}");
-        assert!(world.reopened_with(crate::fakes::keyring()).await.is_ok());
+        assert!(world.reopen_with_keyring(crate::fakes::keyring()).await.is_ok());
     }
 }

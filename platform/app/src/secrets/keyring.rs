@@ -1,7 +1,7 @@
-//! `secret.key`: the node's own keys, one a line as `id hex`, the first the current one. To rotate,
-//! put a new line on top; the old lines go when nothing is sealed or hashed under them any more.
+//! `secret.key`: the node's keys, one per line as `id hex`, with the current key first. To rotate,
+//! add a new first line; remove an old line once nothing is sealed or hashed under it.
 
-use super::{Fingerprint, Plain, TokenHash};
+use super::{Fingerprint, PlainSecret, TokenHash};
 use crate::ports::Random;
 use aws_lc_rs::hmac;
 use std::fmt;
@@ -10,69 +10,49 @@ use std::path::Path;
 
 const KEY_BYTES: usize = 32;
 
-/// The keys that hash and seal.
+/// The keys for hashing and sealing.
 pub struct Keyring {
-    /// Not empty; the first is the current one.
+    /// Never empty; the first is the current key.
     keys: Vec<Key>,
 }
 
 pub(super) struct Key {
     pub(super) id: String,
-    /// Seals.
     pub(super) sealing: [u8; KEY_BYTES],
-    /// Hashes tokens.
     hashing: hmac::Key,
-    /// Makes fingerprints.
-    marking: hmac::Key,
+    fingerprinting: hmac::Key,
 }
 
-/// `secret.key` cannot be used; fault of the platform's operator.
+/// `secret.key` is unusable, and the operator must fix it.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyFileError {
-    /// The file system says no.
     #[error("secret key file {file}: {error}")]
-    Io {
-        /// The file.
-        file: String,
-        /// What the system said.
-        error: std::io::Error,
-    },
-    /// Its text is not what it should be.
+    Io { file: String, error: std::io::Error },
     #[error(
         "secret key file {file}, line {line}: expected a key name (letters and digits), a space and 64 hex digits"
     )]
     Malformed {
-        /// The file.
         file: String,
         /// 1-based.
         line: usize,
     },
-    /// There is no key in it.
     #[error(
         "secret key file {file} is empty: restore it from a backup, or all stored secrets and tokens are lost"
     )]
-    Empty {
-        /// The file.
-        file: String,
-    },
-    /// Others may read it.
+    Empty { file: String },
+    /// Other users can access the file.
     #[error(
         "secret key file {file} is readable by other users (mode {mode:o}): run chmod 600 on it"
     )]
-    Exposed {
-        /// The file.
-        file: String,
-        /// The mode found.
-        mode: u32,
-    },
+    Exposed { file: String, mode: u32 },
 }
 
 impl Keyring {
-    /// The file in the data folder.
+    /// The file's name in the data directory.
     pub const FILE_NAME: &str = "secret.key";
 
-    /// Reads `secret.key` in the data folder; mints one, readable by its owner only, where there is
-    /// none yet.
+    /// Reads `secret.key` from the data directory. If there is none, generates one that only its
+    /// owner can read.
     ///
     /// # Errors
     /// [`KeyFileError`].
@@ -87,7 +67,7 @@ impl Keyring {
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 std::fs::create_dir_all(data_dir).map_err(io)?;
-                let text = mint(random);
+                let text = generate_key_line(random);
                 write_private(&path, &text).map_err(io)?;
                 Self::parse(&file, &text)
             }
@@ -121,25 +101,25 @@ impl Keyring {
         self.keys.first().expect("a keyring is never empty: parse refuses that")
     }
 
-    pub(super) fn named(&self, id: &str) -> Option<&Key> {
+    pub(super) fn find_key(&self, id: &str) -> Option<&Key> {
         self.keys.iter().find(|key| key.id == id)
     }
 
-    /// A token's hash under the current key: what is stored.
-    pub fn hash_token(&self, token: &Plain) -> TokenHash {
+    /// Hashes a token under the current key, for storage.
+    pub fn hash_token(&self, token: &PlainSecret) -> TokenHash {
         self.current().hash(token)
     }
 
-    /// A token's hashes under every key: what is looked up when somebody presents it.
-    pub fn hashes_of(&self, token: &Plain) -> impl Iterator<Item = TokenHash> {
+    /// Hashes a presented token under every key, for lookup.
+    pub fn all_hashes(&self, token: &PlainSecret) -> impl Iterator<Item = TokenHash> {
         self.keys.iter().map(|key| key.hash(token))
     }
 
-    /// For every key its name and a number by which it is recognised, the current one first. The
-    /// number tells nothing about the key: it is a part of a keyed hash of a constant.
-    pub(crate) fn checks(&self) -> Vec<(String, i64)> {
+    /// Returns each key's name and check value, current key first. The value is a truncated keyed
+    /// hash of a constant, so it reveals nothing about the key.
+    pub(crate) fn check_values(&self) -> Vec<(String, i64)> {
         let check = |key: &Key| {
-            let tag = hmac::sign(&key.marking, b"key check");
+            let tag = hmac::sign(&key.fingerprinting, b"key check");
             let mut number = [0; 8];
             number.copy_from_slice(&tag.as_ref()[..8]);
             (key.id.clone(), i64::from_be_bytes(number))
@@ -147,21 +127,21 @@ impl Keyring {
         self.keys.iter().map(check).collect()
     }
 
-    /// A key for another purpose. From the oldest key, so that it stays the same when the keys
-    /// rotate.
+    /// Derives a key for another purpose. It uses the oldest key, so that it is stable across a
+    /// rotation.
     pub fn derive(&self, purpose: &str) -> [u8; KEY_BYTES] {
         let oldest = self.keys.last().expect("a keyring is never empty: parse refuses that");
-        let tag = hmac::sign(&oldest.marking, format!("derived key: {purpose}").as_bytes());
+        let tag = hmac::sign(&oldest.fingerprinting, format!("derived key: {purpose}").as_bytes());
         let mut key = [0; KEY_BYTES];
         key.copy_from_slice(tag.as_ref());
         key
     }
 
-    /// The mark by which a person tells secrets apart. Under the oldest key, so that it stays the
-    /// same when the keys rotate.
-    pub fn fingerprint(&self, secret: &Plain) -> Fingerprint {
+    /// Returns a secret's fingerprint. It uses the oldest key, so that it is stable across a
+    /// rotation.
+    pub fn fingerprint(&self, secret: &PlainSecret) -> Fingerprint {
         let oldest = self.keys.last().expect("a keyring is never empty: parse refuses that");
-        let tag = hmac::sign(&oldest.marking, secret.expose().as_bytes());
+        let tag = hmac::sign(&oldest.fingerprinting, secret.expose().as_bytes());
         Fingerprint(hex::encode(&tag.as_ref()[..4]))
     }
 }
@@ -173,7 +153,7 @@ impl fmt::Debug for Keyring {
 }
 
 impl Key {
-    /// One key per use, so that none is ever used for two things.
+    /// Derives a separate key for each use.
     fn derive(id: &str, master: &[u8; KEY_BYTES]) -> Self {
         let master = hmac::Key::new(hmac::HMAC_SHA256, master);
         let sub = |purpose: &str| hmac::sign(&master, purpose.as_bytes());
@@ -183,11 +163,14 @@ impl Key {
             id: id.to_owned(),
             sealing,
             hashing: hmac::Key::new(hmac::HMAC_SHA256, sub("yunling hash 1").as_ref()),
-            marking: hmac::Key::new(hmac::HMAC_SHA256, sub("yunling fingerprint 1").as_ref()),
+            fingerprinting: hmac::Key::new(
+                hmac::HMAC_SHA256,
+                sub("yunling fingerprint 1").as_ref(),
+            ),
         }
     }
 
-    fn hash(&self, token: &Plain) -> TokenHash {
+    fn hash(&self, token: &PlainSecret) -> TokenHash {
         let tag = hmac::sign(&self.hashing, token.expose().as_bytes());
         let mut hash = [0; KEY_BYTES];
         hash.copy_from_slice(tag.as_ref());
@@ -195,24 +178,24 @@ impl Key {
     }
 }
 
-fn mint(random: &dyn Random) -> String {
+fn generate_key_line(random: &dyn Random) -> String {
     let (mut id, mut master) = ([0; 4], [0; KEY_BYTES]);
     random.fill(&mut id);
     random.fill(&mut master);
     format!("{} {}\n", hex::encode(id), hex::encode(master))
 }
 
-/// Written whole under another name first: a crash in between leaves no half key behind.
+/// Writes to a temporary file and renames it, so that a crash leaves no partial key.
 fn write_private(path: &Path, text: &str) -> std::io::Result<()> {
-    let draft = path.with_extension("key.new");
+    let temp_path = path.with_extension("key.new");
     let mut options = std::fs::OpenOptions::new();
     options.write(true).create(true).truncate(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(&draft)?;
+    let mut file = options.open(&temp_path)?;
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
-    std::fs::rename(&draft, path)
+    std::fs::rename(&temp_path, path)
 }
 
 #[cfg(unix)]
@@ -249,7 +232,7 @@ mod tests {
         let mode = std::fs::metadata(data.join(Keyring::FILE_NAME)).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600);
         let again = Keyring::open(&data, &random).unwrap();
-        let token = Plain::new("0123456789abcdef");
+        let token = PlainSecret::new("0123456789abcdef");
         assert_eq!(first.hash_token(&token), again.hash_token(&token));
         assert_eq!(first.fingerprint(&token), again.fingerprint(&token));
         std::fs::set_permissions(
@@ -273,21 +256,21 @@ mod tests {
             (format!("k-1 {key}\n"), "line 1"),
             (format!("{key}\n"), "line 1"),
         ];
-        for (text, said) in cases {
+        for (text, expected) in cases {
             let error = Keyring::parse("secret.key", &text).unwrap_err().to_string();
-            assert!(error.contains(said), "{text:?} gave {error}");
+            assert!(error.contains(expected), "{text:?} gave {error}");
         }
     }
 
     #[test]
-    fn after_a_rotation_old_hashes_are_still_found_and_marks_stay() {
+    fn rotation_preserves_old_hashes_and_fingerprints() {
         let (old, new) = ("01".repeat(32), "02".repeat(32));
         let before = Keyring::parse("f", &format!("k1 {old}\n")).unwrap();
         let after = Keyring::parse("f", &format!("k2 {new}\nk1 {old}\n")).unwrap();
-        let token = Plain::new("secret");
+        let token = PlainSecret::new("secret");
         let stored = before.hash_token(&token);
         assert_ne!(after.hash_token(&token), stored);
-        assert!(after.hashes_of(&token).any(|hash| hash == stored));
+        assert!(after.all_hashes(&token).any(|hash| hash == stored));
         assert_eq!(after.fingerprint(&token), before.fingerprint(&token));
         assert!(!format!("{after:?} {token:?} {stored:?}").contains("secret"));
     }

@@ -1,7 +1,10 @@
-//! Secrets as types, in two forms. *Hashed*: account tokens and API keys (keyed SHA-256, compared in
-//! constant time) and users' passwords (argon2id) — nobody, we included, can read them again.
-//! *Sealed*: trunk passwords and webhook secrets, which we must be able to use (AES-256-GCM under
-//! `secret.key`). Neither form, nor [`Plain`], ever prints what it holds.
+//! Types for secrets, which are stored in two forms:
+//! - *Hashed*, which cannot be recovered: account tokens and API keys (keyed SHA-256, compared in
+//!   constant time) and user passwords (argon2id).
+//! - *Sealed*, for those that the platform must use: trunk passwords and webhook secrets
+//!   (AES-256-GCM under `secret.key`).
+//!
+//! Neither form, nor [`PlainSecret`], ever prints its contents.
 
 pub(crate) mod key_check;
 mod keyring;
@@ -14,50 +17,48 @@ mod webhook;
 pub(crate) use key_check::check_key;
 pub use keyring::{KeyFileError, Keyring};
 pub use password::PasswordHash;
-pub use sealed::{Sealed, UnsealError};
+pub use sealed::{SealedValue, UnsealError};
 pub use token::{ApiKey, TokenHash};
 pub use webhook::{WebhookSecret, WebhookSecretError};
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// A secret in the clear, on its way from a document or a request to its hashed or sealed form.
+/// A plain-text secret from a document or request, before it is hashed or sealed.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(transparent)]
-pub struct Plain(String);
+pub struct PlainSecret(String);
 
-impl Plain {
-    /// Takes a secret.
+impl PlainSecret {
     pub fn new(secret: impl Into<String>) -> Self {
         Self(secret.into())
     }
 
-    /// The secret itself. Never log it, never put it into an error.
+    /// Returns the secret. Never log it or put it in an error.
     pub fn expose(&self) -> &str {
         &self.0
     }
 }
 
-impl fmt::Debug for Plain {
+impl fmt::Debug for PlainSecret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Plain(…)")
+        f.write_str("PlainSecret(…)")
     }
 }
 
-/// A short mark by which a person can tell whether two secrets are the same one, and from which
-/// nothing can be learnt about either: eight hex digits of a keyed hash.
+/// Eight hex digits of a keyed hash. It shows whether two secrets are equal, and reveals nothing
+/// else about them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Fingerprint(String);
 
 impl Fingerprint {
-    /// A mark for tests of what is decided by marks.
+    /// Creates a fingerprint for tests.
     #[cfg(test)]
-    pub(crate) fn of_text(text: &str) -> Self {
+    pub(crate) fn from_text(text: &str) -> Self {
         Self(text.to_owned())
     }
 
-    /// The eight hex digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -1,7 +1,7 @@
-//! Users' passwords: argon2id (RFC 9106) with the crate's default costs, which are OWASP's advice
-//! (19 MiB, 2 passes, 1 lane), kept as a PHC string.
+//! User passwords: argon2id (RFC 9106), stored as a PHC string. It uses the crate's default costs,
+//! which follow OWASP (19 MiB, 2 passes, 1 lane).
 
-use super::Plain;
+use super::PlainSecret;
 use crate::ports::Random;
 use argon2::{Algorithm, Argon2, Params, Version};
 use base64::Engine as _;
@@ -18,9 +18,9 @@ const HASH_BYTES: usize = 32;
 pub struct PasswordHash(String);
 
 impl PasswordHash {
-    /// Hashes a password with a fresh salt. Takes some tens of milliseconds and 19 MiB on purpose:
-    /// never on a task that must not wait.
-    pub fn of(password: &Plain, random: &dyn Random) -> Self {
+    /// Hashes a password with a fresh salt. This deliberately takes tens of milliseconds and 19
+    /// MiB, so never call it on a task that must not block.
+    pub fn new(password: &PlainSecret, random: &dyn Random) -> Self {
         let mut salt = [0; SALT_BYTES];
         random.fill(&mut salt);
         let params = Params::default();
@@ -35,9 +35,8 @@ impl PasswordHash {
         Self(format!("{head}${}${}", BASE64.encode(salt), BASE64.encode(hash)))
     }
 
-    /// Whether this is the password. Constant time in the password; false for a hash that is not
-    /// one of ours.
-    pub fn matches(&self, password: &Plain) -> bool {
+    /// Verifies a password in constant time. Returns false for a hash in an unknown format.
+    pub fn matches(&self, password: &PlainSecret) -> bool {
         let Some((params, salt, hash)) = self.parts() else {
             return false;
         };
@@ -45,8 +44,8 @@ impl PasswordHash {
         aws_lc_rs::constant_time::verify_slices_are_equal(&found, &hash).is_ok()
     }
 
-    /// What nobody's password matches. Comparing with it takes as long as with another.
-    pub fn of_nobody() -> Self {
+    /// Returns a hash that no password matches, and that takes as long to verify as a real one.
+    pub fn dummy() -> Self {
         let params = Params::default();
         let (m, t, p) = (params.m_cost(), params.t_cost(), params.p_cost());
         let (salt, hash) = (BASE64.encode([0; SALT_BYTES]), BASE64.encode([0; HASH_BYTES]));
@@ -65,7 +64,7 @@ impl PasswordHash {
     }
 }
 
-fn compute(params: Params, password: &Plain, salt: &[u8]) -> [u8; HASH_BYTES] {
+fn compute(params: Params, password: &PlainSecret, salt: &[u8]) -> [u8; HASH_BYTES] {
     let mut hash = [0; HASH_BYTES];
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
         .hash_password_into(password.expose().as_bytes(), salt, &mut hash)
@@ -89,15 +88,15 @@ mod tests {
     #[test]
     fn a_password_matches_its_hash_only() {
         let random = CountingRandom::default();
-        let hash = PasswordHash::of(&Plain::new("change-me"), &random);
+        let hash = PasswordHash::new(&PlainSecret::new("change-me"), &random);
         assert!(hash.0.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{}", hash.0);
-        assert!(hash.matches(&Plain::new("change-me")));
-        assert!(!hash.matches(&Plain::new("change-me ")));
+        assert!(hash.matches(&PlainSecret::new("change-me")));
+        assert!(!hash.matches(&PlainSecret::new("change-me ")));
         assert_ne!(
             hash,
-            PasswordHash::of(&Plain::new("change-me"), &random),
+            PasswordHash::new(&PlainSecret::new("change-me"), &random),
             "a fresh salt each time"
         );
-        assert!(!PasswordHash("plain".to_owned()).matches(&Plain::new("plain")));
+        assert!(!PasswordHash("plain".to_owned()).matches(&PlainSecret::new("plain")));
     }
 }

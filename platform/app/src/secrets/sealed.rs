@@ -1,7 +1,7 @@
-//! Secrets that we must be able to use again: AES-256-GCM with a fresh 96-bit nonce, bound to the
-//! place where they belong, so that a sealed text copied to another row does not open there.
+//! Recoverable secrets: AES-256-GCM with a fresh 96-bit nonce. Each is bound to a context, so that
+//! a ciphertext copied to another row cannot be decrypted there.
 
-use super::{Keyring, Plain};
+use super::{Keyring, PlainSecret};
 use crate::ports::Random;
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use base64::Engine as _;
@@ -12,41 +12,39 @@ use std::fmt;
 /// A sealed secret as it is stored: `key-id:base64(nonce, ciphertext, tag)`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Sealed(String);
+pub struct SealedValue(String);
 
-impl fmt::Debug for Sealed {
+impl fmt::Debug for SealedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = self.0.split(':').next().unwrap_or_default();
-        write!(f, "Sealed({key}, …)")
+        write!(f, "SealedValue({key}, …)")
     }
 }
 
-impl Sealed {
-    /// Takes a sealed secret as it is stored.
-    pub fn of_stored(text: impl Into<String>) -> Self {
+impl SealedValue {
+    pub fn from_stored(text: impl Into<String>) -> Self {
         Self(text.into())
     }
 
-    /// The stored form.
     pub fn as_stored(&self) -> &str {
         &self.0
     }
 }
 
-/// A sealed secret cannot be opened; fault of the platform's operator or its database.
+/// A secret cannot be unsealed, because of the key file or the database.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UnsealError {
     /// It was sealed under a key that `secret.key` does not hold.
     #[error("encrypted with key {0:?}, which is not in secret.key: restore that line of the file")]
     UnknownKey(String),
-    /// It was changed, or belongs to another place.
+    /// It was modified, or belongs to another context.
     #[error("the encrypted secret is damaged or was copied from another resource")]
     Damaged,
 }
 
 impl Keyring {
-    /// Seals a secret for one place (`trunk/carrier-a/password`).
-    pub fn seal(&self, place: &str, secret: &Plain, random: &dyn Random) -> Sealed {
+    /// Seals a secret for one context, such as `trunk/carrier-a/password`.
+    pub fn seal(&self, context: &str, secret: &PlainSecret, random: &dyn Random) -> SealedValue {
         let key = self.current();
         let mut nonce = [0; NONCE_LEN];
         random.fill(&mut nonce);
@@ -54,31 +52,31 @@ impl Keyring {
         cipher(&key.sealing)
             .seal_in_place_append_tag(
                 Nonce::assume_unique_for_key(nonce),
-                Aad::from(place.as_bytes()),
+                Aad::from(context.as_bytes()),
                 &mut text,
             )
             .expect("AES-GCM seals any text shorter than 64 GiB");
-        let mut whole = nonce.to_vec();
-        whole.append(&mut text);
-        Sealed(format!("{}:{}", key.id, BASE64.encode(whole)))
+        let mut payload = nonce.to_vec();
+        payload.append(&mut text);
+        SealedValue(format!("{}:{}", key.id, BASE64.encode(payload)))
     }
 
-    /// Opens what was sealed for that place.
+    /// Decrypts a secret that was sealed for this context.
     ///
     /// # Errors
     /// [`UnsealError`].
-    pub fn unseal(&self, place: &str, sealed: &Sealed) -> Result<Plain, UnsealError> {
+    pub fn unseal(&self, context: &str, sealed: &SealedValue) -> Result<PlainSecret, UnsealError> {
         let (id, text) = sealed.0.split_once(':').ok_or(UnsealError::Damaged)?;
-        let key = self.named(id).ok_or_else(|| UnsealError::UnknownKey(id.to_owned()))?;
-        let whole = BASE64.decode(text).map_err(|_| UnsealError::Damaged)?;
-        let (nonce, text) = whole.split_at_checked(NONCE_LEN).ok_or(UnsealError::Damaged)?;
+        let key = self.find_key(id).ok_or_else(|| UnsealError::UnknownKey(id.to_owned()))?;
+        let payload = BASE64.decode(text).map_err(|_| UnsealError::Damaged)?;
+        let (nonce, text) = payload.split_at_checked(NONCE_LEN).ok_or(UnsealError::Damaged)?;
         let nonce = Nonce::try_assume_unique_for_key(nonce).map_err(|_| UnsealError::Damaged)?;
         let mut text = text.to_vec();
         let opened = cipher(&key.sealing)
-            .open_in_place(nonce, Aad::from(place.as_bytes()), &mut text)
+            .open_in_place(nonce, Aad::from(context.as_bytes()), &mut text)
             .map_err(|_| UnsealError::Damaged)?;
         let opened = std::str::from_utf8(opened).map_err(|_| UnsealError::Damaged)?;
-        Ok(Plain::new(opened))
+        Ok(PlainSecret::new(opened))
     }
 }
 
@@ -93,10 +91,10 @@ mod tests {
     use crate::fakes::{CountingRandom, keyring};
 
     #[test]
-    fn a_seal_opens_in_its_place_only() {
+    fn unseals_only_in_its_own_context() {
         let random = CountingRandom::default();
         let keys = keyring();
-        let secret = Plain::new("p@ss 铃");
+        let secret = PlainSecret::new("p@ss 铃");
         let sealed = keys.seal("trunk/a/password", &secret, &random);
         assert_eq!(keys.unseal("trunk/a/password", &sealed).unwrap(), secret);
         assert_eq!(keys.unseal("trunk/b/password", &sealed), Err(UnsealError::Damaged));
@@ -109,19 +107,19 @@ mod tests {
     }
 
     #[test]
-    fn damage_is_told_from_a_missing_key() {
+    fn damage_is_distinguished_from_a_missing_key() {
         let keys = keyring();
-        let sealed = keys.seal("p", &Plain::new("x"), &CountingRandom::default());
+        let sealed = keys.seal("p", &PlainSecret::new("x"), &CountingRandom::default());
         let (id, text) = sealed.0.split_once(':').unwrap();
-        let turned = if text.starts_with('A') { "B" } else { "A" };
+        let altered = if text.starts_with('A') { "B" } else { "A" };
         let cases = [
             (format!("other:{text}"), UnsealError::UnknownKey("other".to_owned())),
-            (format!("{id}:{turned}{}", &text[1..]), UnsealError::Damaged),
+            (format!("{id}:{altered}{}", &text[1..]), UnsealError::Damaged),
             (format!("{id}:AAAA"), UnsealError::Damaged),
             ("nothing".to_owned(), UnsealError::Damaged),
         ];
         for (text, expected) in cases {
-            assert_eq!(keys.unseal("p", &Sealed(text)), Err(expected));
+            assert_eq!(keys.unseal("p", &SealedValue(text)), Err(expected));
         }
     }
 }

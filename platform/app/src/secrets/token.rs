@@ -1,6 +1,6 @@
 //! Account tokens and API keys: 128 random bits or more, so a keyed hash is enough to store.
 
-use super::Plain;
+use super::PlainSecret;
 use crate::ports::Random;
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use base64::Engine as _;
@@ -13,12 +13,10 @@ use std::hash::{Hash, Hasher};
 pub struct TokenHash([u8; 32]);
 
 impl TokenHash {
-    /// Takes a hash as it is stored.
     pub const fn new(hash: [u8; 32]) -> Self {
         Self(hash)
     }
 
-    /// The stored form.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
@@ -46,20 +44,20 @@ impl fmt::Debug for TokenHash {
 pub struct ApiKey;
 
 impl ApiKey {
-    /// What every API key begins with, so that people and secret scanners know one when they see it.
+    /// Makes API keys recognisable to people and secret scanners.
     pub const PREFIX: &'static str = "ylk_";
 
-    /// A fresh key of 256 bits. It is shown once and stored as its hash.
-    pub fn mint(random: &dyn Random) -> Plain {
+    /// Generates a 256-bit key. It is shown once and stored as its hash.
+    pub fn mint(random: &dyn Random) -> PlainSecret {
         let mut bytes = [0; 32];
         random.fill(&mut bytes);
-        Plain::new(format!("{}{}", Self::PREFIX, BASE64URL.encode(bytes)))
+        PlainSecret::new(format!("{}{}", Self::PREFIX, BASE64URL.encode(bytes)))
     }
 
-    /// A fresh account token, in the document's own shape: 32 hex digits, 128 bits.
-    pub fn mint_account_token(random: &dyn Random) -> Plain {
+    /// Generates an account token in the published format: 32 hex digits, 128 bits.
+    pub fn mint_account_token(random: &dyn Random) -> PlainSecret {
         let mut bytes = [0; 16];
         random.fill(&mut bytes);
-        Plain::new(hex::encode(bytes))
+        PlainSecret::new(hex::encode(bytes))
     }
 }

@@ -1,7 +1,7 @@
-//! The secrets that callbacks are signed with (Standard Webhooks: `whsec_` and base64 of 24 to 64
-//! bytes). While one is being rotated two are active and every callback carries both signatures.
+//! Callback signing secrets (Standard Webhooks: `whsec_` and the base64 of 24 to 64 bytes). During
+//! a rotation two are active, and every callback carries both signatures.
 
-use super::Plain;
+use super::PlainSecret;
 use crate::ports::Random;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -10,31 +10,30 @@ use std::str::FromStr;
 
 const PREFIX: &str = "whsec_";
 
-/// The key of one signature.
+/// A callback signing key.
 #[derive(Clone, PartialEq, Eq)]
 pub struct WebhookSecret(Vec<u8>);
 
-/// A webhook secret is not one; fault of whoever wrote the document.
+/// A webhook secret has an invalid format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("expected whsec_ and the base64 of 24 to 64 bytes (Standard Webhooks)")]
 pub struct WebhookSecretError;
 
 impl WebhookSecret {
-    /// A fresh secret of 256 bits.
+    /// Generates a 256-bit secret.
     pub fn mint(random: &dyn Random) -> Self {
         let mut bytes = [0; 32];
         random.fill(&mut bytes);
         Self(bytes.to_vec())
     }
 
-    /// The signing key.
     pub fn key(&self) -> &[u8] {
         &self.0
     }
 
-    /// The form in which people hand it around.
-    pub fn to_plain(&self) -> Plain {
-        Plain::new(format!("{PREFIX}{}", BASE64.encode(&self.0)))
+    /// Returns the `whsec_…` form.
+    pub fn to_plain(&self) -> PlainSecret {
+        PlainSecret::new(format!("{PREFIX}{}", BASE64.encode(&self.0)))
     }
 }
 

@@ -1,35 +1,35 @@
-//! Who changed what, newest first: an account's own log, and for the platform's operator everybody's.
+//! Lists the audit log, newest first: an account's own, or every account's for the operator.
 
 use crate::auth::{Granted, ReadAudit};
 use crate::{App, AppError, Operator};
 use yunling_domain::AccountId;
-use yunling_store::audit::{self, AuditFilter, Logged};
+use yunling_store::audit::{self, AuditFilter, StoredAuditEntry};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the account's entries that the filter picks.
+/// Returns one page of the account's entries that match the filter.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a cursor that is none of ours.
+/// `BAD_PARAMETER` for an invalid cursor.
 pub async fn list_audit(
     app: &App,
     caller: &Granted<ReadAudit>,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, AppError> {
+) -> Result<Page<StoredAuditEntry>, AppError> {
     Ok(audit::search(app.store().reader(), caller.account(), filter, page).await?)
 }
 
-/// One page of the entries that the filter picks, of one account or of all and the platform itself.
+/// Returns one page of matching entries, for one account or for all accounts and the platform.
 ///
 /// # Errors
 /// As [`list_audit()`].
-pub async fn of_all(
+pub async fn list_platform_audit(
     app: &App,
     _operator: &Operator,
     account: Option<&AccountId>,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, AppError> {
+) -> Result<Page<StoredAuditEntry>, AppError> {
     let reader = app.store().reader();
     Ok(match account {
         Some(account) => audit::search(reader, account, filter, page).await?,

@@ -1,4 +1,4 @@
-//! Dead letters: work that was given up. For the operator.
+//! Lets the operator list, retry and delete dead letters: jobs that were given up.
 
 use crate::cdrs::exports;
 use crate::jobs::failure_policy;
@@ -7,56 +7,55 @@ use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::jobs::{self, Failing};
+use yunling_store::jobs::{self, JobFailure};
 use yunling_store::{Lane, Page, PageRequest};
 
-/// The latest first.
+/// Returns a page of dead letters, newest first.
 ///
 /// # Errors
-/// Those of the database.
+/// The database cannot be read.
 pub async fn list(
     app: &App,
     _operator: &Operator,
     page: &PageRequest,
-) -> Result<Page<Failing>, AppError> {
-    Ok(jobs::given_up(app.store().reader(), page).await?)
+) -> Result<Page<JobFailure>, AppError> {
+    Ok(jobs::list_dead_letters(app.store().reader(), page).await?)
 }
 
-/// Takes a dead letter from the list and lets its work be begun again. One more failure makes it one
-/// again. Gives what it was.
+/// Removes a dead letter from the list, lets its job run again, and returns it. One more failure
+/// makes it a dead letter again.
 ///
 /// # Errors
-/// `NOT_FOUND`; those of the database.
-pub async fn try_again(app: &App, operator: &Operator, id: &str) -> Result<Failing, AppError> {
-    let (letter, now) = (get(app, id).await?, app.clock().now());
-    let entry = entry(operator, "job.run", &letter, now);
-    let again = letter.clone();
+/// `NOT_FOUND`, or a database error.
+pub async fn retry(app: &App, operator: &Operator, id: &str) -> Result<JobFailure, AppError> {
+    let (dead_letter, now) = (get(app, id).await?, app.clock().now());
+    let entry = audit_entry(operator, "job.run", &dead_letter, now);
+    let retried = dead_letter.clone();
     app.store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                exports::reopen(tx, &again.work, now).await?;
-                jobs::put(tx, &failure_policy::tried_again(again)).await?;
+                exports::reopen(tx, &retried.work, now).await?;
+                jobs::put(tx, &failure_policy::reset_for_retry(retried)).await?;
                 audit::append(tx, &entry).await
             })
         })
         .await?;
-    Ok(letter)
+    Ok(dead_letter)
 }
 
-/// Forgets a dead letter, and with it how often its work has failed. Work that comes again by itself
-/// does so.
+/// Deletes a dead letter and its failure count. A recurring job still runs again.
 ///
 /// # Errors
-/// `NOT_FOUND`; those of the database.
+/// `NOT_FOUND`, or a database error.
 pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), AppError> {
-    let letter = get(app, id).await?;
-    let entry = entry(operator, "job.forget", &letter, app.clock().now());
+    let dead_letter = get(app, id).await?;
+    let entry = audit_entry(operator, "job.forget", &dead_letter, app.clock().now());
     app.store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                jobs::forget(tx, &letter.work).await?;
+                jobs::clear(tx, &dead_letter.work).await?;
                 audit::append(tx, &entry).await
             })
         })
@@ -64,18 +63,23 @@ pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), AppE
     Ok(())
 }
 
-async fn get(app: &App, id: &str) -> Result<Failing, AppError> {
-    let found = jobs::given_up_one(app.store().reader(), id).await?;
+async fn get(app: &App, id: &str) -> Result<JobFailure, AppError> {
+    let found = jobs::get_dead_letter(app.store().reader(), id).await?;
     found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("dead letter not found"))
 }
 
-fn entry(operator: &Operator, action: &str, letter: &Failing, now: Micros) -> AuditEntry {
+fn audit_entry(
+    operator: &Operator,
+    action: &str,
+    dead_letter: &JobFailure,
+    now: Micros,
+) -> AuditEntry {
     AuditEntry {
         at: now,
         account: AccountId::new(""),
-        who: operator.who().to_owned(),
+        actor: operator.actor().to_owned(),
         action: action.to_owned(),
-        object: format!("job/{}", letter.work.queue),
-        detail: json!({ "payload": letter.work.payload, "error": letter.error }),
+        object: format!("job/{}", dead_letter.work.queue),
+        detail: json!({ "payload": dead_letter.work.payload, "error": dead_letter.error }),
     }
 }

@@ -3,11 +3,11 @@
 pub mod audit;
 pub mod backup;
 pub mod dead_letters;
-pub mod leftovers;
+pub mod orphans;
 pub mod overview;
 pub mod status;
 
 pub use audit::list_audit;
-pub use leftovers::cancel_leftovers;
+pub use orphans::cancel_orphans;
 pub use overview::overview;
 pub use status::status;

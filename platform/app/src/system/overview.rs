@@ -1,68 +1,61 @@
-//! How an account's calls go, at a glance: what is under way, calls by the hour, callbacks that do not
-//! get through, and what failed last. Nothing here counts call records.
+//! An account's dashboard: live calls, calls by hour, failing callbacks and recent failures. None
+//! of it counts CDRs.
 
 use crate::auth::{Granted, ReadCalls, Scope};
 use crate::{App, AppError, cdrs};
 use std::collections::HashSet;
-use yunling_domain::words::{Failed, Words, why_failed};
+use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
-use yunling_store::attempts::{self, Load};
+use yunling_store::attempts::{self, AccountLoad};
 use yunling_store::call_counts::{self, CallCount};
 use yunling_store::calls::{CallFilter, Cdr};
 use yunling_store::deliveries::FailingUrl;
 use yunling_store::{PageRequest, RequestKind, TimeRange, deliveries};
 
-/// The most hours that are shown: a month.
-pub const MOST_HOURS: u32 = 31 * 24;
-/// Pending callbacks are counted up to here.
-pub const MOST_PENDING: u32 = 100_000;
+/// One month.
+pub const MAX_HOURS: u32 = 31 * 24;
+/// Counting of pending callbacks stops at this limit.
+pub const MAX_PENDING: u32 = 100_000;
 
 const HOUR_MS: i64 = 3_600_000;
-/// How many failures are shown, and how many legs are read for them.
-const LATELY: usize = 10;
-const LEGS_READ: u32 = 30;
+const MAX_RECENT_FAILURES: usize = 10;
+const MAX_LEGS_READ: u32 = 30;
 
-/// See the module's head.
 #[derive(Debug, Clone)]
 pub struct Overview {
-    /// What is under way.
-    pub live: Load,
-    /// The account's limit of calls at a time.
+    /// The calls in progress.
+    pub live: AccountLoad,
+    /// The account's concurrent call limit.
     pub max_calls: Option<u32>,
-    /// Each of the hours that were asked for, oldest first, the present one last; they begin when clocks
-    /// in the account's zone show a full hour.
+    /// The requested hours, oldest first and ending with the current one. They are aligned to whole
+    /// hours in the account's zone.
     pub hours: Vec<CallCount>,
-    /// The day in the account's zone, so far.
+    /// Today so far, in the account's zone.
     pub today: CallCount,
-    /// Callbacks that are to be tried; nothing for whoever may not read callbacks.
+    /// Callbacks awaiting delivery; `None` without the scope to read them.
     pub pending: Option<u64>,
     /// URLs that have failing callbacks.
     pub failing: Vec<FailingUrl>,
-    /// The conversations that failed last, the latest first.
-    pub lately: Vec<FailedLately>,
+    /// Newest first.
+    pub recent_failures: Vec<RecentFailure>,
 }
 
-/// A conversation that failed.
 #[derive(Debug, Clone, PartialEq)]
-pub struct FailedLately {
-    /// Which.
+pub struct RecentFailure {
     pub conversation: ConversationId,
-    /// What was asked for.
     pub kind: RequestKind,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// Who was not reached, as stored, or masked.
+    /// The number that was not reached, as stored or masked.
     pub to: String,
-    /// When that was known.
+    /// When the call ended.
     pub at: Micros,
-    /// Why.
-    pub why: Words,
+    pub reason: LocalisedText,
 }
 
-/// The overview with so many hours, at least 1 and at most [`MOST_HOURS`].
+/// Returns the overview for the last `hours`, clamped to between 1 and [`MAX_HOURS`].
 ///
 /// # Errors
-/// Those of a read.
+/// The database cannot be read.
 pub async fn overview(
     app: &App,
     caller: &Granted<ReadCalls>,
@@ -73,80 +66,83 @@ pub async fn overview(
     let known = known.account(account);
     let zone = known.map_or(app.settings().zone.0, |account| account.zone);
     let now = app.clock().now();
-    let back_ms = i64::from(hours.clamp(1, MOST_HOURS) - 1) * HOUR_MS;
+    let back_ms = i64::from(hours.clamp(1, MAX_HOURS) - 1) * HOUR_MS;
     let (first, today) = (now.plus_ms(-back_ms).hour_start(zone), now.day_start(zone));
     let range = TimeRange { from: Some(first.min(today)), to: None };
-    let counted = call_counts::list(reader, account, range).await?;
-    let (pending, failing) = match caller.scopes().include(Scope::ReadDeliveries) {
+    let counts = call_counts::list(reader, account, range).await?;
+    let (pending, failing) = match caller.scopes().includes(Scope::ReadDeliveries) {
         true => {
-            let pending = deliveries::pending(reader, account, MOST_PENDING).await?;
+            let pending = deliveries::count_pending(reader, account, MAX_PENDING).await?;
             (Some(pending), deliveries::failing_urls(app.store().reader(), caller.account()).await?)
         }
         false => (None, Vec::new()),
     };
     Ok(Overview {
-        live: attempts::load(reader, account).await?,
+        live: attempts::account_load(reader, account).await?,
         max_calls: known.and_then(|account| account.limits.max_calls),
-        hours: by_hour(&counted, first, now, zone),
-        today: sum(today, counted.iter().filter(|count| count.at >= today)),
+        hours: by_hour(&counts, first, now, zone),
+        today: sum(today, counts.iter().filter(|count| count.at >= today)),
         pending,
         failing,
-        lately: lately(app, caller).await?,
+        recent_failures: recent_failures(app, caller).await?,
     })
 }
 
-/// Every hour from the first to the present one, those without calls too.
+/// Sums the counts for every hour from `first` to now, including hours without calls.
 fn by_hour(
-    counted: &[CallCount],
+    counts: &[CallCount],
     first: Micros,
     now: Micros,
     zone: chrono_tz::Tz,
 ) -> Vec<CallCount> {
     let mut hours = Vec::new();
-    let mut begins = first;
-    while begins <= now {
-        let next = begins.plus_ms(HOUR_MS).hour_start(zone);
-        let within = counted.iter().filter(|count| count.at >= begins && count.at < next);
-        hours.push(sum(begins, within));
-        begins = next;
+    let mut start = first;
+    while start <= now {
+        let next = start.plus_ms(HOUR_MS).hour_start(zone);
+        let within = counts.iter().filter(|count| count.at >= start && count.at < next);
+        hours.push(sum(start, within));
+        start = next;
     }
     hours
 }
 
 fn sum<'a>(at: Micros, counts: impl Iterator<Item = &'a CallCount>) -> CallCount {
-    let none = CallCount { at, calls: 0, answered: 0, talk_s: 0 };
-    counts.fold(none, |sum, one| CallCount {
+    let zero = CallCount { at, calls: 0, answered: 0, talk_s: 0 };
+    counts.fold(zero, |sum, count| CallCount {
         at,
-        calls: sum.calls + one.calls,
-        answered: sum.answered + one.answered,
-        talk_s: sum.talk_s + one.talk_s,
+        calls: sum.calls + count.calls,
+        answered: sum.answered + count.answered,
+        talk_s: sum.talk_s + count.talk_s,
     })
 }
 
-async fn lately(app: &App, caller: &Granted<ReadCalls>) -> Result<Vec<FailedLately>, AppError> {
+async fn recent_failures(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+) -> Result<Vec<RecentFailure>, AppError> {
     let filter = CallFilter { result: Some(1), customers_only: true, ..CallFilter::default() };
-    let page = PageRequest { limit: LEGS_READ, after: None };
+    let page = PageRequest { limit: MAX_LEGS_READ, after: None };
     let legs = cdrs::list_calls(app, caller, &filter, &page).await?.rows;
     let mut seen = HashSet::new();
     let failed = legs.into_iter().filter(|leg| seen.insert(leg.conversation_id.clone()));
-    Ok(failed.map(failure).take(LATELY).collect())
+    Ok(failed.map(to_recent_failure).take(MAX_RECENT_FAILURES).collect())
 }
 
-fn failure(leg: Cdr) -> FailedLately {
-    let why = why_failed(&Failed {
+fn to_recent_failure(leg: Cdr) -> RecentFailure {
+    let reason = describe_failure(&FailedCall {
         cause: &leg.cause,
         hangup_reason: leg.hangup_reason.as_deref(),
         sip_code: leg.sip_code,
         rule: leg.rule.as_deref(),
         was_dialled: leg.was_dialled(),
     });
-    FailedLately {
+    RecentFailure {
         conversation: leg.conversation_id,
         kind: leg.kind,
         application: leg.application,
         to: leg.to_number,
         at: leg.ended_at,
-        why,
+        reason,
     }
 }
 
@@ -154,7 +150,7 @@ fn failure(leg: Cdr) -> FailedLately {
 mod tests {
     use super::*;
 
-    /// In India hours begin at half past those of UTC.
+    /// India's hours start at half past the UTC hour.
     #[test]
     fn hours_are_whole_in_the_accounts_zone_and_none_is_left_out() {
         let quarter = |n: i64, calls| CallCount {
@@ -163,10 +159,10 @@ mod tests {
             answered: 1,
             talk_s: 10,
         };
-        let counted = [quarter(1, 5), quarter(2, 7), quarter(5, 1), quarter(10, 2)];
+        let counts = [quarter(1, 5), quarter(2, 7), quarter(5, 1), quarter(10, 2)];
         let first = Micros(2 * call_counts::QUARTER_US);
         let hours =
-            by_hour(&counted, first, first.plus_ms(2 * HOUR_MS + 1), chrono_tz::Asia::Kolkata);
+            by_hour(&counts, first, first.plus_ms(2 * HOUR_MS + 1), chrono_tz::Asia::Kolkata);
         let calls: Vec<_> = hours.iter().map(|hour| (hour.calls, hour.answered)).collect();
         assert_eq!(calls, [(8, 2), (0, 0), (2, 1)]);
         assert_eq!(hours[1].at, first.plus_ms(HOUR_MS));

@@ -1,5 +1,5 @@
-//! Draining a trunk: from now on it gets no new call, while those on it go on to their end. It stays
-//! so, over restarts and on every node, until it is resumed.
+//! Drains a trunk: it gets no new calls, and current ones continue. This persists across restarts
+//! and applies to every node until the trunk is resumed.
 
 use super::list::TrunkView;
 use crate::trunks;
@@ -7,35 +7,33 @@ use crate::{App, AppError, Operator};
 use yunling_domain::AccountId;
 use yunling_store::Lane;
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::trunk_states::{self, Draining};
+use yunling_store::trunk_states::{self, DrainingTrunk};
 
-/// What is to become of the trunk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Change {
-    /// It gets no new calls.
+pub enum DrainAction {
     Drain,
-    /// It gets calls again.
     Resume,
 }
 
-/// Drains or resumes a trunk. A second time changes nothing and is not audited. Gives the trunk as it
-/// is then.
+/// Drains or resumes a trunk, and returns its new state. A repeat changes nothing and is not
+/// audited.
 ///
 /// # Errors
-/// `NOT_FOUND` where no such trunk is configured; those of the database.
+/// `NOT_FOUND` if no such trunk is configured, or a database error.
 pub async fn drain(
     app: &App,
     operator: &Operator,
     trunk: &str,
-    change: Change,
+    change: DrainAction,
 ) -> Result<TrunkView, AppError> {
     trunks::list::get(app, operator, trunk)?;
     let now = app.clock().now();
-    let draining = Draining { trunk: trunk.to_owned(), since: now, who: operator.who().to_owned() };
+    let draining =
+        DrainingTrunk { trunk: trunk.to_owned(), since: now, actor: operator.actor().to_owned() };
     let entry = AuditEntry {
         at: now,
         account: AccountId::new(""),
-        who: operator.who().to_owned(),
+        actor: operator.actor().to_owned(),
         action: change.action().to_owned(),
         object: format!("trunk/{trunk}"),
         detail: serde_json::json!({}),
@@ -45,20 +43,20 @@ pub async fn drain(
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 let changed = match change {
-                    Change::Drain => trunk_states::drain(tx, &draining).await?,
-                    Change::Resume => trunk_states::resume(tx, &draining.trunk).await?,
+                    DrainAction::Drain => trunk_states::drain(tx, &draining).await?,
+                    DrainAction::Resume => trunk_states::resume(tx, &draining.trunk).await?,
                 };
                 if changed { audit::append(tx, &entry).await } else { Ok(()) }
             })
         })
         .await?;
-    app.follow().await;
-    // Calls that wait for a trunk may go on.
-    app.poke().dispatcher();
+    app.reload_after_commit().await;
+    // Calls that are waiting for a trunk may now proceed.
+    app.wake().dispatcher();
     trunks::list::get(app, operator, trunk)
 }
 
-impl Change {
+impl DrainAction {
     const fn action(self) -> &'static str {
         match self {
             Self::Drain => "trunk.drain",
@@ -77,16 +75,16 @@ mod tests {
     #[tokio::test]
     async fn a_trunk_is_drained_once_audited_and_resumed() {
         let world = World::open().await;
-        let operator = Operator::proven("test operator");
+        let operator = Operator::authenticated("test operator");
         let drain = async |change| drain(&world.app, &operator, "carrier-a", change).await.unwrap();
-        let first = drain(Change::Drain).await.draining.unwrap();
-        assert_eq!(first.who, "test operator");
+        let first = drain(DrainAction::Drain).await.draining.unwrap();
+        assert_eq!(first.actor, "test operator");
         world.clock.advance_ms(1_000);
-        assert_eq!(drain(Change::Drain).await.draining.unwrap().since, first.since);
+        assert_eq!(drain(DrainAction::Drain).await.draining.unwrap().since, first.since);
         assert!(world.app.trunks().known_down().contains("carrier-a"));
-        assert!(world.app.trunks().closed().contains("carrier-a"));
-        assert!(drain(Change::Resume).await.draining.is_none());
-        drain(Change::Resume).await;
+        assert!(world.app.trunks().unavailable().contains("carrier-a"));
+        assert!(drain(DrainAction::Resume).await.draining.is_none());
+        drain(DrainAction::Resume).await;
         assert!(world.app.trunks().known_down().is_empty());
 
         let page = PageRequest { after: None, limit: 100 };
@@ -96,26 +94,26 @@ mod tests {
         let actions: Vec<_> = entries
             .rows
             .iter()
-            .filter(|entry| entry.object == "trunk/carrier-a" && entry.who == "test operator")
+            .filter(|entry| entry.object == "trunk/carrier-a" && entry.actor == "test operator")
             .map(|entry| entry.action.as_str())
             .collect();
         assert_eq!(actions, ["trunk.resume", "trunk.drain"]);
-        let refusal =
-            super::drain(&world.app, &operator, "carrier-x", Change::Drain).await.unwrap_err();
-        assert_eq!(refusal.code.name, "not_found");
+        let error =
+            super::drain(&world.app, &operator, "carrier-x", DrainAction::Drain).await.unwrap_err();
+        assert_eq!(error.code.name, "not_found");
     }
 
     #[tokio::test]
     async fn a_trunk_that_is_deleted_is_forgotten() {
         let world = World::open().await;
-        let operator = Operator::proven("test");
+        let operator = Operator::authenticated("test");
         let spare = format!("{TENANT}\n")
             .replace("accounts:", "  - { name: spare, uri: \"sip:127.0.0.1:5079\" }\naccounts:");
         world.apply(&format!("set: tenant\n{spare}")).await.unwrap();
-        drain(&world.app, &operator, "spare", Change::Drain).await.unwrap();
+        drain(&world.app, &operator, "spare", DrainAction::Drain).await.unwrap();
         world.prune(&format!("set: tenant\n{TENANT}")).await.unwrap();
         assert!(world.app.directory().trunk("spare").is_none());
-        let left = trunk_states::draining(world.app.store().reader()).await.unwrap();
+        let left = trunk_states::list_draining(world.app.store().reader()).await.unwrap();
         assert_eq!(left, []);
     }
 }

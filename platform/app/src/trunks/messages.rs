@@ -1,5 +1,4 @@
-//! What was last said between us and a trunk outside of calls: registrations, questions whether it
-//! lives, and their answers. For whoever asks why it is down.
+//! A trunk's recent REGISTER and OPTIONS exchanges, for diagnosing why it is down.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -9,48 +8,47 @@ use std::time::Instant;
 use yunling_domain::Micros;
 use yunling_domain::sip_trace::{Direction, cseq};
 
-/// Messages that are kept of either kind; the oldest gives way. A registration that is asked for a
-/// password takes four, a question that nobody answers is sent five times.
-const MOST: usize = 12;
+/// The limit per kind; the oldest is evicted. A challenged registration takes four messages, and an
+/// unanswered OPTIONS is sent five times.
+const MAX_MESSAGES: usize = 12;
 
 /// One SIP message, credentials removed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrunkMessage {
     /// When it was sent or received.
     pub at: Micros,
-    /// Which way it went.
     pub direction: Direction,
     /// Our address.
     pub local: SocketAddr,
-    /// The trunk's.
+    /// The trunk's address.
     pub remote: SocketAddr,
     /// The whole message.
     pub text: Arc<str>,
 }
 
-/// The last messages of one trunk, ordered by a clock that never steps. Registrations are rare:
-/// questions must not push them out.
+/// A trunk's latest messages, ordered by monotonic time. Registrations are rare, so they are stored
+/// separately and OPTIONS cannot evict them.
 #[derive(Debug, Default)]
 pub(super) struct LastMessages {
     registrations: VecDeque<(Instant, TrunkMessage)>,
-    questions: VecDeque<(Instant, TrunkMessage)>,
+    probes: VecDeque<(Instant, TrunkMessage)>,
 }
 
 impl LastMessages {
     pub(super) fn add(&mut self, at: Instant, message: TrunkMessage) {
         let is_registration = cseq(&message.text).ends_with("REGISTER");
-        let kept = if is_registration { &mut self.registrations } else { &mut self.questions };
-        // What left may be told behind what answered it: two threads saw them.
-        let place = kept.partition_point(|(earlier, _)| *earlier <= at);
-        kept.insert(place, (at, message));
-        if kept.len() > MOST {
-            kept.pop_front();
+        let messages = if is_registration { &mut self.registrations } else { &mut self.probes };
+        // A request may be reported after its response, because different threads see them.
+        let index = messages.partition_point(|(earlier, _)| *earlier <= at);
+        messages.insert(index, (at, message));
+        if messages.len() > MAX_MESSAGES {
+            messages.pop_front();
         }
     }
 
-    /// All of them, the oldest first.
+    /// Returns all messages, oldest first.
     pub(super) fn all(&self) -> Vec<TrunkMessage> {
-        let mut all: Vec<_> = self.registrations.iter().chain(&self.questions).collect();
+        let mut all: Vec<_> = self.registrations.iter().chain(&self.probes).collect();
         all.sort_by_key(|(at, _)| *at);
         all.into_iter().map(|(_, message)| message.clone()).collect()
     }
@@ -75,19 +73,19 @@ mod tests {
     }
 
     #[test]
-    fn a_registration_outlasts_the_questions_after_it() {
-        let (mut last, began) = (LastMessages::default(), Instant::now());
+    fn registrations_outlast_later_options_probes() {
+        let (mut last, started) = (LastMessages::default(), Instant::now());
         let mut add = |number, method| {
-            last.add(began + Duration::from_secs(number), message(number, method));
+            last.add(started + Duration::from_secs(number), message(number, method));
         };
-        // Told in another order than they went.
+        // Reported out of order.
         add(2, "REGISTER");
         add(1, "REGISTER");
         (3..100).for_each(|number| add(number, "OPTIONS"));
         let all = last.all();
-        let told: Vec<&str> = all.iter().map(|message| cseq(&message.text)).collect();
-        assert_eq!(told.len(), 2 + MOST);
-        assert_eq!(told[..3], ["1 REGISTER", "2 REGISTER", "88 OPTIONS"]);
-        assert_eq!(told.last(), Some(&"99 OPTIONS"));
+        let cseqs: Vec<&str> = all.iter().map(|message| cseq(&message.text)).collect();
+        assert_eq!(cseqs.len(), 2 + MAX_MESSAGES);
+        assert_eq!(cseqs[..3], ["1 REGISTER", "2 REGISTER", "88 OPTIONS"]);
+        assert_eq!(cseqs.last(), Some(&"99 OPTIONS"));
     }
 }

@@ -1,12 +1,12 @@
-//! What this node knows of its trunks besides their configuration: whether they live, how many calls
-//! they carry, what became of them. In memory, of this process; the gate reads it for every call.
+//! This node's in-memory view of its trunks: health, load and call results. The gate reads it for
+//! every call.
 
 mod counts;
 pub mod drain;
 pub mod list;
 mod messages;
 
-pub use counts::Counts;
+pub use counts::TrunkTotals;
 pub use drain::drain;
 pub use list::list;
 pub use messages::TrunkMessage;
@@ -14,7 +14,7 @@ pub use messages::TrunkMessage;
 use crate::config::directory::{Directory, Trunk};
 use crate::ports::TrunkLoads;
 use arc_swap::ArcSwap;
-use counts::Tally;
+use counts::TrunkCounters;
 use messages::LastMessages;
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,200 +22,202 @@ use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{
-    Expected, Probing, Registration, Standing, TrunkFact, TrunkHealth, TrunkState,
+    ProbeState, Registration, TrunkExpectations, TrunkHealth, TrunkObservation, TrunkState,
+    TrunkStatus,
 };
 
-/// What is known of every trunk of the directory.
+/// The runtime state of every enabled trunk.
 #[derive(Default)]
 pub struct Trunks {
-    watched: Mutex<BTreeMap<Arc<str>, Watched>>,
+    entries: Mutex<BTreeMap<Arc<str>, TrunkEntry>>,
     draining: ArcSwap<BTreeSet<String>>,
     down: ArcSwap<BTreeSet<String>>,
-    closed: ArcSwap<BTreeSet<String>>,
+    unavailable: ArcSwap<BTreeSet<String>>,
     loads: OnceLock<Arc<dyn TrunkLoads>>,
 }
 
-struct Watched {
-    /// As configured when its health began: a trunk that has moved is another one.
+struct TrunkEntry {
+    /// The trunk's configuration, used to detect a change of address, which resets its health.
     trunk: Arc<Trunk>,
     health: TrunkHealth,
     messages: LastMessages,
-    tally: Tally,
+    counters: TrunkCounters,
 }
 
-/// A trunk's state has changed.
+/// A change of a trunk's state.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct News {
-    /// Which trunk.
+pub struct TrunkStateChange {
     pub trunk: Arc<str>,
-    /// How it stands now.
-    pub standing: Standing,
+    /// The new status.
+    pub status: TrunkStatus,
 }
 
-/// Everything that is known of a trunk at one moment.
+/// A trunk's runtime state at one moment.
 #[derive(Debug, Clone)]
-pub struct Observed {
-    /// How it stands.
-    pub standing: Standing,
-    /// Its registration, where it must register.
+pub struct TrunkSnapshot {
+    pub status: TrunkStatus,
+    /// `None` if the trunk does not register.
     pub registration: Option<Registration>,
-    /// Its answers to OPTIONS.
-    pub probing: Probing,
-    /// Calls on it now.
+    /// Its responses to OPTIONS.
+    pub probing: ProbeState,
+    /// Calls in progress.
     pub calls: u32,
-    /// Calls that were sent to it within the last second.
+    /// Calls sent in the last second.
     pub cps: u32,
-    /// Since the start of this process.
-    pub counts: Counts,
+    /// Totals since this process started.
+    pub counts: TrunkTotals,
 }
 
 impl Trunks {
-    /// Follows the configuration: trunks that are new or have moved begin with nothing known of them,
-    /// those that are gone are forgotten, those that are as they were go on.
-    pub(crate) fn follow(&self, directory: &Directory, now: Micros) {
-        let mut watched = self.watched.lock();
-        let mut before = std::mem::take(&mut *watched);
+    /// Applies the configuration. New and moved trunks start with unknown health, removed ones are
+    /// dropped, and the rest are unaffected.
+    pub(crate) fn sync_config(&self, directory: &Directory, now: Micros) {
+        let mut entries = self.entries.lock();
+        let mut previous = std::mem::take(&mut *entries);
         for trunk in directory.trunks().filter(|trunk| trunk.enabled) {
-            let known = before.remove(&trunk.name);
-            let (old, tally) = match known {
-                Some(Watched { trunk: old, health, messages, tally }) => {
-                    (Some((old, health, messages)), tally)
+            let known = previous.remove(&trunk.name);
+            let (old, counters) = match known {
+                Some(TrunkEntry { trunk: old, health, messages, counters }) => {
+                    (Some((old, health, messages)), counters)
                 }
-                None => (None, Tally::default()),
+                None => (None, TrunkCounters::default()),
             };
             let (health, messages) = match old {
-                Some((old, health, messages)) if old.reaches_the_same(trunk) => (health, messages),
+                Some((old, health, messages)) if old.has_same_connection(trunk) => {
+                    (health, messages)
+                }
                 _ => {
-                    let expected = Expected { registers: trunk.register.is_some() };
+                    let expected = TrunkExpectations { registers: trunk.register.is_some() };
                     (TrunkHealth::new(expected, now), LastMessages::default())
                 }
             };
-            let one = Watched { trunk: Arc::clone(trunk), health, messages, tally };
-            watched.insert(Arc::clone(&trunk.name), one);
+            let entry = TrunkEntry { trunk: Arc::clone(trunk), health, messages, counters };
+            entries.insert(Arc::clone(&trunk.name), entry);
         }
         let draining = directory.draining().keys().map(ToString::to_string).collect();
         self.draining.store(Arc::new(draining));
-        self.publish(&watched);
+        self.publish(&entries);
     }
 
-    /// The names of the trunks that are known to take no calls: down, or being drained. What is
-    /// asked for over these alone is refused.
+    /// Returns the trunks that are down or draining. A request that can use only these is rejected.
     pub fn known_down(&self) -> Arc<BTreeSet<String>> {
         self.down.load_full()
     }
 
-    /// The names of the trunks that no call is sent to now: [`Self::known_down`], and those that are
-    /// still registering.
-    pub fn closed(&self) -> Arc<BTreeSet<String>> {
-        self.closed.load_full()
+    /// Returns the trunks that get no calls now: [`Self::known_down`], and those still registering.
+    pub fn unavailable(&self) -> Arc<BTreeSet<String>> {
+        self.unavailable.load_full()
     }
 
-    /// Takes what was learned of a trunk. Gives its standing where its state has changed. Facts of
-    /// trunks that are not configured any more are thrown away.
-    pub fn learn(&self, trunk: &str, fact: TrunkFact, now: Micros) -> Option<News> {
-        let mut watched = self.watched.lock();
-        let one = watched.get_mut(trunk)?;
-        let took_calls = one.health.takes_calls();
-        let changed = one.health.learn(now, fact);
-        let news = changed.then(|| News {
-            trunk: Arc::clone(&one.trunk.name),
-            standing: one.health.standing().clone(),
+    /// Updates a trunk's health, and returns its state change, if any. Ignores trunks that are no
+    /// longer configured.
+    pub fn record_fact(
+        &self,
+        trunk: &str,
+        fact: TrunkObservation,
+        now: Micros,
+    ) -> Option<TrunkStateChange> {
+        let mut entries = self.entries.lock();
+        let entry = entries.get_mut(trunk)?;
+        let took_calls = entry.health.accepts_calls();
+        let changed = entry.health.observe(now, fact);
+        let state_change = changed.then(|| TrunkStateChange {
+            trunk: Arc::clone(&entry.trunk.name),
+            status: entry.health.status().clone(),
         });
-        if changed || one.health.takes_calls() != took_calls {
-            self.publish(&watched);
+        if changed || entry.health.accepts_calls() != took_calls {
+            self.publish(&entries);
         }
-        news
+        state_change
     }
 
-    /// Lets time pass. Gives those whose state has changed by it.
-    pub fn tick(&self, now: Micros) -> Vec<News> {
-        let mut watched = self.watched.lock();
-        let moved = watched.values_mut().filter_map(|one| {
-            one.health.tick(now).then(|| News {
-                trunk: Arc::clone(&one.trunk.name),
-                standing: one.health.standing().clone(),
+    /// Advances time, and returns the resulting state changes.
+    pub fn tick(&self, now: Micros) -> Vec<TrunkStateChange> {
+        let mut entries = self.entries.lock();
+        let changes = entries.values_mut().filter_map(|entry| {
+            entry.health.tick(now).then(|| TrunkStateChange {
+                trunk: Arc::clone(&entry.trunk.name),
+                status: entry.health.status().clone(),
             })
         });
-        let moved: Vec<News> = moved.collect();
-        if !moved.is_empty() {
-            self.publish(&watched);
+        let changes: Vec<TrunkStateChange> = changes.collect();
+        if !changes.is_empty() {
+            self.publish(&entries);
         }
-        moved
+        changes
     }
 
-    /// Everything that is known of a trunk; nothing where it is not configured or disabled.
-    pub fn observe(&self, trunk: &str, now: Micros) -> Option<Observed> {
+    /// Returns a trunk's state; `None` if it is disabled or not configured.
+    pub fn snapshot(&self, trunk: &str, now: Micros) -> Option<TrunkSnapshot> {
         let calls = self.loads.get().map_or(0, |loads| loads.calls(trunk));
-        let watched = self.watched.lock();
-        let one = watched.get(trunk)?;
-        Some(Observed {
-            standing: one.health.standing().clone(),
-            registration: one.health.registration().cloned(),
-            probing: one.health.probing().clone(),
+        let entries = self.entries.lock();
+        let entry = entries.get(trunk)?;
+        Some(TrunkSnapshot {
+            status: entry.health.status().clone(),
+            registration: entry.health.registration().cloned(),
+            probing: entry.health.probes().clone(),
             calls,
-            cps: one.tally.cps(now),
-            counts: one.tally.counts().clone(),
+            cps: entry.counters.cps(now),
+            counts: entry.counters.counts().clone(),
         })
     }
 
-    /// Takes a message between us and a trunk that is no call's, which went at that moment.
-    pub fn said(&self, trunk: &str, at: Instant, message: TrunkMessage) {
-        if let Some(one) = self.watched.lock().get_mut(trunk) {
-            one.messages.add(at, message);
+    /// Records a SIP message exchanged with a trunk outside any call.
+    pub fn record_message(&self, trunk: &str, at: Instant, message: TrunkMessage) {
+        if let Some(entry) = self.entries.lock().get_mut(trunk) {
+            entry.messages.add(at, message);
         }
     }
 
-    /// What was last said between us and a trunk outside of calls, the oldest first.
+    /// Returns a trunk's recent SIP messages outside calls, oldest first.
     pub fn last_messages(&self, trunk: &str) -> Vec<TrunkMessage> {
-        self.watched.lock().get(trunk).map(|one| one.messages.all()).unwrap_or_default()
+        self.entries.lock().get(trunk).map(|entry| entry.messages.all()).unwrap_or_default()
     }
 
-    /// Where to ask how many calls a trunk carries. The first one who says so is asked for good.
-    pub fn ask_for_loads(&self, loads: Arc<dyn TrunkLoads>) {
+    /// Sets the source of per-trunk call counts. Later calls are ignored.
+    pub fn set_load_source(&self, loads: Arc<dyn TrunkLoads>) {
         // A process has one dispatcher.
         let _ = self.loads.set(loads);
     }
 
-    /// A call was sent to a trunk.
-    pub fn dialled(&self, trunk: &str, now: Micros) {
-        self.tally(trunk, |tally| tally.dialled(now));
+    pub fn record_dialled(&self, trunk: &str, now: Micros) {
+        self.update_counters(trunk, |counters| counters.record_dialled(now));
     }
 
-    /// A call over a trunk was answered.
-    pub fn answered(&self, trunk: &str) {
-        self.tally(trunk, |tally| tally.counts.answered += 1);
+    pub fn record_answered(&self, trunk: &str) {
+        self.update_counters(trunk, |counters| counters.counts.answered += 1);
     }
 
-    /// A call over a trunk ended without an answer: with this SIP status or in this way.
-    pub fn failed(&self, trunk: &str, how: &str) {
-        self.tally(trunk, |tally| tally.failed(how));
+    /// Counts a call that ended unanswered. `cause` is its SIP status or another reason.
+    pub fn record_failed(&self, trunk: &str, cause: &str) {
+        self.update_counters(trunk, |counters| counters.record_failed(cause));
     }
 
-    /// A call went from this trunk to the next.
-    pub fn failed_over(&self, trunk: &str) {
-        self.tally(trunk, |tally| tally.counts.failed_over += 1);
+    /// Counts a call that failed over from this trunk to the next.
+    pub fn record_failover(&self, trunk: &str) {
+        self.update_counters(trunk, |counters| counters.counts.failed_over += 1);
     }
 
-    /// A call went past a trunk that took none.
-    pub fn skipped(&self, trunk: &str) {
-        self.tally(trunk, |tally| tally.counts.skipped += 1);
+    /// Counts a call that skipped this trunk because it was unavailable.
+    pub fn record_skipped(&self, trunk: &str) {
+        self.update_counters(trunk, |counters| counters.counts.skipped += 1);
     }
 
-    fn tally(&self, trunk: &str, change: impl FnOnce(&mut Tally)) {
-        if let Some(one) = self.watched.lock().get_mut(trunk) {
-            change(&mut one.tally);
+    fn update_counters(&self, trunk: &str, change: impl FnOnce(&mut TrunkCounters)) {
+        if let Some(entry) = self.entries.lock().get_mut(trunk) {
+            change(&mut entry.counters);
         }
     }
 
-    fn publish(&self, watched: &BTreeMap<Arc<str>, Watched>) {
+    fn publish(&self, entries: &BTreeMap<Arc<str>, TrunkEntry>) {
         let draining = self.draining.load();
-        let names = |out: &dyn Fn(&TrunkHealth) -> bool| {
-            let out = watched.values().filter(|one| out(&one.health));
-            let names = out.map(|one| one.trunk.name.to_string());
+        let names = |is_excluded: &dyn Fn(&TrunkHealth) -> bool| {
+            let is_excluded = entries.values().filter(|entry| is_excluded(&entry.health));
+            let names = is_excluded.map(|entry| entry.trunk.name.to_string());
             Arc::new(names.chain(draining.iter().cloned()).collect::<BTreeSet<_>>())
         };
-        self.down.store(names(&|health| health.standing().state == TrunkState::Down));
-        self.closed.store(names(&|health| !health.takes_calls()));
+        self.down.store(names(&|health| health.status().state == TrunkState::Down));
+        self.unavailable.store(names(&|health| !health.accepts_calls()));
     }
 }
 

@@ -2,4 +2,4 @@
 
 mod inbox;
 
-pub use inbox::{Message, delete, list, set_heard};
+pub use inbox::{InboxMessage, delete, list, set_heard};

@@ -1,11 +1,12 @@
-//! The default packs are whole and in order, and an operator's folder replaces them.
-#![expect(clippy::unwrap_used, reason = "a test may stop at the first surprise")]
+//! Tests that the default packs are complete and valid, and that an operator's folder replaces
+//! them.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
-use yunling_assets::{Pack, PackError, Packs, Piece, Place, phrase, speak};
+use yunling_assets::{Pack, PackError, Packs, Piece, UnitPosition, phrase, speak};
 use yunling_domain::Lang;
 use yunling_domain::speech::{Kind, Settings, lexicon, required_tokens, say};
 
@@ -18,7 +19,7 @@ fn default_manifest(lang: Lang) -> Value {
 }
 
 #[test]
-fn default_packs_are_whole_and_without_a_warning() {
+fn default_packs_are_complete_and_have_no_warnings() {
     let packs = Packs::load(None).unwrap();
     for lang in Lang::ALL {
         let pack = packs.get(lang);
@@ -33,15 +34,15 @@ fn default_packs_are_whole_and_without_a_warning() {
         for name in phrase::ALL {
             assert!(pack.phrase(name).unwrap().duration_ms() > 400, "{lang} {name}");
         }
-        // Levels, clipping, silence and checksums are what loading checks and warns about.
+        // Loading checks levels, clipping, silence and checksums.
         assert_eq!(pack.warnings(), [""; 0], "{lang}");
         assert!(pack.credits().iter().all(|credit| !credit.is_empty()), "{lang}");
     }
 }
 
-/// The recordings say what the grammar means, at least on paper.
+/// Compares the manifests' text, not the audio, with the grammar's lexicon.
 #[test]
-fn default_manifests_have_the_words_and_digests_of_every_unit() {
+fn default_manifests_have_the_text_and_digest_of_every_unit() {
     for lang in Lang::ALL {
         let manifest = default_manifest(lang);
         let units = manifest["units"].as_object().unwrap();
@@ -58,7 +59,7 @@ fn default_manifests_have_the_words_and_digests_of_every_unit() {
     }
 }
 
-/// 300 ms of a tone between two silences: a recording whose every sample is known.
+/// Returns a WAV file with 300 ms of tone between two silences.
 fn beep(rate_hz: u32, amplitude: f64) -> Vec<u8> {
     let spec = hound::WavSpec {
         channels: 1,
@@ -78,12 +79,12 @@ fn beep(rate_hz: u32, amplitude: f64) -> Vec<u8> {
     file.into_inner()
 }
 
-fn smallest_manifest(lang: Lang) -> Value {
+fn minimal_manifest(lang: Lang) -> Value {
     json!({"format": 1, "id": "studio", "version": "2", "lang": lang, "grammar": 1})
 }
 
-/// A studio's folder with the least that is needed: a manifest of one line and a file for each token.
-fn studio(dir: &Path, lang: Lang, manifest: &Value) -> PathBuf {
+/// Writes a minimal studio pack: the manifest and one file per token.
+fn write_studio_pack(dir: &Path, lang: Lang, manifest: &Value) -> PathBuf {
     let folder = dir.join(lang.code());
     fs::create_dir_all(folder.join("units")).unwrap();
     fs::write(folder.join("manifest.json"), manifest.to_string()).unwrap();
@@ -97,10 +98,10 @@ fn studio(dir: &Path, lang: Lang, manifest: &Value) -> PathBuf {
 #[test]
 fn a_studio_folder_replaces_the_pack_of_its_language() {
     let dir = tempfile::tempdir().unwrap();
-    let mut manifest = smallest_manifest(Lang::Zh);
+    let mut manifest = minimal_manifest(Lang::Zh);
     manifest["gaps_ms"] = json!({"digit": 123});
     manifest["phrases"] = json!({"welcome": {"file": "extra/hello.wav", "text": "你好"}});
-    let folder = studio(dir.path(), Lang::Zh, &manifest);
+    let folder = write_studio_pack(dir.path(), Lang::Zh, &manifest);
     fs::create_dir(folder.join("extra")).unwrap();
     fs::write(folder.join("extra/hello.wav"), beep(16_000, 0.14)).unwrap();
 
@@ -108,13 +109,13 @@ fn a_studio_folder_replaces_the_pack_of_its_language() {
     let defaults = Packs::load(None).unwrap();
     let zh = packs.get(Lang::Zh);
     assert_eq!(zh.title(), "studio 2");
-    // Trimmed to the beep and a breath on each side.
+    // Trimmed to the beep plus a short margin on each side.
     let ms = zh.unit("n7").unwrap().duration_ms();
     assert!((335..=360).contains(&ms), "{ms}");
     assert_eq!(zh.gaps().digit_ms, 123);
     assert_eq!(zh.gaps().part_ms, 80);
     assert!(zh.phrase("welcome").is_some());
-    // Phrases that the studio did not record are the default pack's, and this is said.
+    // Phrases that the studio did not record come from the default pack, with a warning.
     let busy = |pack: &Pack| pack.phrase(phrase::BUSY).unwrap().alaw.clone();
     assert_eq!(busy(zh), busy(defaults.get(Lang::Zh)));
     assert!(zh.warnings().contains(&"phrase busy comes from the default pack".to_owned()));
@@ -125,13 +126,13 @@ fn a_studio_folder_replaces_the_pack_of_its_language() {
 #[test]
 fn everything_that_is_missing_or_faulty_is_listed_at_once() {
     let dir = tempfile::tempdir().unwrap();
-    let mut manifest = smallest_manifest(Lang::En);
+    let mut manifest = minimal_manifest(Lang::En);
     manifest["units"] = json!({
         "n3": {"file": "units/n3.wav", "sha256": "00"},
         "n4": {"file": "../../etc/passwd"},
         "n5": {"file": "/etc/passwd"},
     });
-    let folder = studio(dir.path(), Lang::En, &manifest);
+    let folder = write_studio_pack(dir.path(), Lang::En, &manifest);
     fs::remove_file(folder.join("units/n1.wav")).unwrap();
     fs::remove_file(folder.join("units/letter-q.wav")).unwrap();
     fs::write(folder.join("units/n2.wav"), b"not audio").unwrap();
@@ -154,21 +155,21 @@ fn everything_that_is_missing_or_faulty_is_listed_at_once() {
 #[test]
 fn levels_out_of_range_are_warned_about() {
     let dir = tempfile::tempdir().unwrap();
-    let folder = studio(dir.path(), Lang::En, &smallest_manifest(Lang::En));
+    let folder = write_studio_pack(dir.path(), Lang::En, &minimal_manifest(Lang::En));
     fs::write(folder.join("units/n1.wav"), beep(48_000, 0.03)).unwrap();
     fs::write(folder.join("units/n2.wav"), beep(48_000, 0.14)).unwrap();
     let packs = Packs::load(Some(dir.path())).unwrap();
     let warnings = packs.get(Lang::En).warnings();
-    let about = |token: &str| warnings.iter().any(|warning| warning.contains(token));
-    assert!(about("units/n1.wav: the level is -3"), "{warnings:?}");
-    assert!(!about("units/n2.wav"), "{warnings:?}");
+    let warns_about = |token: &str| warnings.iter().any(|warning| warning.contains(token));
+    assert!(warns_about("units/n1.wav: the level is -3"), "{warnings:?}");
+    assert!(!warns_about("units/n2.wav"), "{warnings:?}");
 }
 
 #[test]
-fn manifests_that_do_not_fit_are_refused() {
-    let right = smallest_manifest(Lang::Zh);
+fn invalid_manifests_are_rejected() {
+    let valid = minimal_manifest(Lang::Zh);
     let with = |field: &str, value: Value| {
-        let mut manifest = right.clone();
+        let mut manifest = valid.clone();
         manifest[field] = value;
         manifest.to_string()
     };
@@ -193,7 +194,7 @@ fn manifests_that_do_not_fit_are_refused() {
     assert!(error.contains("file not found"), "{error}");
 }
 
-/// A reading as text: unit names, and pauses as numbers.
+/// Renders a spoken value as unit names and pause lengths.
 fn pieces(kind: Kind, value: &str, pack: &Pack) -> Vec<String> {
     let tokens = say(kind, value, pack.lang(), &Settings::default()).unwrap();
     let pieces = speak(&tokens, pack).unwrap();
@@ -207,9 +208,9 @@ fn pieces(kind: Kind, value: &str, pack: &Pack) -> Vec<String> {
 #[test]
 fn readings_become_recordings_and_pauses() {
     let dir = tempfile::tempdir().unwrap();
-    let mut manifest = smallest_manifest(Lang::Zh);
+    let mut manifest = minimal_manifest(Lang::Zh);
     manifest["gaps_ms"] = json!({"join": 0, "part": 70, "digit": 200});
-    studio(dir.path(), Lang::Zh, &manifest);
+    write_studio_pack(dir.path(), Lang::Zh, &manifest);
     let packs = Packs::load(Some(dir.path())).unwrap();
     let zh = packs.get(Lang::Zh);
     assert_eq!(
@@ -220,16 +221,16 @@ fn readings_become_recordings_and_pauses() {
         pieces(Kind::Digits, "1A2", zh),
         ["zh/n1", "200", "zh/letter", "zh/letter-a", "200", "zh/n2"]
     );
-    // A reading of another language is the caller's mistake and is said so.
+    // Tokens of another language are an error.
     let english = say(Kind::Number, "100", Lang::En, &Settings::default()).unwrap();
     let error = speak(&english, zh).unwrap_err();
     assert_eq!(error.token, "hundred");
 }
 
 #[test]
-fn variants_are_used_in_their_place() {
+fn variants_are_chosen_by_position() {
     let dir = tempfile::tempdir().unwrap();
-    let mut manifest = smallest_manifest(Lang::Zh);
+    let mut manifest = minimal_manifest(Lang::Zh);
     manifest["units"] = json!({"n1": {
         "file": "units/n1.wav",
         "text": "一",
@@ -237,16 +238,16 @@ fn variants_are_used_in_their_place() {
         "mid": {"file": "units/n1-mid.wav"},
         "end": {"file": "units/n1-end.wav"},
     }});
-    let folder = studio(dir.path(), Lang::Zh, &manifest);
+    let folder = write_studio_pack(dir.path(), Lang::Zh, &manifest);
     fs::write(folder.join("units/n1-mid.wav"), beep(8000, 0.15)).unwrap();
     fs::write(folder.join("units/n1-end.wav"), beep(8000, 0.16)).unwrap();
     let packs = Packs::load(Some(dir.path())).unwrap();
     let zh = packs.get(Lang::Zh);
-    let audio = |place| zh.unit_at("n1", place).unwrap().alaw.clone();
+    let audio = |position| zh.unit_at("n1", position).unwrap().alaw.clone();
     let base = zh.unit("n1").unwrap().alaw.clone();
-    assert_ne!(audio(Place::Mid), base);
-    assert_ne!(audio(Place::End), base);
-    assert_ne!(audio(Place::Mid), audio(Place::End));
+    assert_ne!(audio(UnitPosition::Mid), base);
+    assert_ne!(audio(UnitPosition::End), base);
+    assert_ne!(audio(UnitPosition::Mid), audio(UnitPosition::End));
 
     let tokens = say(Kind::Digits, "11", Lang::Zh, &Settings::default()).unwrap();
     let spoken = speak(&tokens, zh).unwrap();
@@ -257,5 +258,5 @@ fn variants_are_used_in_their_place() {
             Piece::Silence { .. } => None,
         })
         .collect();
-    assert_eq!(recordings, [audio(Place::Mid), audio(Place::End)]);
+    assert_eq!(recordings, [audio(UnitPosition::Mid), audio(UnitPosition::End)]);
 }

@@ -1,9 +1,10 @@
-//! Files as recorders and converters write them are imported whole or refused with the cause.
-#![expect(clippy::unwrap_used, reason = "a test may stop at the first surprise")]
+//! Tests that files from real recorders and converters are imported in full or rejected with the
+//! cause.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::f64::consts::TAU;
 
-use yunling_assets::{AudioError, AudioFormat, ImportOptions, Imported, import};
+use yunling_assets::{AudioError, AudioFormat, ImportOptions, ImportedAudio, import};
 
 // Each of these ends with 0.6 s each of 400, 700 and 1100 Hz.
 const STREAMED_WAV: &[u8] = include_bytes!("../fixtures/audio-streamed.wav");
@@ -15,11 +16,11 @@ const MEMO: &[u8] = include_bytes!("../fixtures/audio-voice-memo.m4a");
 const ADTS: &[u8] = include_bytes!("../fixtures/speech.aac");
 const SPEECH_MP3: &[u8] = include_bytes!("../fixtures/speech.mp3");
 
-fn taken(bytes: &[u8]) -> Result<Imported, AudioError> {
+fn import_default(bytes: &[u8]) -> Result<ImportedAudio, AudioError> {
     import(bytes, ImportOptions::default())
 }
 
-/// The strongest of the three tones.
+/// Returns the frequency of the strongest of the three tones.
 fn tone_hz(samples: &[i16]) -> u32 {
     let power = |hz: u32| {
         let (mut re, mut im) = (0.0, 0.0);
@@ -52,28 +53,28 @@ fn all_three_tones_are_imported() {
         ("joined", JOINED, AudioFormat::Mp3, 1800),
         ("voice memo", MEMO, AudioFormat::Aac, 1800),
     ];
-    for (what, file, format, ms) in cases {
-        let imported = taken(file).unwrap_or_else(|error| panic!("{what}: {error}"));
-        assert_eq!(imported.format, format, "{what}");
-        assert!(imported.duration_ms.abs_diff(ms) <= 60, "{what}: {} ms", imported.duration_ms);
+    for (case, file, format, ms) in cases {
+        let imported = import_default(file).unwrap_or_else(|error| panic!("{case}: {error}"));
+        assert_eq!(imported.format, format, "{case}");
+        assert!(imported.duration_ms.abs_diff(ms) <= 60, "{case}: {} ms", imported.duration_ms);
         let last = imported.samples_8k.rchunks_exact(4800).take(3);
-        assert_eq!(last.map(tone_hz).collect::<Vec<_>>(), [1100, 700, 400], "{what}");
+        assert_eq!(last.map(tone_hz).collect::<Vec<_>>(), [1100, 700, 400], "{case}");
     }
 }
 
 #[test]
 fn aac_is_imported_from_both_containers() {
-    let m4a = taken(include_bytes!("../fixtures/speech.m4a")).unwrap();
-    let adts = taken(ADTS).unwrap();
+    let m4a = import_default(include_bytes!("../fixtures/speech.m4a")).unwrap();
+    let adts = import_default(ADTS).unwrap();
     assert_eq!((m4a.format, adts.format), (AudioFormat::Aac, AudioFormat::Aac));
     assert!((1000..1100).contains(&adts.duration_ms), "{}", adts.duration_ms);
     assert_eq!(m4a.duration_ms, adts.duration_ms);
-    assert_eq!(taken(&ADTS.repeat(2)).unwrap().duration_ms, 2 * adts.duration_ms);
+    assert_eq!(import_default(&ADTS.repeat(2)).unwrap().duration_ms, 2 * adts.duration_ms);
 }
 
 #[test]
 fn audio_after_the_declared_length_is_kept() {
-    let ms = taken(&[JOINED, VBR_LOUD].concat()).unwrap().duration_ms;
+    let ms = import_default(&[JOINED, VBR_LOUD].concat()).unwrap().duration_ms;
     assert!(ms.abs_diff(3600) <= 120, "{ms} ms");
 }
 
@@ -94,7 +95,8 @@ fn refusals_name_the_cause() {
         (include_bytes!("../fixtures/audio-gsm.wav").to_vec(), "GSM"),
     ];
     for (index, (file, cause)) in cases.into_iter().enumerate() {
-        let said = taken(&file).map(|imported| imported.duration_ms).unwrap_err().to_string();
-        assert!(said.contains(cause), "case {index}: {said}");
+        let message =
+            import_default(&file).map(|imported| imported.duration_ms).unwrap_err().to_string();
+        assert!(message.contains(cause), "case {index}: {message}");
     }
 }

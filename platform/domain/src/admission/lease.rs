@@ -1,5 +1,5 @@
-//! How nodes share one limit exactly. Each leases channels and call starts from a stored ledger:
-//! in blocks while there are plenty, and one by one near the limit.
+//! Shares one limit exactly between nodes. Each node leases channels and call starts from a stored
+//! ledger: in blocks while there are plenty, and one at a time near the limit.
 
 use std::collections::BTreeMap;
 
@@ -8,20 +8,20 @@ use serde::{Deserialize, Serialize};
 use super::{BURST_DIVISOR, Limits, Wait, interval_us};
 use crate::Micros;
 
-/// How long a request for a channel stands. The dispatcher repeats its own every second.
-const REQUEST_MS: i64 = 1_500;
-/// How long a channel or start that was requested is kept for the call that asked.
-const PICK_UP_MS: i64 = 200;
-/// How long the finding that every channel is in use holds.
-const FULL_MS: i64 = 150;
+/// How long a request for a channel stays valid. The dispatcher repeats its requests every second.
+const REQUEST_TTL_MS: i64 = 1_500;
+/// How long a granted channel or start is held for the call that requested it.
+const HOLD_MS: i64 = 200;
+/// How long a node assumes that all channels are still in use.
+const FULL_TTL_MS: i64 = 150;
 /// A node keeps spare channels for this long after its last call started.
 const ACTIVE_MS: i64 = 5_000;
 const MAX_SPARE: u32 = 256;
 
-/// What all nodes have leased of one limit.
+/// All nodes' leases on one limit.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ledger {
-    /// By process.
+    /// Keyed by process.
     entries: BTreeMap<String, Entry>,
     /// The token bucket, as in [`super::Gauge`], on the database's clock.
     full_at: Micros,
@@ -41,12 +41,12 @@ impl Ledger {
         self.entries.retain(|process, _| is_live(process));
     }
 
-    /// The processes that have reported their channels.
+    /// Returns the processes that have reported their channels.
     pub fn processes(&self) -> impl Iterator<Item = &str> {
         self.entries.keys().map(String::as_str)
     }
 
-    /// All leased channels.
+    /// Returns the total of leased channels.
     pub fn lines(&self) -> u32 {
         self.entries.values().fold(0, |sum, entry| sum.saturating_add(entry.lines))
     }
@@ -55,7 +55,7 @@ impl Ledger {
 /// One node's lease on one limit.
 #[derive(Debug, Clone, Default)]
 pub struct Lease {
-    /// As the ledger has it.
+    /// The channel count recorded in the ledger.
     lines: u32,
     /// Leased channels that are not in use.
     spare: u32,
@@ -64,7 +64,7 @@ pub struct Lease {
     elsewhere: u32,
     starts: u32,
     starts_until: Micros,
-    /// Starts that were used of the last grant.
+    /// Starts used from the last grant.
     started: u32,
     wants_start: bool,
     paced_until: Micros,
@@ -75,33 +75,33 @@ pub struct Lease {
     is_listed_as_waiting: bool,
 }
 
-/// Why a call cannot start on a lease.
+/// The reason that a call cannot start on a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Shortage {
-    /// The ledger must be consulted. Ask again in a few milliseconds.
+    /// The ledger must be consulted. Retry in a few milliseconds.
     Leasing,
     /// The cluster is at its limit.
     Wait(Wait),
 }
 
-/// What a node knows when it consults the ledger.
+/// A node's state when it consults the ledger.
 #[derive(Debug, Clone, Copy)]
-pub struct Situation<'a> {
-    /// Its name in the ledger.
+pub struct LeaseContext<'a> {
+    /// The node's key in the ledger.
     pub process: &'a str,
     /// The limits of the whole cluster.
     pub limits: Limits,
-    /// Its own calls.
+    /// Calls on this node.
     pub in_use: u32,
-    /// The calls of nodes that the ledger does not list.
+    /// Calls on nodes that the ledger does not list.
     pub unlisted: u32,
-    /// Its time.
+    /// This node's time.
     pub now: Micros,
-    /// The database's time minus its own.
+    /// The database's time minus this node's.
     pub clock_offset_us: i64,
 }
 
-/// What a node has once the changed ledger is stored.
+/// A node's new lease, valid once the changed ledger is stored.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Grant {
     entry: Entry,
@@ -113,17 +113,17 @@ pub struct Grant {
 }
 
 impl Lease {
-    /// Whether a channel is at hand. If not, one is requested.
+    /// Checks that a channel is available, and requests one if not.
     ///
     /// # Errors
     /// [`Shortage`].
     pub fn check_line(&mut self, limits: Limits, now: Micros) -> Result<(), Shortage> {
         if limits.max_calls.is_none() || self.spare > 0 {
             // The call may still have to wait for another limit's lease.
-            self.wants_line_until = self.wants_line_until.max(now.plus_ms(PICK_UP_MS));
+            self.wants_line_until = self.wants_line_until.max(now.plus_ms(HOLD_MS));
             return Ok(());
         }
-        self.wants_line_until = now.plus_ms(REQUEST_MS);
+        self.wants_line_until = now.plus_ms(REQUEST_TTL_MS);
         Err(if now < self.full_until {
             Shortage::Wait(Wait::ForRelease)
         } else {
@@ -131,7 +131,7 @@ impl Lease {
         })
     }
 
-    /// Whether a call start is at hand. If not, one is requested.
+    /// Checks that a call start is available, and requests one if not.
     ///
     /// # Errors
     /// [`Shortage`].
@@ -168,36 +168,36 @@ impl Lease {
 
     /// Keeps [`Self::elsewhere`] current for a call that waits for it to fall.
     pub fn watch(&mut self, now: Micros) {
-        self.watched_until = now.plus_ms(REQUEST_MS);
+        self.watched_until = now.plus_ms(REQUEST_TTL_MS);
     }
 
     /// Whether the ledger needs to be consulted.
     pub fn is_due(&self, limits: Limits, in_use: u32, now: Micros) -> bool {
-        let has_news = self.spare > 0 || self.lines != in_use || self.is_listed_as_waiting;
-        let is_asked = now < self.wants_line_until.max(self.watched_until);
-        self.wants_start || (limits.max_calls.is_some() && (has_news || is_asked))
+        let has_changes = self.spare > 0 || self.lines != in_use || self.is_listed_as_waiting;
+        let is_requested = now < self.wants_line_until.max(self.watched_until);
+        self.wants_start || (limits.max_calls.is_some() && (has_changes || is_requested))
     }
 
-    /// Changes the ledger. What is given back is gone at once; what is gained needs
+    /// Updates the ledger. Returned channels are given up at once; gains take effect with
     /// [`Self::commit`].
-    pub fn plan(&mut self, ledger: &mut Ledger, situation: &Situation<'_>) -> Grant {
+    pub fn plan(&mut self, ledger: &mut Ledger, context: &LeaseContext<'_>) -> Grant {
         let mut grant = Grant::default();
-        if let Some(limit) = situation.limits.max_calls {
-            ledger.entries.remove(situation.process);
-            grant = self.plan_lines(ledger, limit, situation);
-            ledger.entries.insert(situation.process.to_owned(), grant.entry);
+        if let Some(limit) = context.limits.max_calls {
+            ledger.entries.remove(context.process);
+            grant = self.plan_lines(ledger, limit, context);
+            ledger.entries.insert(context.process.to_owned(), grant.entry);
         }
-        self.spare = self.spare.min(grant.entry.lines.saturating_sub(situation.in_use));
+        self.spare = self.spare.min(grant.entry.lines.saturating_sub(context.in_use));
         self.max_spare = self.max_spare.min(grant.max_spare);
-        if let (true, Some(cps @ 1..)) = (self.wants_start, situation.limits.max_cps) {
+        if let (true, Some(cps @ 1..)) = (self.wants_start, context.limits.max_cps) {
             let (interval, burst) = (interval_us(cps), i64::from((cps / BURST_DIVISOR).max(1)));
-            let now = situation.now.0 + situation.clock_offset_us;
+            let now = context.now.0 + context.clock_offset_us;
             let owed = (ledger.full_at.0 - now).max(0);
-            let is_busy = situation.now < self.starts_until;
+            let is_busy = context.now < self.starts_until;
             let wanted = if is_busy { i64::from(self.started.max(1)) * 2 } else { 1 };
             let starts = ((burst * interval - owed) / interval).clamp(0, wanted);
             if starts == 0 {
-                grant.paced_until = Micros(situation.now.0 + owed - (burst - 1) * interval);
+                grant.paced_until = Micros(context.now.0 + owed - (burst - 1) * interval);
             } else {
                 ledger.full_at = Micros(now + owed + starts * interval);
             }
@@ -206,46 +206,46 @@ impl Lease {
         grant
     }
 
-    fn plan_lines(&self, others: &Ledger, limit: u32, situation: &Situation<'_>) -> Grant {
-        let Situation { in_use, unlisted, now, .. } = *situation;
+    fn plan_lines(&self, others: &Ledger, limit: u32, context: &LeaseContext<'_>) -> Grant {
+        let LeaseContext { in_use, unlisted, now, .. } = *context;
         let elsewhere = others.lines().saturating_add(unlisted);
         let free = limit.saturating_sub(elsewhere.saturating_add(in_use));
         let nodes = u32::try_from(others.entries.len()).unwrap_or(u32::MAX).saturating_add(1);
         let is_wanted = now < self.wants_line_until;
         let is_active = is_wanted || now < self.active_until;
-        let ahead = if is_active { (free / nodes / 8).min(MAX_SPARE) } else { 0 };
+        let target_spare = if is_active { (free / nodes / 8).min(MAX_SPARE) } else { 0 };
         // The last free channel goes to the waiting node that has fewer.
         let yields = free == 1
             && self.spare == 0
             && others.entries.values().any(|other| other.is_waiting && other.lines < in_use);
         let needed = u32::from(is_wanted && !yields).min(free);
-        // A lease that is about right stays as it is, which saves the write.
-        let kept = self.lines.saturating_sub(in_use);
-        let is_about_right = (ahead.div_ceil(2)..=ahead * 2).contains(&kept);
-        let spare = if is_about_right { kept } else { ahead }.max(needed);
+        // A lease near the target is left unchanged, which saves a write.
+        let current_spare = self.lines.saturating_sub(in_use);
+        let is_near_target = (target_spare.div_ceil(2)..=target_spare * 2).contains(&current_spare);
+        let spare = if is_near_target { current_spare } else { target_spare }.max(needed);
         let is_waiting = is_wanted && spare == 0;
         Grant {
             entry: Entry { lines: in_use + spare, has_spare: spare > 0, is_waiting },
-            max_spare: ahead * 2,
+            max_spare: target_spare * 2,
             elsewhere,
             is_full: free == 0 && !others.entries.values().any(|other| other.has_spare),
             ..Grant::default()
         }
     }
 
-    /// Takes a grant whose ledger was stored. Returns whether a waiting call may start now.
+    /// Applies a grant whose ledger was stored. Returns whether a waiting call may start now.
     pub fn commit(&mut self, grant: Grant, in_use: u32, now: Micros) -> bool {
         let before = (self.spare, self.elsewhere);
         self.spare = grant.entry.lines.saturating_sub(in_use);
         (self.lines, self.max_spare) = (grant.entry.lines, grant.max_spare);
         (self.elsewhere, self.is_listed_as_waiting) = (grant.elsewhere, grant.entry.is_waiting);
-        self.full_until = if grant.is_full { now.plus_ms(FULL_MS) } else { now };
+        self.full_until = if grant.is_full { now.plus_ms(FULL_TTL_MS) } else { now };
         if self.spare > 0 {
-            self.wants_line_until = self.wants_line_until.min(now.plus_ms(PICK_UP_MS));
+            self.wants_line_until = self.wants_line_until.min(now.plus_ms(HOLD_MS));
         }
         if grant.starts > 0 {
             (self.starts, self.started) = (grant.starts, 0);
-            self.starts_until = now.plus_ms(PICK_UP_MS);
+            self.starts_until = now.plus_ms(HOLD_MS);
         }
         self.paced_until = self.paced_until.max(grant.paced_until);
         self.wants_start = false;
@@ -253,7 +253,7 @@ impl Lease {
     }
 
     /// Notes that the ledger may hold a plan whose write was not confirmed.
-    pub fn doubt(&mut self) {
+    pub fn mark_uncertain(&mut self) {
         (self.lines, self.spare, self.max_spare) = (u32::MAX, 0, 0);
     }
 }

@@ -11,7 +11,7 @@ const fn at_ms(ms: i64) -> Micros {
 }
 
 #[test]
-fn calls_at_once() {
+fn limits_concurrent_calls() {
     let mut gauge = Gauge::new(limits(Some(2), None));
     assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
     assert_eq!(gauge.try_take(at_ms(0)), Ok(()));
@@ -36,7 +36,7 @@ fn a_gauge_rebuilt_over_its_limit_waits_for_calls_to_end() {
 }
 
 #[test]
-fn invites_that_a_slow_commit_releases_together_keep_to_the_rate() {
+fn invites_released_by_a_slow_commit_are_paced() {
     for (nodes, interval_ms) in [(1, 200), (2, 400)] {
         let mut gauge = Gauge::new(limits(None, Some(5)));
         for call in 0..10 {
@@ -53,15 +53,15 @@ fn invites_that_a_slow_commit_releases_together_keep_to_the_rate() {
 }
 
 #[test]
-fn new_calls_a_second() {
-    // (at ms, taken or until when to wait)
+fn limits_calls_per_second() {
+    // (time in ms, expected result)
     let script = [
         (0, Ok(())),
         (0, Err(Wait::Until(at_ms(200)))),
         (199, Err(Wait::Until(at_ms(200)))),
         (200, Ok(())),
         (200, Err(Wait::Until(at_ms(400)))),
-        // time that went by unused is not saved up
+        // Idle time does not accumulate.
         (5_000, Ok(())),
         (5_000, Err(Wait::Until(at_ms(5_200)))),
         (5_200, Ok(())),
@@ -80,10 +80,10 @@ fn intervals_are_rounded_up() {
 }
 
 #[test]
-fn a_tenth_of_a_second_may_come_at_once() {
+fn burst_is_a_tenth_of_the_rate() {
     let mut gauge = Gauge::new(limits(None, Some(50)));
-    let at_once = (0..50).take_while(|_| gauge.try_take(at_ms(0)).is_ok()).count();
-    assert_eq!(at_once, 5);
+    let burst = (0..50).take_while(|_| gauge.try_take(at_ms(0)).is_ok()).count();
+    assert_eq!(burst, 5);
     assert_eq!(gauge.try_take(at_ms(0)), Err(Wait::Until(at_ms(20))));
 }
 
@@ -103,19 +103,19 @@ fn limits_can_change_and_0_lets_nothing_through() {
 }
 
 #[test]
-fn all_or_nothing() {
+fn takes_all_permits_or_none() {
     let mut account = Gauge::new(limits(Some(1), None));
     let mut trunk = Gauge::new(limits(None, Some(1)));
     assert_eq!(try_take_all(&mut [&mut account, &mut trunk], at_ms(0)), Ok(()));
     account.release();
-    // the trunk refuses: the account's permit is not taken either
+    // The trunk refuses, so the account's permit is not taken either.
     let wait = Err(Wait::Until(at_ms(1_000)));
     assert_eq!(try_take_all(&mut [&mut account, &mut trunk], at_ms(1)), wait);
     assert_eq!((account.in_use(), trunk.in_use()), (0, 1));
-    // both refuse: nobody knows when a call ends
+    // Both refuse, and the time of the next release is unknown.
     let mut full = Gauge::with_in_use(limits(Some(1), None), 1);
     assert_eq!(try_take_all(&mut [&mut trunk, &mut full], at_ms(1)), Err(Wait::ForRelease));
-    // two refuse for haste: the later instant counts
+    // Both are rate limited, so the later time applies.
     let mut slower = Gauge::new(limits(None, Some(1)));
     assert_eq!(slower.try_take(at_ms(500)), Ok(()));
     let wait = Err(Wait::Until(at_ms(1_500)));
@@ -140,15 +140,15 @@ proptest! {
                 Err(Wait::ForRelease) => prop_assert!(false, "no limit of calls is set"),
             }
         }
-        let most = (cps + (cps / BURST_DIVISOR).max(1)) as usize;
+        let max = (cps + (cps / BURST_DIVISOR).max(1)) as usize;
         for (index, first) in taken.iter().enumerate() {
             let within = taken[index..].iter().take_while(|at| **at < first + MICROS_PER_S).count();
-            prop_assert!(within <= most, "{within} of {most}");
+            prop_assert!(within <= max, "{within} of {max}");
         }
     }
 
     #[test]
-    fn waiting_as_told_is_enough(cps in 1_u32..5_000, calls in 1_usize..200) {
+    fn retry_at_the_returned_time_succeeds(cps in 1_u32..5_000, calls in 1_usize..200) {
         let mut gauge = Gauge::new(limits(None, Some(cps)));
         let mut now = Micros(0);
         for _ in 0..calls {
@@ -157,15 +157,15 @@ proptest! {
                 prop_assert_eq!(gauge.try_take(now), Ok(()));
             }
         }
-        // and no longer than the rate demands, rounding aside
-        let longest = (calls as i64) * (MICROS_PER_S / i64::from(cps) + 1);
-        prop_assert!(now.0 <= longest);
+        // The total wait is no longer than the rate requires, apart from rounding.
+        let max_us = (calls as i64) * (MICROS_PER_S / i64::from(cps) + 1);
+        prop_assert!(now.0 <= max_us);
     }
 }
 
 #[test]
-fn a_share_is_kept_and_never_everything() {
-    // (limit, percent kept, rest)
+fn reserve_never_takes_the_whole_limit() {
+    // (limit, percent reserved, remainder)
     for (limit, percent, rest) in [
         (0, 10, 0),
         (1, 10, 1),
@@ -177,14 +177,14 @@ fn a_share_is_kept_and_never_everything() {
         (500, 100, 1),
         (u32::MAX, 50, u32::MAX / 2),
     ] {
-        let limits = Limits { max_calls: Some(limit), max_cps: Some(limit) }.less(percent);
+        let limits = Limits { max_calls: Some(limit), max_cps: Some(limit) }.minus_reserve(percent);
         assert_eq!(
             limits,
             Limits { max_calls: Some(rest), max_cps: Some(rest) },
             "{limit} {percent}"
         );
     }
-    assert_eq!(Limits::default().less(10), Limits::default(), "no limit, nothing to keep");
+    assert_eq!(Limits::default().minus_reserve(10), Limits::default(), "no limit, nothing to keep");
 }
 
 /// Nodes that lease from one ledger. Times are milliseconds.
@@ -201,7 +201,7 @@ impl Nodes {
     }
 
     fn sync(&mut self, node: usize, ms: i64, unlisted: u32) {
-        let situation = Situation {
+        let context = LeaseContext {
             process: &node.to_string(),
             limits: self.limits,
             in_use: self.nodes[node].1,
@@ -210,7 +210,7 @@ impl Nodes {
             clock_offset_us: 0,
         };
         let (lease, in_use) = &mut self.nodes[node];
-        let grant = lease.plan(&mut self.ledger, &situation);
+        let grant = lease.plan(&mut self.ledger, &context);
         lease.commit(grant, *in_use, at_ms(ms));
     }
 
@@ -223,7 +223,7 @@ impl Nodes {
         Ok(())
     }
 
-    /// Asks until the answer is final, while every node syncs.
+    /// Retries until the result is final, syncing every node between attempts.
     fn call(&mut self, node: usize, ms: i64) -> Result<(), Shortage> {
         for round in 0..40 {
             match self.take(node, ms + round * 10) {
@@ -242,7 +242,7 @@ impl Nodes {
 }
 
 #[test]
-fn nodes_have_exactly_the_limit_together_wherever_calls_start() {
+fn nodes_share_exactly_the_limit_wherever_calls_start() {
     for (limit, count) in [(0, 2), (1, 2), (2, 2), (7, 2), (500, 1), (500, 3)] {
         for spread in [1, count] {
             let mut nodes = Nodes::new(limits(Some(limit), None), count);

@@ -1,63 +1,72 @@
 use super::*;
 
-const fn facts(saw_18x: bool, answered: bool, hung_up: Option<HangUpWhy>) -> LegFacts {
+const fn facts(saw_18x: bool, answered: bool, hung_up: Option<HangUpReason>) -> LegFacts {
     LegFacts { saw_18x, answered, hung_up }
 }
 
 /// RESOLUTIONS, "Why a leg failed", row by row and in its order.
 #[test]
-fn causes_in_their_order() {
+fn causes_follow_the_order_of_precedence() {
     use CallCause::{Completed, Failed, NoAnswer, TimeOut};
-    use HangUpWhy as Why;
     let rejected = Termination::rejected;
     let ended = Termination::new;
     let cases = [
-        // our own ring timer comes first, whatever the network says
+        // our own ring timer overrides the network's status
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(Why::RingTimeout)),
+            facts(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
-        (rejected(486), facts(true, false, Some(Why::RingTimeout)), TimeOut, Fault::Callee),
+        (
+            rejected(486),
+            facts(true, false, Some(HangUpReason::RingTimeout)),
+            TimeOut,
+            Fault::Callee,
+        ),
         (
             rejected(486).with_q850(18),
-            facts(true, false, Some(Why::RingTimeout)),
+            facts(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
         (
             ended(EndKind::CancelledAfterAnswer),
-            facts(true, false, Some(Why::RingTimeout)),
+            facts(true, false, Some(HangUpReason::RingTimeout)),
             TimeOut,
             Fault::Callee,
         ),
         // our own CANCEL
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(Why::Requested)),
+            facts(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             rejected(487).with_q850(19),
-            facts(true, false, Some(Why::Requested)),
+            facts(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             ended(EndKind::CancelledAfterAnswer),
-            facts(true, false, Some(Why::Requested)),
+            facts(true, false, Some(HangUpReason::Requested)),
             Failed,
             Fault::Client,
         ),
         (
             ended(EndKind::Cancelled),
-            facts(true, false, Some(Why::PlatformFault)),
+            facts(true, false, Some(HangUpReason::PlatformFault)),
             Failed,
             Fault::Platform,
         ),
-        (ended(EndKind::NoReply), facts(false, false, Some(Why::NoReply)), Failed, Fault::Trunk),
+        (
+            ended(EndKind::NoReply),
+            facts(false, false, Some(HangUpReason::NoReply)),
+            Failed,
+            Fault::Trunk,
+        ),
         // Q.850 before the status
         (rejected(486).with_q850(18), facts(false, false, None), NoAnswer, Fault::Callee),
         (rejected(503).with_q850(19), facts(false, false, None), NoAnswer, Fault::Callee),
@@ -65,7 +74,7 @@ fn causes_in_their_order() {
         (rejected(480).with_q850(20), facts(true, false, None), Failed, Fault::Callee),
         (rejected(480).with_q850(21), facts(true, false, None), Failed, Fault::Callee),
         (rejected(480).with_q850(16), facts(true, false, None), NoAnswer, Fault::Callee),
-        // 480, 408 or 487 unasked, after an 18x
+        // 480, 408 or 487 without our CANCEL, after an 18x
         (rejected(480), facts(true, false, None), NoAnswer, Fault::Callee),
         (rejected(408), facts(true, false, None), NoAnswer, Fault::Callee),
         (rejected(487), facts(true, false, None), NoAnswer, Fault::Callee),
@@ -81,26 +90,31 @@ fn causes_in_their_order() {
         (rejected(403), facts(false, false, None), Failed, Fault::Trunk),
         (rejected(503), facts(true, false, None), Failed, Fault::Trunk),
         (ended(EndKind::NoCommonMedia), facts(true, false, None), Failed, Fault::Trunk),
-        (ended(EndKind::NoRoom), facts(false, false, None), Failed, Fault::Platform),
+        (ended(EndKind::NoCapacity), facts(false, false, None), Failed, Fault::Platform),
         (ended(EndKind::EngineFault), facts(false, false, None), Failed, Fault::Platform),
         // answered
-        (ended(EndKind::LocalBye), facts(true, true, Some(Why::Normal)), Completed, Fault::Nobody),
+        (
+            ended(EndKind::LocalBye),
+            facts(true, true, Some(HangUpReason::Normal)),
+            Completed,
+            Fault::Nobody,
+        ),
         (ended(EndKind::RemoteBye), facts(true, true, None), Completed, Fault::Nobody),
         (
             ended(EndKind::LocalBye),
-            facts(true, true, Some(Why::MaxDuration)),
+            facts(true, true, Some(HangUpReason::MaxDuration)),
             Completed,
             Fault::Nobody,
         ),
         (
             ended(EndKind::LocalBye),
-            facts(true, true, Some(Why::PlatformFault)),
+            facts(true, true, Some(HangUpReason::PlatformFault)),
             Completed,
             Fault::Platform,
         ),
         (
             ended(EndKind::RemoteBye),
-            facts(true, true, Some(Why::PlatformFault)),
+            facts(true, true, Some(HangUpReason::PlatformFault)),
             Completed,
             Fault::Nobody,
         ),
@@ -109,7 +123,7 @@ fn causes_in_their_order() {
         (ended(EndKind::ConnectionLost), facts(false, false, None), Failed, Fault::Trunk),
     ];
     for (termination, facts, call_cause, fault) in cases {
-        let verdict = judge(&termination, &facts);
+        let verdict = classify(&termination, &facts);
         assert_eq!(verdict, Verdict { call_cause, fault }, "{termination} {facts:?}");
     }
 }
@@ -129,9 +143,9 @@ fn reasons_of_the_result_callback() {
     }
 }
 
-/// RESOLUTIONS, failover: nobody is rung twice.
+/// RESOLUTIONS, failover: the callee is never rung twice.
 #[test]
-fn failover_only_before_anybody_was_rung() {
+fn fails_over_only_before_ringing() {
     let before = facts(false, false, None);
     for code in 300..700 {
         let expected = code == 408 || (500..600).contains(&code);
@@ -140,8 +154,8 @@ fn failover_only_before_anybody_was_rung() {
             assert!(!may_fail_over(&Termination::rejected(code), &after), "{code}");
         }
     }
-    let gave_up = facts(false, false, Some(HangUpWhy::NoReply));
-    for (kind, alone, when_silent) in [
+    let gave_up = facts(false, false, Some(HangUpReason::NoReply));
+    for (kind, without_hang_up, after_timeout) in [
         (EndKind::NoReply, true, true),
         (EndKind::Unreachable, true, true),
         (EndKind::Cancelled, false, false),
@@ -151,31 +165,34 @@ fn failover_only_before_anybody_was_rung() {
         (EndKind::NoCommonMedia, false, false),
         (EndKind::ConnectionLost, false, false),
         (EndKind::SessionExpired, false, false),
-        (EndKind::NoRoom, false, false),
+        (EndKind::NoCapacity, false, false),
         (EndKind::EngineFault, false, false),
     ] {
         let termination = Termination::new(kind);
-        assert_eq!(may_fail_over(&termination, &before), alone, "{kind:?}");
-        assert_eq!(may_fail_over(&termination, &gave_up), when_silent, "{kind:?}");
-        for why in [HangUpWhy::Requested, HangUpWhy::RingTimeout, HangUpWhy::PlatformFault] {
-            assert!(!may_fail_over(&termination, &facts(false, false, Some(why))), "{kind:?}");
+        assert_eq!(may_fail_over(&termination, &before), without_hang_up, "{kind:?}");
+        assert_eq!(may_fail_over(&termination, &gave_up), after_timeout, "{kind:?}");
+        for reason in
+            [HangUpReason::Requested, HangUpReason::RingTimeout, HangUpReason::PlatformFault]
+        {
+            assert!(!may_fail_over(&termination, &facts(false, false, Some(reason))), "{kind:?}");
         }
     }
 }
 
-/// The trunk replied while we gave it up: its last word decides, and a phone that rang ends it.
+/// The trunk replied while we were cancelling. Its final status decides, and ringing rules out
+/// failover.
 #[test]
-fn a_cancelled_trunk_is_left_only_when_it_confirms() {
+fn cancelled_leg_fails_over_only_after_confirmation() {
     for code in 300..700 {
         let termination =
             Termination { sip_code: Some(code), ..Termination::new(EndKind::Cancelled) };
         let expected = matches!(code, 408 | 487) || (500..600).contains(&code);
-        for (rang, why, expected) in [
-            (false, HangUpWhy::NoReply, expected),
-            (true, HangUpWhy::NoReply, false),
-            (false, HangUpWhy::Requested, false),
+        for (rang, reason, expected) in [
+            (false, HangUpReason::NoReply, expected),
+            (true, HangUpReason::NoReply, false),
+            (false, HangUpReason::Requested, false),
         ] {
-            let facts = facts(rang, false, Some(why));
+            let facts = facts(rang, false, Some(reason));
             assert_eq!(may_fail_over(&termination, &facts), expected, "{code} {facts:?}");
         }
     }

@@ -24,12 +24,12 @@ fn answered() -> ResultFacts<'static> {
 
 #[test]
 fn an_answered_notice() {
-    // The stamps are 11:01:10 and 11:01:21: eleven seconds, though only ten have passed.
+    // The timestamps are 11:01:10 and 11:01:21, so the duration is 11 s although only 10 s passed.
     insta::assert_snapshot!(ResultCallback::new(&answered()).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"ud","inputkey":"1"}"#);
 }
 
 #[test]
-fn the_samples_slip_is_sent_too_where_switched_on() {
+fn answerime_typo_is_sent_when_enabled() {
     let facts = ResultFacts { answerime: true, userdata: None, input_key: None, ..answered() };
     insta::assert_snapshot!(ResultCallback::new(&facts).to_json(), @r#"{"requestid":"RQ10000201901011101010000000000001","callid":"CA10000201901011101010000000000001","appid":"11111111111111111111111111111111","to":"13800100001","starttime":"20190101110101","ringtime":"20190101110103","answertime":"20190101110110","answerime":"20190101110110","endtime":"20190101110121","duration":"11","result":"0","reason":"","userdata":"","inputkey":""}"#);
 }
@@ -61,7 +61,7 @@ fn never_dialled() {
 }
 
 #[test]
-fn every_value_is_a_string_and_the_value_says_the_same() {
+fn all_values_are_strings_and_match_the_json_text() {
     let facts = answered();
     let value = result_callback(&facts);
     let text: Result<Value, _> = serde_json::from_str(&ResultCallback::new(&facts).to_json());
@@ -72,14 +72,14 @@ fn every_value_is_a_string_and_the_value_says_the_same() {
 }
 
 #[test]
-fn a_reason_never_stands_beside_result_0() {
+fn result_0_has_no_reason() {
     let facts = ResultFacts { reason: Some(2), ..answered() };
     let value = result_callback(&facts);
     assert_eq!((&value["result"], &value["reason"]), (&"0".into(), &"".into()));
 }
 
 #[test]
-fn durations_are_differences_of_stamps() {
+fn duration_is_the_difference_of_timestamps() {
     for (answered_ms, ended_ms, seconds) in
         [(0, 0, 0), (0, 999, 0), (999, 1_000, 1), (0, 10_999, 10), (1_500, 61_400, 60)]
     {
@@ -87,6 +87,6 @@ fn durations_are_differences_of_stamps() {
         assert_eq!(duration_s(Some(at(answered_ms)), at(ended_ms)), seconds);
     }
     assert_eq!(duration_s(None, START), 0);
-    // a clock that was set back gives no negative talk time
+    // A clock that was set back does not give a negative talk time.
     assert_eq!(duration_s(Some(START), Micros(0)), 0);
 }

@@ -1,4 +1,4 @@
-//! How often one callee may be called, whatever of the account calls: campaigns, batches, notices.
+//! Per-callee frequency caps, counted across an account's campaigns, batches and notices.
 
 use chrono::{Datelike, Days, NaiveDate};
 use chrono_tz::Tz;
@@ -7,28 +7,27 @@ use serde::{Deserialize, Serialize};
 use super::schedule::{local, midnight};
 use crate::Micros;
 
-/// A call of the account to the callee that is asked about, who had not asked for it.
+/// An earlier unsolicited call from the account to the callee.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PastCall {
-    /// When it was made.
     pub at: Micros,
-    /// The caller ID that it showed, as stored.
+    /// The caller ID, in stored form.
     pub from: Option<String>,
 }
 
-/// How many calls of the account one callee gets at most without asking for them. Days and weeks are those of the
-/// callee's zone; a week begins on Monday (ISO 8601).
+/// The maximum unsolicited calls from an account to one callee. Days and weeks are in the callee's
+/// zone, and weeks start on Monday (ISO 8601).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Caps {
-    /// On one day; at least 1.
+    /// Calls per day; at least 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub a_day: Option<u32>,
-    /// In one week; at least 1.
+    /// Calls per week; at least 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub a_week: Option<u32>,
 }
 
-/// Which cap is reached, and until when.
+/// A cap that has been reached, and when it resets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Capped {
     Day(Micros),
@@ -36,8 +35,8 @@ pub(super) enum Capped {
 }
 
 impl Caps {
-    /// Since when calls have to be known to judge at `now`, whatever the zone.
-    pub fn known_since(now: Micros) -> Micros {
+    /// Returns how far back the call history must go to check caps at `now` in any zone.
+    pub fn history_start(now: Micros) -> Micros {
         const EIGHT_DAYS_MS: i64 = 8 * 24 * 3_600 * 1_000;
         now.plus_ms(-EIGHT_DAYS_MS)
     }
@@ -47,25 +46,25 @@ impl Caps {
         self.a_day.is_none() && self.a_week.is_none()
     }
 
-    /// The tighter of two for each stretch.
+    /// Returns the lower cap for each period.
     #[must_use]
-    pub fn and(self, other: Self) -> Self {
-        let tighter = |one: Option<u32>, two: Option<u32>| one.into_iter().chain(two).min();
-        Self { a_day: tighter(self.a_day, other.a_day), a_week: tighter(self.a_week, other.a_week) }
+    pub fn stricter(self, other: Self) -> Self {
+        let lower = |one: Option<u32>, two: Option<u32>| one.into_iter().chain(two).min();
+        Self { a_day: lower(self.a_day, other.a_day), a_week: lower(self.a_week, other.a_week) }
     }
 
-    /// Whether a callee of this zone has had the calls of the day or the week.
+    /// Whether a callee in `zone` has reached the daily or weekly cap.
     pub fn are_reached(&self, zone: Tz, calls: &[PastCall], at: Micros) -> bool {
         self.reached(zone, calls, at).is_some()
     }
 
-    /// The cap that forbids a call at `at`, the one that holds longest.
+    /// Returns the cap that blocks a call at `at`; the weekly one if both do.
     pub(super) fn reached(&self, zone: Tz, calls: &[PastCall], at: Micros) -> Option<Capped> {
         let today = local(zone, at).date();
         let days = calls.iter().map(|call| local(zone, call.at).date());
         if let Some(cap) = self.a_week {
-            let monday = monday(today);
-            let next = after(monday, 7);
+            let monday = week_start(today);
+            let next = add_days(monday, 7);
             let count = days.clone().filter(|day| (monday..next).contains(day)).count();
             if count >= cap as usize {
                 return Some(Capped::Week(midnight(zone, next)));
@@ -74,18 +73,18 @@ impl Caps {
         if let Some(cap) = self.a_day
             && days.filter(|day| *day == today).count() >= cap as usize
         {
-            return Some(Capped::Day(midnight(zone, after(today, 1))));
+            return Some(Capped::Day(midnight(zone, add_days(today, 1))));
         }
         None
     }
 }
 
-fn monday(day: NaiveDate) -> NaiveDate {
+fn week_start(day: NaiveDate) -> NaiveDate {
     let since = u64::from(day.weekday().num_days_from_monday());
     day.checked_sub_days(Days::new(since)).unwrap_or(day)
 }
 
-fn after(day: NaiveDate, days: u64) -> NaiveDate {
+fn add_days(day: NaiveDate, days: u64) -> NaiveDate {
     day.checked_add_days(Days::new(days)).unwrap_or(NaiveDate::MAX)
 }
 
@@ -102,10 +101,10 @@ mod tests {
     #[test]
     fn the_tighter_cap_holds() {
         let caps = |a_day, a_week| Caps { a_day, a_week };
-        let both = caps(Some(2), None).and(caps(Some(1), Some(3)));
+        let both = caps(Some(2), None).stricter(caps(Some(1), Some(3)));
         assert_eq!(both, caps(Some(1), Some(3)));
-        assert_eq!(both.and(caps(None, Some(2))), caps(Some(1), Some(2)));
-        assert!(caps(None, None).and(caps(None, None)).is_none() && !both.is_none());
+        assert_eq!(both.stricter(caps(None, Some(2))), caps(Some(1), Some(2)));
+        assert!(caps(None, None).stricter(caps(None, None)).is_none() && !both.is_none());
     }
 
     #[test]

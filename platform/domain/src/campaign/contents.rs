@@ -1,4 +1,4 @@
-//! What a campaign says: contents with places for each number's own words.
+//! A campaign's spoken content: templates with placeholders filled from each row.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,18 +7,17 @@ use serde::{Deserialize, Serialize};
 use crate::Lang;
 use crate::contents::{Content, ContentError, KeyRule, NoticeSpec, check_text_total};
 
-/// What a row of the list gives for the places, by name.
+/// A row's placeholder values, by name.
 pub type Variables = BTreeMap<String, String>;
 
 /// One item of a campaign's contents, as stored.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ContentTemplate {
-    /// `type` of the published surface.
+    /// The published `type`.
     #[serde(rename = "type")]
     pub kind: String,
-    /// `content` of the published surface, with `{name}` where a row's own text belongs.
+    /// The published `content`, with `{name}` placeholders.
     pub content: String,
-    /// Its language.
     #[serde(default)]
     pub lang: Lang,
     /// In a flow or queue, the audio file to play if a `text` cannot be spoken.
@@ -26,20 +25,20 @@ pub struct ContentTemplate {
     pub fallback: Option<String>,
 }
 
-/// What a campaign says, as stored with its request.
+/// A campaign's spoken content, as stored with its request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CampaignContents {
-    /// What is said, in order; 1 to [`MAX_CONTENTS`](crate::contents::MAX_CONTENTS).
+    /// The items to play, in order; 1 to [`MAX_CONTENTS`](crate::contents::MAX_CONTENTS).
     pub contents: Vec<ContentTemplate>,
-    /// As of a notice.
+    /// As in [`NoticeSpec`].
     pub times: u8,
-    /// As of a notice.
+    /// As in [`NoticeSpec`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_key: Option<KeyRule>,
-    /// As of a notice.
+    /// As in [`NoticeSpec`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat_key: Option<KeyRule>,
-    /// As of a notice.
+    /// As in [`NoticeSpec`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_voice: Option<String>,
     /// Whether every column of the list becomes a call variable, for a flow.
@@ -47,40 +46,27 @@ pub struct CampaignContents {
     pub keeps_columns: bool,
 }
 
-/// Contents that cannot be made for a row, or at all: fault of the client.
+/// A template that is invalid or cannot be filled from a row (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FillError {
-    /// A brace without its partner, or nothing between two.
+    /// An unmatched brace or an empty placeholder.
     #[error(
         "contents[{index}].content: expected a variable name between the braces, such as {{name}}"
     )]
-    BadPlace {
-        /// Which item, from 0.
-        index: usize,
-    },
-    /// The row has no text for a place.
+    BadPlaceholder { index: usize },
+    /// The row has no value for a placeholder.
     #[error("contents[{index}].content: the row has no {name}")]
-    Missing {
-        /// Which item, from 0.
-        index: usize,
-        /// The place's name.
-        name: String,
-    },
-    /// With the row's texts the item cannot be spoken.
+    Missing { index: usize, name: String },
+    /// The filled item cannot be spoken.
     #[error("contents[{index}]: {error}")]
-    Content {
-        /// Which item, from 0.
-        index: usize,
-        /// Why.
-        error: ContentError,
-    },
+    Content { index: usize, error: ContentError },
 }
 
 impl FillError {
     /// The item's index and the problem, for errors that name the field themselves.
-    pub fn cause(self) -> (usize, String) {
+    pub fn into_index_and_message(self) -> (usize, String) {
         match self {
-            Self::BadPlace { index } => {
+            Self::BadPlaceholder { index } => {
                 (index, "expected a variable name between the braces, such as {name}".to_owned())
             }
             Self::Missing { index, name } => (index, format!("the variable {name} is not set")),
@@ -89,15 +75,14 @@ impl FillError {
     }
 }
 
-/// A stretch of a template.
-enum Part<'a> {
+enum Segment<'a> {
     Text(&'a str),
-    Place(&'a str),
+    Placeholder(&'a str),
 }
 
-/// A template's stretches, or nothing where its braces do not match.
-fn parts(template: &str) -> Option<Vec<Part<'_>>> {
-    let mut parts = Vec::new();
+/// Splits a template into segments. Returns `None` if its braces do not match.
+fn parse_template(template: &str) -> Option<Vec<Segment<'_>>> {
+    let mut segments = Vec::new();
     let mut rest = template;
     while let Some(open) = rest.find(['{', '}']) {
         let (before, from) = rest.split_at(open);
@@ -109,32 +94,33 @@ fn parts(template: &str) -> Option<Vec<Part<'_>>> {
         if name.is_empty() {
             return None;
         }
-        parts.extend([Part::Text(before), Part::Place(name)]);
+        segments.extend([Segment::Text(before), Segment::Placeholder(name)]);
     }
-    parts.push(Part::Text(rest));
-    Some(parts)
+    segments.push(Segment::Text(rest));
+    Some(segments)
 }
 
 impl ContentTemplate {
-    /// The names of its places; nothing where its braces do not match.
-    fn places(&self) -> Option<BTreeSet<&str>> {
-        let names = parts(&self.content)?.into_iter().filter_map(|part| match part {
-            Part::Place(name) => Some(name),
-            Part::Text(_) => None,
-        });
+    /// Returns the placeholder names, or `None` if the braces do not match.
+    fn placeholders(&self) -> Option<BTreeSet<&str>> {
+        let names =
+            parse_template(&self.content)?.into_iter().filter_map(|segment| match segment {
+                Segment::Placeholder(name) => Some(name),
+                Segment::Text(_) => None,
+            });
         Some(names.collect())
     }
 
-    /// The item with its places filled. `index` is its position, for errors.
+    /// Fills the item's placeholders. `index` is the item's position, for errors.
     ///
     /// # Errors
     /// [`FillError`].
     pub fn fill(&self, index: usize, variables: &Variables) -> Result<(Content, Lang), FillError> {
         let mut text = String::with_capacity(self.content.len());
-        for part in parts(&self.content).ok_or(FillError::BadPlace { index })? {
-            match part {
-                Part::Text(fixed) => text.push_str(fixed),
-                Part::Place(name) => {
+        for segment in parse_template(&self.content).ok_or(FillError::BadPlaceholder { index })? {
+            match segment {
+                Segment::Text(fixed) => text.push_str(fixed),
+                Segment::Placeholder(name) => {
                     let missing = || FillError::Missing { index, name: name.to_owned() };
                     text.push_str(variables.get(name).ok_or_else(missing)?);
                 }
@@ -149,40 +135,39 @@ impl ContentTemplate {
     }
 }
 
-fn within_limit(contents: &[(Content, Lang)]) -> Result<(), FillError> {
+fn check_text_limit(contents: &[(Content, Lang)]) -> Result<(), FillError> {
     check_text_total(contents).map_err(|(index, error)| FillError::Content { index, error })
 }
 
 impl CampaignContents {
-    /// The names of all places.
+    /// Returns the names of all placeholders.
     ///
     /// # Errors
-    /// [`FillError`] for braces that do not match, and for an item without places that cannot be
-    /// spoken.
-    pub fn places(&self) -> Result<BTreeSet<&str>, FillError> {
+    /// [`FillError`] if braces do not match, or an item without placeholders cannot be spoken.
+    pub fn placeholders(&self) -> Result<BTreeSet<&str>, FillError> {
         let (mut all, mut filled) = (BTreeSet::new(), Vec::new());
         for (index, item) in self.contents.iter().enumerate() {
-            let places = item.places().ok_or(FillError::BadPlace { index })?;
+            let placeholders = item.placeholders().ok_or(FillError::BadPlaceholder { index })?;
             // A text that is too long with the shortest values is too long for every row.
-            if places.is_empty() || item.kind == "text" {
-                let shortest = places.iter().map(|name| ((*name).to_owned(), "0".to_owned()));
+            if placeholders.is_empty() || item.kind == "text" {
+                let shortest = placeholders.iter().map(|name| ((*name).to_owned(), "0".to_owned()));
                 filled.push(item.fill(index, &shortest.collect())?);
             } else {
                 filled.push((Content::Digits(String::new()), item.lang));
             }
-            all.extend(places);
+            all.extend(placeholders);
         }
-        within_limit(&filled)?;
+        check_text_limit(&filled)?;
         Ok(all)
     }
 
-    /// The places that are spoken as an amount or a number.
-    pub(super) fn amount_places(&self) -> BTreeSet<&str> {
+    /// Returns the placeholders that are spoken as an amount or a number.
+    pub(super) fn amount_placeholders(&self) -> BTreeSet<&str> {
         let amounts = self.contents.iter().filter(|item| matches!(&*item.kind, "money" | "number"));
-        amounts.filter_map(ContentTemplate::places).flatten().collect()
+        amounts.filter_map(ContentTemplate::placeholders).flatten().collect()
     }
 
-    /// What is said to one number.
+    /// Builds the notice for one row.
     ///
     /// # Errors
     /// [`FillError`].
@@ -190,7 +175,7 @@ impl CampaignContents {
         let items = self.contents.iter().enumerate();
         let contents = items.map(|(index, item)| item.fill(index, variables));
         let contents = contents.collect::<Result<Vec<_>, _>>()?;
-        within_limit(&contents)?;
+        check_text_limit(&contents)?;
         Ok(NoticeSpec {
             contents,
             times: self.times,
@@ -201,11 +186,12 @@ impl CampaignContents {
         })
     }
 
-    /// Whether some number may be played the voice file of this name.
+    /// Whether any row could play the named audio file.
     pub fn may_play(&self, name: &str) -> bool {
         let mut voices = self.contents.iter().filter(|item| item.kind == "voice");
         let in_contents = voices.any(|item| {
-            item.content.trim() == name || item.places().is_none_or(|places| !places.is_empty())
+            item.content.trim() == name
+                || item.placeholders().is_none_or(|placeholders| !placeholders.is_empty())
         });
         in_contents || self.finish_voice.as_deref() == Some(name)
     }
@@ -232,19 +218,19 @@ mod tests {
         }
     }
 
-    fn variables(of: &[(&str, &str)]) -> Variables {
-        of.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect()
+    fn variables(pairs: &[(&str, &str)]) -> Variables {
+        pairs.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect()
     }
 
     #[test]
-    fn each_row_has_its_own_words() {
+    fn fills_placeholders_from_the_row() {
         let contents = template(&[
             ("voice", "hello-{city}.wav"),
             ("money", "{ 金额 }"),
             ("time", "{day} {hour}:00"),
             ("voice", "end.wav"),
         ]);
-        let names: Vec<&str> = contents.places().unwrap().into_iter().collect();
+        let names: Vec<&str> = contents.placeholders().unwrap().into_iter().collect();
         assert_eq!(names, ["city", "day", "hour", "金额"]);
         let row = variables(&[
             ("city", "bj"),
@@ -259,23 +245,26 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_said_is_told_with_its_place() {
+    fn fill_errors_name_the_item() {
         let contents = template(&[("voice", "a.wav"), ("money", "{amount}")]);
         let cases = [
             (variables(&[]), "contents[1].content: the row has no amount"),
             (variables(&[("amount", "a lot")]), "contents[1]: "),
             (variables(&[("amount", "")]), "contents[1]: "),
         ];
-        for (row, said) in cases {
+        for (row, expected) in cases {
             let error = contents.fill(&row).unwrap_err().to_string();
-            assert!(error.starts_with(said), "{row:?}: {error}");
+            assert!(error.starts_with(expected), "{row:?}: {error}");
         }
         for bad in ["{", "}", "{}", "{a", "a}", "{a{b}}", "{ }"] {
-            let error = template(&[("voice", bad)]).places().unwrap_err();
-            assert_eq!(error, FillError::BadPlace { index: 0 }, "{bad}");
+            let error = template(&[("voice", bad)]).placeholders().unwrap_err();
+            assert_eq!(error, FillError::BadPlaceholder { index: 0 }, "{bad}");
         }
-        assert!(template(&[("money", "x")]).places().is_err(), "it is the same for every row");
-        assert!(template(&[("song", "x")]).places().is_err());
+        assert!(
+            template(&[("money", "x")]).placeholders().is_err(),
+            "it is the same for every row"
+        );
+        assert!(template(&[("song", "x")]).placeholders().is_err());
     }
 
     #[test]
@@ -285,12 +274,12 @@ mod tests {
         assert_eq!(spec.contents[0].0.text(), "张三您好");
         assert!(contents.fill(&variables(&[("name", &"长".repeat(499))])).is_err());
         let long = format!("{}{{name}}", "长".repeat(400));
-        let error = template(&[("text", long.as_str()); 3]).places().unwrap_err().to_string();
+        let error = template(&[("text", long.as_str()); 3]).placeholders().unwrap_err().to_string();
         assert_eq!(error, "contents[2]: expected at most 1000 characters of text in one message");
     }
 
     #[test]
-    fn a_text_of_a_row_is_never_read_as_a_place() {
+    fn row_values_are_not_expanded_as_placeholders() {
         let contents = template(&[("voice", "{a}.wav")]);
         let spec = contents.fill(&variables(&[("a", "{b}"), ("b", "x")])).unwrap();
         assert_eq!(spec.contents[0].0.text(), "{b}.wav");

@@ -1,62 +1,59 @@
-//! The one decision: may this number be called now, with which caller ID, and if not, when next and
-//! why.
+//! Decides whether a number may be called now and with which caller ID, or else when and why not.
 
 use serde::{Deserialize, Serialize};
 
+use super::caller_ids::{CallerIdChoice, PoolCallerId};
 use super::caps::{Capped, PastCall};
-use super::lines::{Choice, Line};
 use super::{Opening, Rules};
 use crate::{Micros, Number};
 
-/// Caps, hours and resting caller IDs push one another on; each pass moves at least a day or a rest
-/// ahead. A number that no pass settles is asked about again at the instant that was reached.
-const PASSES: usize = 16;
+/// Caps, calling hours and caller ID cool-downs can each defer a call into another's limit. Each
+/// pass advances by at least a day or a cool-down. If none settles the number, it is checked again
+/// at the time reached.
+const MAX_PASSES: usize = 16;
 
-/// What is known of a number.
+/// The inputs to the decision for one number.
 #[derive(Debug, Clone, Copy)]
-pub struct Facts<'a> {
+pub struct DecisionInput<'a> {
     /// The callee.
     pub to: &'a Number,
-    /// The callee's area code, where the tenant told it (`0571`).
+    /// The callee's area code (`0571`), if the tenant supplied it.
     pub area: Option<&'a str>,
-    /// The account's list has it.
+    /// The number is on the account's do-not-call list.
     pub do_not_call: bool,
-    /// When its next call is due by the rules of retries.
+    /// The earliest time that the retry rules allow.
     pub not_before: Micros,
-    /// The caller ID that the next call shall not show, as stored.
+    /// A caller ID to avoid on the next call, in stored form.
     pub avoid: Option<&'a str>,
-    /// Calls of the account to it that it had not asked for, at least those since
-    /// [`Caps::known_since`](super::Caps::known_since).
+    /// The account's unsolicited calls to this number, at least since
+    /// [`Caps::history_start`](super::Caps::history_start).
     pub past: &'a [PastCall],
-    /// The campaign's caller IDs; empty: the application's first one is shown.
-    pub pool: &'a [Line],
+    /// The campaign's caller IDs. If empty, the application's first is used.
+    pub pool: &'a [PoolCallerId],
 }
 
-/// What is to become of a number.
+/// The decision for one number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
-    /// It is called now.
+    /// Call now.
     Call {
-        /// What it sees, as stored; absent: the application's first caller ID.
+        /// The caller ID in stored form. `None` means the application's first.
         from: Option<String>,
-        /// Not at or after this instant any more.
+        /// The call must start before this time.
         until: Micros,
     },
-    /// It is asked about again.
+    /// Check again later.
     Later {
-        /// Not before this instant, which lies ahead.
+        /// The earliest time to check, always in the future.
         at: Micros,
-        /// What it waits for.
+        /// The rule that deferred the call.
         rule: Rule,
     },
-    /// It is not called any more.
-    Never {
-        /// Why.
-        rule: Rule,
-    },
+    /// Do not call this number again.
+    Never { rule: Rule },
 }
 
-/// What decides that a number is not called now.
+/// A rule that defers or prevents a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Rule {
@@ -68,18 +65,17 @@ pub enum Rule {
     NotStarted,
     /// The pause before a retry.
     RetryPause,
-    /// The cap of calls a day.
+    /// The daily call cap.
     DayCap,
-    /// The cap of calls a week.
+    /// The weekly call cap.
     WeekCap,
     /// The calling hours of the callee's zone, and holidays.
     CallingWindow,
-    /// Every caller ID rests.
+    /// All caller IDs are cooling down.
     CallerIdsRest,
 }
 
 impl Rule {
-    /// Every rule.
     pub const ALL: [Self; 8] = [
         Self::DoNotCall,
         Self::ScheduleOver,
@@ -91,7 +87,7 @@ impl Rule {
         Self::CallerIdsRest,
     ];
 
-    /// Its stable name, as stored and shown.
+    /// Returns the stable name, as stored and displayed.
     pub const fn name(self) -> &'static str {
         match self {
             Self::DoNotCall => "do_not_call",
@@ -105,12 +101,11 @@ impl Rule {
         }
     }
 
-    /// The rule with this name.
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|rule| rule.name() == name)
     }
 
-    /// What it did, in Chinese.
+    /// Describes the rule's decision in Chinese.
     pub const fn zh(self) -> &'static str {
         match self {
             Self::DoNotCall => "号码在该账号的免打扰名单中",
@@ -124,7 +119,7 @@ impl Rule {
         }
     }
 
-    /// What it did, in English.
+    /// Describes the rule's decision in English.
     pub const fn en(self) -> &'static str {
         match self {
             Self::DoNotCall => "The number is on the account's do-not-call list",
@@ -141,62 +136,62 @@ impl Rule {
     }
 }
 
-/// Decides about one number. What it says of later is a promise under the facts as they are: at that
-/// instant the same facts give [`Decision::Call`], if no pass beyond [`PASSES`] is needed.
-pub fn decide(rules: &Rules, facts: &Facts<'_>, now: Micros) -> Decision {
+/// Decides whether to call one number. After [`Decision::Later`], the same inputs give
+/// [`Decision::Call`] at the returned time, unless more than [`MAX_PASSES`] were needed.
+pub fn decide(rules: &Rules, facts: &DecisionInput<'_>, now: Micros) -> Decision {
     if facts.do_not_call {
         return Decision::Never { rule: Rule::DoNotCall };
     }
-    let zone = rules.zones.of(facts.to);
+    let zone = rules.zones.zone_for(facts.to);
     let mut at = now;
-    let mut because = Rule::RetryPause;
+    let mut rule = Rule::RetryPause;
     if facts.not_before > at {
         at = facts.not_before;
     }
-    for _ in 0..PASSES {
+    for _ in 0..MAX_PASSES {
         match rules.caps.reached(zone, facts.past, at) {
-            Some(Capped::Week(until)) if until > at => (at, because) = (until, Rule::WeekCap),
-            Some(Capped::Day(until)) if until > at => (at, because) = (until, Rule::DayCap),
+            Some(Capped::Week(until)) if until > at => (at, rule) = (until, Rule::WeekCap),
+            Some(Capped::Day(until)) if until > at => (at, rule) = (until, Rule::DayCap),
             Some(_) | None => {}
         }
         let until = match rules.schedule.at(zone, at) {
-            Opening::Over => return Decision::Never { rule: Rule::ScheduleOver },
+            Opening::Ended => return Decision::Never { rule: Rule::ScheduleOver },
             Opening::Opens { at: opens, before_start } => {
                 at = opens;
-                because = match because {
+                rule = match rule {
                     _ if before_start => Rule::NotStarted,
-                    // The hours only say when on the day that the cap has led to.
-                    Rule::DayCap | Rule::WeekCap => because,
+                    // The cap chose the day, and the calling hours only choose the time.
+                    Rule::DayCap | Rule::WeekCap => rule,
                     _ => Rule::CallingWindow,
                 };
-                // The hours may have led into a day whose cap is another one.
+                // The new time may fall on another day, so check the caps again.
                 continue;
             }
             Opening::Open { until } => until,
         };
         let chosen =
-            rules.lines.choose(facts.pool, facts.to, facts.area, facts.past, facts.avoid, at);
+            rules.caller_ids.choose(facts.pool, facts.to, facts.area, facts.past, facts.avoid, at);
         match chosen {
-            Choice::AllRest(back) if back > at => {
-                (at, because) = (back, Rule::CallerIdsRest);
+            CallerIdChoice::AllResting(available_at) if available_at > at => {
+                (at, rule) = (available_at, Rule::CallerIdsRest);
             }
-            Choice::AllRest(_) => break,
-            Choice::Show(from) if at <= now => {
+            CallerIdChoice::AllResting(_) => break,
+            CallerIdChoice::Use(from) if at <= now => {
                 return Decision::Call { from: from.map(str::to_owned), until };
             }
-            Choice::Show(_) => break,
+            CallerIdChoice::Use(_) => break,
         }
     }
-    // Only a pass that moved on can end without a call.
-    Decision::Later { at: at.max(now.plus_ms(1)), rule: because }
+    // Reached only after a pass has advanced the time.
+    Decision::Later { at: at.max(now.plus_ms(1)), rule }
 }
 
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::campaign::rules::tests::plain;
-    use crate::campaign::{Caps, Lines};
+    use crate::campaign::rules::tests::basic_rules;
+    use crate::campaign::{CallerIdRules, Caps};
     use chrono::DateTime;
     use proptest::prelude::*;
 
@@ -208,14 +203,26 @@ mod tests {
         Number::parse_dialable("13800100001").unwrap()
     }
 
-    fn facts<'a>(to: &'a Number, past: &'a [PastCall], pool: &'a [Line]) -> Facts<'a> {
-        Facts { to, area: None, do_not_call: false, not_before: Micros(0), avoid: None, past, pool }
+    fn facts<'a>(
+        to: &'a Number,
+        past: &'a [PastCall],
+        pool: &'a [PoolCallerId],
+    ) -> DecisionInput<'a> {
+        DecisionInput {
+            to,
+            area: None,
+            do_not_call: false,
+            not_before: Micros(0),
+            avoid: None,
+            past,
+            pool,
+        }
     }
 
     #[test]
-    fn the_rule_that_decides_is_told() {
+    fn reports_the_deciding_rule() {
         let to = callee();
-        let line = |until: Option<&str>| Line {
+        let line = |until: Option<&str>| PoolCallerId {
             number: "+861080001001".to_owned(),
             calls: 0,
             rests_until: until.map(at),
@@ -226,8 +233,8 @@ mod tests {
         let later = |text: &str, rule| Decision::Later { at: at(text), rule };
         let noon = at("2026-11-24T12:00:00+08:00");
         let today = ["2026-11-24T09:30:00+08:00"];
-        let capped = Rules { caps: Caps { a_day: Some(1), a_week: Some(2) }, ..plain() };
-        let mut ending = plain();
+        let capped = Rules { caps: Caps { a_day: Some(1), a_week: Some(2) }, ..basic_rules() };
+        let mut ending = basic_rules();
         ending.schedule.ends_at = Some(at("2026-11-24T19:00:00+08:00"));
 
         let up = [line(None)];
@@ -242,32 +249,32 @@ mod tests {
         let cases = [
             (
                 "nothing against it",
-                plain(),
+                basic_rules(),
                 facts(&to, &none, &up),
                 Decision::Call { from: from.clone(), until: evening },
             ),
             (
                 "the application's caller ID",
-                plain(),
+                basic_rules(),
                 facts(&to, &none, &[]),
                 Decision::Call { from: None, until: evening },
             ),
             (
                 "the list",
-                plain(),
-                Facts { do_not_call: true, ..facts(&to, &none, &up) },
+                basic_rules(),
+                DecisionInput { do_not_call: true, ..facts(&to, &none, &up) },
                 Decision::Never { rule: Rule::DoNotCall },
             ),
             (
                 "a retry later today",
-                plain(),
-                Facts { not_before: noon.plus_ms(60_000), ..facts(&to, &none, &up) },
+                basic_rules(),
+                DecisionInput { not_before: noon.plus_ms(60_000), ..facts(&to, &none, &up) },
                 later("2026-11-24T12:01:00+08:00", Rule::RetryPause),
             ),
             (
                 "a retry in the night",
-                plain(),
-                Facts { not_before: noon.plus_ms(9 * 3_600_000), ..facts(&to, &none, &up) },
+                basic_rules(),
+                DecisionInput { not_before: noon.plus_ms(9 * 3_600_000), ..facts(&to, &none, &up) },
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
             (
@@ -284,13 +291,13 @@ mod tests {
             ),
             (
                 "a rest",
-                plain(),
+                basic_rules(),
                 facts(&to, &none, &resting),
                 later("2026-11-24T14:00:00+08:00", Rule::CallerIdsRest),
             ),
             (
                 "a rest into the night",
-                plain(),
+                basic_rules(),
                 facts(&to, &none, &resting_long),
                 later("2026-11-25T09:00:00+08:00", Rule::CallingWindow),
             ),
@@ -313,12 +320,12 @@ mod tests {
     }
 
     #[test]
-    fn rules_have_names_of_their_own() {
+    fn rule_names_are_distinct() {
         for rule in Rule::ALL {
             assert_eq!(Rule::by_name(rule.name()), Some(rule));
-            // The list is the same for both.
-            let is_the_gates = crate::policy::Rule::by_name(rule.name()).is_some();
-            assert_eq!(is_the_gates, rule == Rule::DoNotCall, "{rule:?}");
+            // Only the do-not-call rule is shared with the gate.
+            let is_gate_rule = crate::policy::Rule::by_name(rule.name()).is_some();
+            assert_eq!(is_gate_rule, rule == Rule::DoNotCall, "{rule:?}");
         }
     }
 
@@ -334,10 +341,10 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever is put off is called at the instant that was told, nobody is called outside the
-        /// hours or beyond a cap, and what is told lies ahead.
+        /// A deferral lies in the future and leads to a call at that time, and no call violates the
+        /// calling hours or a cap.
         #[test]
-        fn what_is_put_off_comes_and_what_is_called_may_be(
+        fn deferred_calls_happen_and_obey_the_rules(
             second in 1_700_000_000_i64..1_800_000_000,
             (past, rest, not_before, a_day, a_week) in any_facts(),
         ) {
@@ -348,18 +355,18 @@ mod tests {
                 .iter()
                 .map(|ago| PastCall { at: now.plus_ms(minutes(*ago)), from: None })
                 .collect();
-            let pool = [Line {
+            let pool = [PoolCallerId {
                 number: "+861080001001".to_owned(),
                 calls: 0,
                 rests_until: rest.map(|in_min| now.plus_ms(minutes(in_min))),
             }];
             let rules = Rules {
                 caps: Caps { a_day, a_week },
-                lines: Lines { rotate: true, ..plain().lines },
-                ..plain()
+                caller_ids: CallerIdRules { rotate: true, ..basic_rules().caller_ids },
+                ..basic_rules()
             };
             let facts =
-                Facts { not_before: now.plus_ms(minutes(not_before)), ..facts(&to, &past, &pool) };
+                DecisionInput { not_before: now.plus_ms(minutes(not_before)), ..facts(&to, &past, &pool) };
             let called_at = match decide(&rules, &facts, now) {
                 Decision::Call { until, .. } => {
                     prop_assert!(until > now);

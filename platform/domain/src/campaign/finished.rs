@@ -1,4 +1,4 @@
-//! What is told when a campaign is over.
+//! The callback sent when a campaign finishes.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -6,36 +6,32 @@ use serde_json::Value;
 use super::NumberResult;
 use crate::Micros;
 
-/// The facts of a campaign that is over.
+/// The inputs to a finished campaign's callback.
 #[derive(Debug, Clone)]
 pub struct FinishedFacts<'a> {
-    /// The campaign.
     pub id: &'a str,
-    /// Of a run: the recurring campaign.
+    /// The recurring campaign, if this is one of its runs.
     pub run_of: Option<&'a str>,
-    /// Its name.
     pub name: &'a str,
-    /// The application.
     pub application: &'a str,
     /// `finished` or `cancelled`.
     pub state: &'a str,
-    /// When it was started.
     pub started_at: Option<Micros>,
-    /// When its last number was done.
+    /// When the last number was completed.
     pub finished_at: Micros,
-    /// Its numbers.
+    /// The count of numbers.
     pub total: u32,
-    /// What they came to, in the order of [`NumberResult::ALL`].
+    /// Counts by result, in the order of [`NumberResult::ALL`].
     pub results: [u32; NumberResult::ALL.len()],
     /// Calls that were dialled.
     pub calls: u32,
-    /// How long they talked, seconds.
+    /// Total talk time.
     pub talk_s: u64,
-    /// What the campaign's callbacks echo.
+    /// Echoed in the campaign's callbacks.
     pub userdata: Option<&'a str>,
 }
 
-/// The body, in the words of `GET /api/v1/campaigns/{campaignId}`.
+/// The callback body, with the field names of `GET /api/v1/campaigns/{campaignId}`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FinishedCallback {
@@ -70,9 +66,8 @@ struct Counts {
 }
 
 impl FinishedCallback {
-    /// The body for these facts.
     pub fn new(facts: &FinishedFacts<'_>) -> Self {
-        let shown = |at: Micros| at.rfc3339(chrono_tz::UTC);
+        let format_time = |at: Micros| at.rfc3339(chrono_tz::UTC);
         let count = |result: NumberResult| facts.results[result as usize];
         Self {
             campaign_id: facts.id.to_owned(),
@@ -80,8 +75,8 @@ impl FinishedCallback {
             name: facts.name.to_owned(),
             appid: facts.application.to_owned(),
             state: facts.state.to_owned(),
-            started_at: facts.started_at.map(shown),
-            finished_at: shown(facts.finished_at),
+            started_at: facts.started_at.map(format_time),
+            finished_at: format_time(facts.finished_at),
             total: facts.total,
             calls: facts.calls,
             talk_s: facts.talk_s,
@@ -100,12 +95,11 @@ impl FinishedCallback {
         }
     }
 
-    /// As it is sent.
+    /// Returns the text that is sent.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("texts and numbers become JSON")
     }
 
-    /// The same as a value.
     pub fn to_value(&self) -> Value {
         serde_json::to_value(self).expect("texts and numbers become JSON")
     }
@@ -116,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_body_is_what_the_description_says() {
+    fn body_matches_the_api_description() {
         let facts = FinishedFacts {
             id: "RQ1",
             run_of: None,

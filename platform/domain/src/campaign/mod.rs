@@ -1,16 +1,16 @@
-//! Campaigns, decided purely: whether a number may be called now, with which caller ID, and if not,
-//! when next and why. Time, zone and history are arguments; [`decide`] is the one place.
+//! Campaign logic. [`decide`] determines whether a number may be called now and with which caller
+//! ID, or else when and why not. Time, zone and call history are arguments.
 //!
-//! A campaign's [`Rules`] hold what its tenant chose: the [`Schedule`], the [`RetryRule`]s, the
-//! [`Caps`] and the [`Lines`].
+//! A campaign's [`Rules`] hold the tenant's settings: the [`Schedule`], the [`RetryRule`]s, the
+//! [`Caps`] and the [`CallerIdRules`].
 
+mod caller_ids;
 mod caps;
 mod contents;
 mod decide;
 mod finished;
-mod lines;
 #[cfg(test)]
-mod month;
+mod month_simulation;
 mod result;
 mod retry;
 mod roster;
@@ -21,15 +21,15 @@ mod time_of_day;
 mod workdays;
 mod zones;
 
+pub use caller_ids::{CallerIdCall, CallerIdChoice, CallerIdRules, PoolCallerId, RestRule};
 pub use caps::{Caps, PastCall};
 pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
-pub use decide::{Decision, Facts, Rule, decide};
+pub use decide::{Decision, DecisionInput, Rule, decide};
 pub use finished::{FinishedCallback, FinishedFacts};
-pub use lines::{Choice, Line, LineCall, Lines, RestRule};
 pub use result::{CallFacts, CallResult, NumberResult};
-pub use retry::{Retry, RetryOn, RetryRule, Tries};
+pub use retry::{Retry, RetryCounts, RetryOn, RetryRule};
 pub use roster::{
-    Columns, Entry, REJECTED_HEADS, RejectedRow, Roster, RosterError, read as read_roster,
+    Columns, Entry, REJECTED_HEADERS, RejectedRow, Roster, RosterError, read as read_roster,
 };
 pub use rules::{RuleProblem, Rules};
 pub(crate) use schedule::midnight;
@@ -38,9 +38,9 @@ pub use time_of_day::{BadTimeOfDay, TimeOfDay};
 pub use workdays::Workdays;
 pub use zones::Zones;
 
-/// The rule that is stored with attempts of a campaign that was paused before they were dialled.
+/// The rule stored with attempts that were not dialled because their campaign was paused.
 pub const PAUSED_RULE: &str = "campaign_paused";
-/// The same for one that was cancelled.
+/// The rule stored with attempts that were not dialled because their campaign was cancelled.
 pub const CANCELLED_RULE: &str = "campaign_cancelled";
-/// The rule that is stored with an attempt that [`decide`] let pass.
+/// The rule stored with an attempt that [`decide`] allowed.
 pub const CALLED_RULE: &str = "campaign";

@@ -1,65 +1,58 @@
-//! What a campaign's calls and numbers come to.
+//! The results of a campaign's calls and numbers.
 
 use serde::{Deserialize, Serialize};
 
 use super::RetryOn;
 use crate::{EndKind, Fault};
 
-/// What one call came to.
+/// The result of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(i16)]
 pub enum CallResult {
-    /// Answered, and the confirming key was pressed.
+    /// Answered, and the callee pressed the confirmation key.
     Confirmed = 0,
-    /// Answered.
     Answered = 1,
-    /// The callee was on the phone.
     Busy = 2,
-    /// It rang, and nobody answered.
     NoAnswer = 3,
-    /// The callee sent it away.
+    /// The callee rejected the call.
     Declined = 4,
-    /// The network knows no such number.
     NoSuchNumber = 5,
-    /// The carriers or we could not connect it.
+    /// The carrier or this platform could not connect the call.
     Failed = 6,
-    /// A rule of the gate let no call through.
+    /// A gate rule refused the call.
     Refused = 7,
-    /// It was not dialled, for a reason that passes: the number is put back.
+    /// Not dialled for a temporary reason, so the number is requeued.
     PutBack = 8,
-    /// Answered, and broken off by a fault of ours: whether the key was pressed is not known.
+    /// Answered, then interrupted by a platform fault. Whether the callee confirmed is unknown.
     BrokenOff = 9,
-    /// We lost it, and whether the callee had answered is not known.
+    /// The platform lost track of the call. Whether the callee answered is unknown.
     Lost = 10,
 }
 
-/// What is known of a call that is over.
+/// The final state of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CallFacts<'a> {
-    /// The callee answered.
     pub answered: bool,
-    /// The confirming key was pressed.
+    /// The callee pressed the confirmation key.
     pub confirmed: bool,
     /// The result callback's reason.
     pub reason: Option<u8>,
-    /// The carrier's last answer.
+    /// The carrier's last SIP status.
     pub sip_code: Option<u16>,
     /// ITU-T Q.850 cause.
     pub q850: Option<u8>,
-    /// Whose fault the end was.
     pub fault: Fault,
-    /// How its last leg ended, as far as the network has told.
+    /// How the last leg ended, if known.
     pub end: Option<EndKind>,
-    /// It was dialled.
     pub dialled: bool,
-    /// The rule that decided.
+    /// The rule that decided the result.
     pub rule: Option<&'a str>,
 }
 
-/// Rules under which a row is given up undialled for good; under every other one its number is put
-/// back, and [`decide`](super::decide) is asked again.
-const FOR_GOOD: &[&str] = &[
+/// Rules that refuse a number permanently. After any other rule, the number is requeued for
+/// [`decide`](super::decide).
+const PERMANENT_RULES: &[&str] = &[
     "emergency",
     "caller_id_owned",
     "caller_id_for_application",
@@ -74,7 +67,7 @@ const FOR_GOOD: &[&str] = &[
 ];
 
 impl CallResult {
-    /// All, as stored and shown.
+    /// All results, in storage and display order.
     pub const ALL: [Self; 11] = [
         Self::Confirmed,
         Self::Answered,
@@ -89,24 +82,24 @@ impl CallResult {
         Self::Lost,
     ];
 
-    /// What a call counts as.
-    pub fn of(facts: &CallFacts<'_>) -> Self {
+    pub fn from_facts(facts: &CallFacts<'_>) -> Self {
         if !facts.dialled {
-            let for_good = facts.rule.is_some_and(|rule| FOR_GOOD.contains(&rule));
-            return if for_good { Self::Refused } else { Self::PutBack };
+            let is_permanent = facts.rule.is_some_and(|rule| PERMANENT_RULES.contains(&rule));
+            return if is_permanent { Self::Refused } else { Self::PutBack };
         }
-        let is_ours = facts.fault == Fault::Platform;
+        let is_platform_fault = facts.fault == Fault::Platform;
         if facts.answered {
-            return match (facts.confirmed, is_ours) {
+            return match (facts.confirmed, is_platform_fault) {
                 (true, _) => Self::Confirmed,
                 (false, true) => Self::BrokenOff,
                 (false, false) => Self::Answered,
             };
         }
-        // Its node may have been cut off from the database while the callee talked. Only a final failure of
-        // the network's, or an INVITE that never left, proves that nobody had answered.
-        let unanswered = [EndKind::Rejected, EndKind::Cancelled, EndKind::NoRoom];
-        if is_ours && !facts.end.is_some_and(|end| unanswered.contains(&end)) {
+        // The node may have lost the database while the callee was on the call. Only a final
+        // failure response, or an INVITE that was never sent, proves that the call was not
+        // answered.
+        let unanswered = [EndKind::Rejected, EndKind::Cancelled, EndKind::NoCapacity];
+        if is_platform_fault && !facts.end.is_some_and(|end| unanswered.contains(&end)) {
             return Self::Lost;
         }
         match (facts.reason, facts.q850, facts.sip_code, facts.fault) {
@@ -124,7 +117,7 @@ impl CallResult {
         }
     }
 
-    /// Its stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Confirmed => "confirmed",
@@ -141,7 +134,7 @@ impl CallResult {
         }
     }
 
-    /// As what it is counted in reports: how a call was lost matters to nobody but whoever calls again.
+    /// Returns the result used in reports. How a call was lost matters only for retries.
     pub const fn counted_as(self) -> Self {
         match self {
             Self::BrokenOff => Self::Answered,
@@ -158,29 +151,26 @@ impl CallResult {
         }
     }
 
-    /// The one that is stored as this.
     pub fn from_stored(stored: i16) -> Option<Self> {
         Self::ALL.into_iter().find(|result| *result as i16 == stored)
     }
 
-    /// Whether somebody was called.
     pub const fn was_dialled(self) -> bool {
         !matches!(self, Self::Refused | Self::PutBack)
     }
 
-    /// Whether somebody answered.
     pub const fn is_answered(self) -> bool {
         matches!(self, Self::Confirmed | Self::Answered | Self::BrokenOff)
     }
 
-    /// Under which rule the number may be called again. Whoever may have answered a call that we lost is
-    /// not, by any rule.
-    pub(super) const fn retried_on(self, has_key: bool) -> Option<RetryOn> {
+    /// Returns the retry condition that this result meets. A lost call is never retried, because
+    /// the callee may have answered.
+    pub(super) const fn retried_on(self, has_finish_key: bool) -> Option<RetryOn> {
         match self {
             Self::Busy => Some(RetryOn::Busy),
             Self::NoAnswer => Some(RetryOn::NoAnswer),
             Self::Failed => Some(RetryOn::Failed),
-            Self::Answered if has_key => Some(RetryOn::Unconfirmed),
+            Self::Answered if has_finish_key => Some(RetryOn::Unconfirmed),
             Self::Confirmed
             | Self::Answered
             | Self::Declined
@@ -193,33 +183,31 @@ impl CallResult {
     }
 }
 
-/// What a number came to in the end.
+/// The final result for a number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(i16)]
 pub enum NumberResult {
-    /// Somebody answered and pressed the confirming key.
+    /// Answered, and the callee pressed the confirmation key.
     Confirmed = 0,
-    /// Somebody answered.
     Answered = 1,
-    /// The last call met a busy line.
+    /// The line was busy on the last call.
     Busy = 2,
-    /// Nobody answered the last call.
+    /// The last call was not answered.
     NoAnswer = 3,
-    /// The callee sent the last call away.
+    /// The callee rejected the last call.
     Declined = 4,
-    /// There is no such number.
     NoSuchNumber = 5,
     /// The last call could not be connected.
     Failed = 6,
-    /// A rule let no call through.
+    /// A rule refused the call.
     Refused = 7,
-    /// The campaign was cancelled before.
+    /// The campaign was cancelled first.
     Cancelled = 8,
 }
 
 impl NumberResult {
-    /// All, in the order in which they are stored and shown.
+    /// All results, in storage and display order.
     pub const ALL: [Self; 9] = [
         Self::Confirmed,
         Self::Answered,
@@ -232,8 +220,8 @@ impl NumberResult {
         Self::Cancelled,
     ];
 
-    /// What a number came to whose last call came to this; none where that call put it back.
-    pub const fn of_last_call(result: CallResult) -> Option<Self> {
+    /// Maps the last call's result. Returns `None` if the number was requeued.
+    pub const fn from_last_call(result: CallResult) -> Option<Self> {
         match result {
             CallResult::Confirmed => Some(Self::Confirmed),
             CallResult::Answered | CallResult::BrokenOff => Some(Self::Answered),
@@ -247,7 +235,7 @@ impl NumberResult {
         }
     }
 
-    /// Its stable name.
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Confirmed => "confirmed",
@@ -262,7 +250,6 @@ impl NumberResult {
         }
     }
 
-    /// The one that is stored as this.
     pub fn from_stored(stored: i16) -> Option<Self> {
         Self::ALL.into_iter().find(|result| *result as i16 == stored)
     }
@@ -274,7 +261,7 @@ mod tests {
     use crate::policy;
 
     #[test]
-    fn a_call_counts_as_what_the_network_said() {
+    fn classifies_calls_by_network_cause() {
         let failed = CallFacts {
             answered: false,
             confirmed: false,
@@ -286,7 +273,8 @@ mod tests {
             dialled: true,
             rule: Some("passed"),
         };
-        let ours = |end| CallFacts { fault: Fault::Platform, sip_code: None, end, ..failed };
+        let platform_fault =
+            |end| CallFacts { fault: Fault::Platform, sip_code: None, end, ..failed };
         let callee =
             |code, q850| CallFacts { sip_code: Some(code), q850, fault: Fault::Callee, ..failed };
         let not_dialled = CallFacts { dialled: false, sip_code: None, ..failed };
@@ -311,36 +299,39 @@ mod tests {
             (callee(500, Some(20)), CallResult::NoAnswer),
             (callee(480, Some(21)), CallResult::Declined),
             (failed, CallResult::Failed),
-            (ours(Some(EndKind::Rejected)), CallResult::Failed),
-            (ours(Some(EndKind::Cancelled)), CallResult::Failed),
-            (ours(Some(EndKind::NoRoom)), CallResult::Failed),
-            (ours(Some(EndKind::CancelledAfterAnswer)), CallResult::Lost),
-            (ours(Some(EndKind::NoReply)), CallResult::Lost),
-            (ours(None), CallResult::Lost),
-            (CallFacts { answered: true, ..ours(None) }, CallResult::BrokenOff),
-            (CallFacts { answered: true, confirmed: true, ..ours(None) }, CallResult::Confirmed),
+            (platform_fault(Some(EndKind::Rejected)), CallResult::Failed),
+            (platform_fault(Some(EndKind::Cancelled)), CallResult::Failed),
+            (platform_fault(Some(EndKind::NoCapacity)), CallResult::Failed),
+            (platform_fault(Some(EndKind::CancelledAfterAnswer)), CallResult::Lost),
+            (platform_fault(Some(EndKind::NoReply)), CallResult::Lost),
+            (platform_fault(None), CallResult::Lost),
+            (CallFacts { answered: true, ..platform_fault(None) }, CallResult::BrokenOff),
+            (
+                CallFacts { answered: true, confirmed: true, ..platform_fault(None) },
+                CallResult::Confirmed,
+            ),
             (CallFacts { rule: Some("destination_class"), ..not_dialled }, CallResult::Refused),
             (CallFacts { rule: Some("queue_max_wait"), ..not_dialled }, CallResult::PutBack),
             (CallFacts { rule: Some("campaign_paused"), ..not_dialled }, CallResult::PutBack),
             (CallFacts { rule: Some("trunks_down"), ..not_dialled }, CallResult::PutBack),
         ];
         for (facts, expected) in cases {
-            assert_eq!(CallResult::of(&facts), expected, "{facts:?}");
+            assert_eq!(CallResult::from_facts(&facts), expected, "{facts:?}");
         }
     }
 
     #[test]
-    fn every_rule_of_the_gate_is_sorted() {
+    fn every_gate_rule_is_classified() {
         for rule in policy::Rule::ALL {
-            // What is noted of the callee is asked again by the campaign's own rules.
-            let passes = matches!(
+            // The campaign's own rules check the do-not-call list and caps again.
+            let is_temporary = matches!(
                 rule,
                 policy::Rule::TrunksDown
                     | policy::Rule::Passed
                     | policy::Rule::DoNotCall
                     | policy::Rule::CalleeCap
             );
-            assert_eq!(FOR_GOOD.contains(&rule.name()), !passes, "{rule:?}");
+            assert_eq!(PERMANENT_RULES.contains(&rule.name()), !is_temporary, "{rule:?}");
         }
     }
 

@@ -1,36 +1,34 @@
-//! What the tenant of a campaign chose, checked as a whole.
+//! A campaign's settings and their validation.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Caps, Lines, RetryRule, Schedule, TimeOfDay, Zones};
+use super::{CallerIdRules, Caps, RetryRule, Schedule, TimeOfDay, Zones};
 use crate::centre::Name;
 
-/// Windows, retry rules, pauses and caller IDs of one campaign have an end.
-const MOST_WINDOWS: usize = 50;
-const MOST_RETRIES: usize = 10;
-const MOST_LINES: usize = 200;
-const MOST_HOLIDAYS: usize = 366;
-/// A week.
-const LONGEST_PAUSE_MIN: u32 = 7 * 24 * 60;
+const MAX_WINDOWS: usize = 50;
+const MAX_RETRIES: usize = 10;
+const MAX_CALLER_IDS: usize = 200;
+const MAX_HOLIDAYS: usize = 366;
+/// One week.
+const MAX_PAUSE_MINUTES: u32 = 7 * 24 * 60;
 
-/// The rules of a campaign, as stored with it.
+/// A campaign's rules, as stored with it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rules {
-    /// When it calls.
     pub schedule: Schedule,
-    /// In whose zone.
+    /// The callees' time zones.
     pub zones: Zones,
-    /// When a number is called again; at most one for each kind of call.
+    /// At most one rule per call result.
     #[serde(default)]
     pub retries: Vec<RetryRule>,
-    /// How often one callee is called at most.
+    /// Per-callee frequency caps.
     #[serde(default)]
     pub caps: Caps,
-    /// What callees see.
-    pub lines: Lines,
-    /// Whether a confirming key is waited for.
+    #[serde(rename = "lines")]
+    pub caller_ids: CallerIdRules,
+    /// The campaign waits for a DTMF confirmation key.
     pub has_key: bool,
     /// The queue that customers join after they answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -40,13 +38,12 @@ pub struct Rules {
     pub flow: Option<Name>,
 }
 
-/// Rules that are not taken: fault of the client.
+/// A validation error in the rules (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{field}: {problem}")]
 pub struct RuleProblem {
-    /// The field as the API writes it.
+    /// The field's name in the API.
     pub field: String,
-    /// What was expected and what was found.
     pub problem: String,
 }
 
@@ -55,14 +52,14 @@ fn problem(field: impl Into<String>, problem: impl Into<String>) -> RuleProblem 
 }
 
 impl Rules {
-    /// Whether the rules make sense together. `hours` are the widest that the operator allows.
+    /// Validates the rules. `hours` are the widest calling hours that the operator allows.
     ///
     /// # Errors
-    /// [`RuleProblem`], the first one.
+    /// The first [`RuleProblem`].
     pub fn check(&self, hours: (TimeOfDay, TimeOfDay)) -> Result<(), RuleProblem> {
         self.check_schedule(hours)?;
         self.check_retries()?;
-        self.check_caps_and_lines()
+        self.check_caps_and_caller_ids()
     }
 
     fn check_schedule(&self, hours: (TimeOfDay, TimeOfDay)) -> Result<(), RuleProblem> {
@@ -73,25 +70,25 @@ impl Rules {
             return Err(problem("endsAt", "expected a time after startsAt"));
         }
         let count = schedule.windows.len();
-        if !(1..=MOST_WINDOWS).contains(&count) {
-            return Err(problem("windows", format!("expected 1 to {MOST_WINDOWS}, found {count}")));
+        if !(1..=MAX_WINDOWS).contains(&count) {
+            return Err(problem("windows", format!("expected 1 to {MAX_WINDOWS}, found {count}")));
         }
         for (index, window) in schedule.windows.iter().enumerate() {
             let (from, to) = (window.from, window.to);
             if from >= to {
-                let said = format!("expected from before to, found {from} to {to}");
-                return Err(problem(format!("windows[{index}]"), said));
+                let message = format!("expected from before to, found {from} to {to}");
+                return Err(problem(format!("windows[{index}]"), message));
             }
             if from < hours.0 || to > hours.1 {
-                let said = format!(
+                let message = format!(
                     "expected hours within {} to {}, which the operator allows, found {from} to {to}",
                     hours.0, hours.1
                 );
-                return Err(problem(format!("windows[{index}]"), said));
+                return Err(problem(format!("windows[{index}]"), message));
             }
         }
-        if schedule.holidays.len() > MOST_HOLIDAYS {
-            return Err(problem("holidays", format!("expected at most {MOST_HOLIDAYS}")));
+        if schedule.holidays.len() > MAX_HOLIDAYS {
+            return Err(problem("holidays", format!("expected at most {MAX_HOLIDAYS}")));
         }
         Ok(())
     }
@@ -100,50 +97,50 @@ impl Rules {
         let mut seen = BTreeSet::new();
         for (index, rule) in self.retries.iter().enumerate() {
             if !seen.insert(rule.on) {
-                let said = format!("{} already has a rule", rule.on.name());
-                return Err(problem(format!("retries[{index}].on"), said));
+                let message = format!("{} already has a rule", rule.on.name());
+                return Err(problem(format!("retries[{index}].on"), message));
             }
             let field = format!("retries[{index}].afterMin");
-            if !(1..=MOST_RETRIES).contains(&rule.after_min.len()) {
-                return Err(problem(
-                    field,
-                    format!("expected 1 to {MOST_RETRIES} retry intervals"),
-                ));
+            if !(1..=MAX_RETRIES).contains(&rule.after_min.len()) {
+                return Err(problem(field, format!("expected 1 to {MAX_RETRIES} retry intervals")));
             }
-            if rule.after_min.iter().any(|pause| !(1..=LONGEST_PAUSE_MIN).contains(pause)) {
-                let said = format!("expected retry intervals of 1 to {LONGEST_PAUSE_MIN} minutes");
-                return Err(problem(field, said));
+            if rule.after_min.iter().any(|pause| !(1..=MAX_PAUSE_MINUTES).contains(pause)) {
+                let message =
+                    format!("expected retry intervals of 1 to {MAX_PAUSE_MINUTES} minutes");
+                return Err(problem(field, message));
             }
             if rule.on == super::RetryOn::Unconfirmed && !self.has_key {
-                let said = "unconfirmed requires a finishkey";
-                return Err(problem(format!("retries[{index}].on"), said));
+                let message = "unconfirmed requires a finishkey";
+                return Err(problem(format!("retries[{index}].on"), message));
             }
         }
         Ok(())
     }
 
-    fn check_caps_and_lines(&self) -> Result<(), RuleProblem> {
+    fn check_caps_and_caller_ids(&self) -> Result<(), RuleProblem> {
         let caps = [("caps.aDay", self.caps.a_day), ("caps.aWeek", self.caps.a_week)];
         if let Some((field, _)) = caps.iter().find(|(_, cap)| *cap == Some(0)) {
             return Err(problem(*field, "expected at least 1"));
         }
-        let lines = &self.lines;
-        if lines.numbers.len() > MOST_LINES {
-            return Err(problem("callerIds.numbers", format!("expected at most {MOST_LINES}")));
+        let caller_ids = &self.caller_ids;
+        if caller_ids.numbers.len() > MAX_CALLER_IDS {
+            return Err(problem("callerIds.numbers", format!("expected at most {MAX_CALLER_IDS}")));
         }
         let mut seen = BTreeSet::new();
-        if let Some(twice) = lines.numbers.iter().find(|number| !seen.insert(number.as_str())) {
-            return Err(problem("callerIds.numbers", format!("{twice} is listed twice")));
+        if let Some(duplicate) =
+            caller_ids.numbers.iter().find(|number| !seen.insert(number.as_str()))
+        {
+            return Err(problem("callerIds.numbers", format!("{duplicate} is listed twice")));
         }
-        if let Some(rest) = lines.rest {
-            let sound = (1..=100).contains(&rest.below_percent)
+        if let Some(rest) = caller_ids.rest {
+            let is_valid = (1..=100).contains(&rest.below_percent)
                 && (1..=500).contains(&rest.over_calls)
-                && (1..=LONGEST_PAUSE_MIN).contains(&rest.rest_min);
-            if !sound {
-                let said = format!(
-                    "expected belowPercent 1 to 100, overCalls 1 to 500, restMin 1 to {LONGEST_PAUSE_MIN}"
+                && (1..=MAX_PAUSE_MINUTES).contains(&rest.rest_min);
+            if !is_valid {
+                let message = format!(
+                    "expected belowPercent 1 to 100, overCalls 1 to 500, restMin 1 to {MAX_PAUSE_MINUTES}"
                 );
-                return Err(problem("callerIds.rest", said));
+                return Err(problem("callerIds.rest", message));
             }
         }
         Ok(())
@@ -158,8 +155,8 @@ pub(super) mod tests {
     use crate::campaign::{RestRule, RetryOn, Window, Workdays};
     use chrono_tz::Tz;
 
-    /// Nine to eight in Shanghai, nothing else.
-    pub(in crate::campaign) fn plain() -> Rules {
+    /// Returns rules with only calling hours: 09:00 to 20:00 in Shanghai.
+    pub(in crate::campaign) fn basic_rules() -> Rules {
         Rules {
             schedule: Schedule {
                 starts_at: None,
@@ -171,7 +168,7 @@ pub(super) mod tests {
             zones: Zones::with_default(Tz::Asia__Shanghai),
             retries: Vec::new(),
             caps: Caps::default(),
-            lines: Lines {
+            caller_ids: CallerIdRules {
                 numbers: Vec::new(),
                 rotate: false,
                 sticky: false,
@@ -185,9 +182,9 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_by_field() {
+    fn invalid_rules_name_the_field() {
         let hours = ("08:00".parse().unwrap(), "21:00".parse().unwrap());
-        assert_eq!(plain().check(hours), Ok(()));
+        assert_eq!(basic_rules().check(hours), Ok(()));
         let retry = |on, after_min: &[u32]| RetryRule {
             on,
             after_min: after_min.to_vec(),
@@ -222,19 +219,19 @@ pub(super) mod tests {
             (retries(vec![retry(RetryOn::Unconfirmed, &[5])]), "retries[0].on"),
             (change(|rules| rules.caps.a_day = Some(0)), "caps.aDay"),
             (
-                change(|rules| rules.lines.numbers = vec!["a".into(), "a".into()]),
+                change(|rules| rules.caller_ids.numbers = vec!["a".into(), "a".into()]),
                 "callerIds.numbers",
             ),
             (
                 change(|rules| {
                     let rest = RestRule { below_percent: 0, over_calls: 1, rest_min: 1 };
-                    rules.lines.rest = Some(rest);
+                    rules.caller_ids.rest = Some(rest);
                 }),
                 "callerIds.rest",
             ),
         ];
         for (change, field) in cases {
-            let mut rules = plain();
+            let mut rules = basic_rules();
             change(&mut rules);
             assert_eq!(rules.check(hours).unwrap_err().field, field);
         }
@@ -242,7 +239,7 @@ pub(super) mod tests {
 
     #[test]
     fn rules_survive_storage() {
-        let mut rules = plain();
+        let mut rules = basic_rules();
         rules.schedule.holidays.insert("2026-10-01".parse().unwrap());
         rules.retries =
             vec![RetryRule { on: RetryOn::Busy, after_min: vec![5], other_caller_id: true }];

@@ -1,5 +1,4 @@
-//! When a campaign calls: from a start to an end, on days and at hours of the callee's own zone, and
-//! not on holidays.
+//! A campaign's calling times: start, end, holidays, and weekly hours in the callee's zone.
 
 use std::collections::BTreeSet;
 
@@ -15,26 +14,25 @@ use crate::Micros;
 use crate::calendar::make_up_weekday;
 use crate::centre::Routing;
 
-/// How far is looked ahead for an open day: longer than any run of holidays.
-const LOOK_DAYS: u64 = 400;
-/// Zones skip an hour as a rule, and a whole day where they cross the date line (Apia, 2011).
+/// How far ahead to search for an open day; longer than any run of holidays.
+const LOOKAHEAD_DAYS: u64 = 400;
+/// The step for searching past a time zone gap. Gaps are usually an hour, or a day when a zone
+/// crosses the date line (Apia, 2011).
 const GAP_STEP_MIN: i64 = 15;
 const GAP_STEPS: i64 = 2 * 24 * 60 / GAP_STEP_MIN;
 
-/// Hours of some days of the week.
+/// Calling hours on some days of the week.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Window {
-    /// On these days; empty: on every day.
+    /// Empty means every day.
     #[serde(default)]
     pub days: Vec<Weekday>,
-    /// From this time on.
     pub from: TimeOfDay,
-    /// Up to this time, which is later than `from`.
+    /// Must be later than `from`.
     pub to: TimeOfDay,
 }
 
 impl Window {
-    /// Every day between two times.
     pub const fn daily(from: TimeOfDay, to: TimeOfDay) -> Self {
         Self { days: Vec::new(), from, to }
     }
@@ -44,18 +42,17 @@ impl Window {
     }
 }
 
-/// When a campaign calls.
+/// The times at which a campaign may call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schedule {
-    /// Nobody is called before.
     #[serde(default)]
     pub starts_at: Option<Micros>,
-    /// Nobody is called at or after it.
+    /// Exclusive.
     #[serde(default)]
     pub ends_at: Option<Micros>,
     /// The hours, in the callee's zone.
     pub windows: Vec<Window>,
-    /// Days in the callee's zone on which nobody is called.
+    /// Days without calls, in the callee's zone.
     #[serde(default)]
     pub holidays: BTreeSet<NaiveDate>,
     /// Further holidays, make-up workdays and hours; see [`Self::load_workdays`].
@@ -63,28 +60,27 @@ pub struct Schedule {
     pub workdays: Workdays,
 }
 
-/// Whether a schedule lets somebody be called.
+/// Whether a schedule allows calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Opening {
-    /// Now.
+    /// Open now.
     Open {
-        /// Not at or after this instant any more.
+        /// The closing time, exclusive.
         until: Micros,
     },
-    /// Later.
+    /// Opens later.
     Opens {
-        /// The first instant.
         at: Micros,
-        /// It is before the campaign's own start.
+        /// The campaign's start time has not been reached.
         before_start: bool,
     },
-    /// Never again.
-    Over,
+    /// Never opens again.
+    Ended,
 }
 
 impl Schedule {
-    /// Cuts the hours off that lie outside of these.
-    pub fn keep_within(&mut self, from: TimeOfDay, to: TimeOfDay) {
+    /// Trims the windows to the given hours.
+    pub fn clamp_hours(&mut self, from: TimeOfDay, to: TimeOfDay) {
         for window in &mut self.windows {
             window.from = window.from.max(from);
             window.to = window.to.min(to);
@@ -92,8 +88,8 @@ impl Schedule {
         self.windows.retain(|window| window.from < window.to);
     }
 
-    /// Loads the schedule resource and calendar that it follows. If one is missing or never opens,
-    /// no hours are left: the numbers then wait until that is corrected.
+    /// Loads the schedule resource and calendar that the campaign follows. If one is missing or
+    /// never opens, clears the windows, so that the numbers wait until it is corrected.
     pub fn load_workdays(&mut self, routing: &Routing, now: Micros) {
         if self.workdays.is_empty() {
             return;
@@ -104,37 +100,38 @@ impl Schedule {
         }
     }
 
-    /// Whether [`Self::keep_within`] has left it no hours before its end: its numbers wait for others then.
+    /// Whether the campaign has not ended but has no windows left, as after [`Self::clamp_hours`].
+    /// Its numbers then wait for new hours.
     pub fn waits_for_hours(&self, now: Micros) -> bool {
         self.windows.is_empty() && self.ends_at.is_none_or(|end| now < end)
     }
 
-    /// Whether somebody in this zone may be called at `now`.
+    /// Returns the schedule's state at `now` for a callee in `zone`.
     pub fn at(&self, zone: Tz, now: Micros) -> Opening {
         if self.ends_at.is_some_and(|end| now >= end) {
-            return Opening::Over;
+            return Opening::Ended;
         }
         let from = self.starts_at.map_or(now, |start| start.max(now));
-        let Some((opens, closes)) = self.next_span(zone, from) else { return Opening::Over };
-        let begins = opens.max(from);
-        if self.ends_at.is_some_and(|end| begins >= end) {
-            return Opening::Over;
+        let Some((opens, closes)) = self.next_span(zone, from) else { return Opening::Ended };
+        let start = opens.max(from);
+        if self.ends_at.is_some_and(|end| start >= end) {
+            return Opening::Ended;
         }
-        if begins > now {
-            return Opening::Opens { at: begins, before_start: from > now };
+        if start > now {
+            return Opening::Opens { at: start, before_start: from > now };
         }
         Opening::Open { until: self.ends_at.map_or(closes, |end| end.min(closes)) }
     }
 
-    /// The first stretch of open time that is not over at `from`.
+    /// Returns the first open span that ends after `from`.
     fn next_span(&self, zone: Tz, from: Micros) -> Option<(Micros, Micros)> {
         let today = local(zone, from).date();
-        let days = (0..=LOOK_DAYS).map_while(|ahead| today.checked_add_days(Days::new(ahead)));
+        let days = (0..=LOOKAHEAD_DAYS).map_while(|ahead| today.checked_add_days(Days::new(ahead)));
         days.filter(|day| !self.holidays.contains(day) && !self.workdays.is_holiday(*day))
             .find_map(|day| self.spans(zone, day).into_iter().find(|(_, closes)| *closes > from))
     }
 
-    /// A day's open stretches in their order; what overlaps or meets is one.
+    /// Returns a day's open spans in order, merging those that overlap or touch.
     fn spans(&self, zone: Tz, day: NaiveDate) -> Vec<(Micros, Micros)> {
         let weekday = if self.workdays.is_make_up_day(day) {
             make_up_weekday(day, |day| self.windows.iter().any(|window| window.is_on(day)))
@@ -144,41 +141,41 @@ impl Schedule {
         let windows = self.windows.iter().filter(|window| window.is_on(weekday));
         let mut all: Vec<(Micros, Micros)> = windows
             .flat_map(|window| {
-                let opens = instant(zone, day, window.from, Side::Opening);
-                self.workdays.clip(opens, instant(zone, day, window.to, Side::Closing))
+                let opens = instant(zone, day, window.from, WindowEdge::Opening);
+                self.workdays.clip(opens, instant(zone, day, window.to, WindowEdge::Closing))
             })
             .filter(|(opens, closes)| opens < closes)
             .collect();
         all.sort_unstable();
-        let mut joined: Vec<(Micros, Micros)> = Vec::with_capacity(all.len());
+        let mut merged: Vec<(Micros, Micros)> = Vec::with_capacity(all.len());
         for (opens, closes) in all {
-            match joined.last_mut() {
+            match merged.last_mut() {
                 Some(last) if opens <= last.1 => last.1 = last.1.max(closes),
-                _ => joined.push((opens, closes)),
+                _ => merged.push((opens, closes)),
             }
         }
-        joined
+        merged
     }
 }
 
-/// Which of two readings of a time that a clock shows twice is meant: always the one that keeps the
-/// window shorter.
+/// Which end of a window a time is. An ambiguous local time resolves to the instant that shortens
+/// the window.
 #[derive(Clone, Copy)]
-pub(super) enum Side {
+pub(super) enum WindowEdge {
     Opening,
     Closing,
 }
 
-pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, side: Side) -> Micros {
+pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, edge: WindowEdge) -> Micros {
     let midnight = day.and_time(chrono::NaiveTime::MIN);
     let wanted = midnight + TimeDelta::minutes(i64::from(time.minutes()));
     let found = (0..=GAP_STEPS).find_map(|step| {
-        // A time that the clocks skip is the first one after it.
-        let shown = wanted + TimeDelta::minutes(step * GAP_STEP_MIN);
-        match (zone.from_local_datetime(&shown), side) {
+        // A skipped local time maps to the first valid time after it.
+        let local_time = wanted + TimeDelta::minutes(step * GAP_STEP_MIN);
+        match (zone.from_local_datetime(&local_time), edge) {
             (LocalResult::Single(at), _) => Some(at),
-            (LocalResult::Ambiguous(_, later), Side::Opening) => Some(later),
-            (LocalResult::Ambiguous(earlier, _), Side::Closing) => Some(earlier),
+            (LocalResult::Ambiguous(_, later), WindowEdge::Opening) => Some(later),
+            (LocalResult::Ambiguous(earlier, _), WindowEdge::Closing) => Some(earlier),
             (LocalResult::None, _) => None,
         }
     });
@@ -186,15 +183,15 @@ pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, side: Side) -> 
     Micros(at.timestamp_micros())
 }
 
-/// What clocks in the zone show.
+/// Converts an instant to local time.
 pub(super) fn local(zone: Tz, at: Micros) -> NaiveDateTime {
     let second = DateTime::from_timestamp(at.second(), at.micros_of_second() * 1_000);
     second.unwrap_or_default().with_timezone(&zone).naive_local()
 }
 
-/// When a day begins in the zone.
+/// Returns the start of a day in the zone.
 pub(crate) fn midnight(zone: Tz, day: NaiveDate) -> Micros {
-    instant(zone, day, TimeOfDay::from_minutes(0), Side::Opening)
+    instant(zone, day, TimeOfDay::from_minutes(0), WindowEdge::Opening)
 }
 
 #[cfg(test)]
@@ -229,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn hours_are_those_of_the_callee() {
+    fn hours_use_the_callees_zone() {
         let shanghai = Tz::Asia__Shanghai;
         let opens = |at: &str| Opening::Opens { at: utc(at), before_start: false };
         let open = |until: &str| Opening::Open { until: utc(until) };
@@ -272,20 +269,20 @@ mod tests {
                 "2026-11-25T16:59:59+08:00",
                 Opening::Open { until: utc("2026-11-25T17:00:00+08:00") },
             ),
-            ("2026-11-25T17:00:00+08:00", Opening::Over),
+            ("2026-11-25T17:00:00+08:00", Opening::Ended),
         ];
         for (now, expected) in cases {
             assert_eq!(schedule.at(zone, utc(now)), expected, "{now}");
         }
-        // It ends before it ever opens.
+        // The schedule ends before it opens.
         let late = Schedule { ends_at: Some(utc("2026-11-25T08:00:00+08:00")), ..office() };
-        assert_eq!(late.at(zone, utc("2026-11-24T19:00:00+08:00")), Opening::Over);
+        assert_eq!(late.at(zone, utc("2026-11-24T19:00:00+08:00")), Opening::Ended);
         let closed = Schedule { windows: Vec::new(), ..office() };
-        assert_eq!(closed.at(zone, utc("2026-11-24T10:00:00+08:00")), Opening::Over);
+        assert_eq!(closed.at(zone, utc("2026-11-24T10:00:00+08:00")), Opening::Ended);
     }
 
     #[test]
-    fn windows_that_meet_are_one_and_clocks_that_change_shorten_none_of_it_wrongly() {
+    fn merges_adjacent_windows_and_handles_clock_changes() {
         let schedule = |from: &str, to: &str| Schedule {
             windows: vec![window(&[], from, "12:00"), window(&[], "12:00", to)],
             holidays: BTreeSet::new(),
@@ -306,7 +303,7 @@ mod tests {
             schedule("02:30", "24:00").at(berlin, utc("2026-10-25T00:40:00Z")),
             Opening::Opens { at: utc("2026-10-25T01:30:00Z"), before_start: false }
         );
-        // The day that Apia left out.
+        // Apia skipped 30 December 2011.
         let apia = schedule("09:00", "18:00").at(Tz::Pacific__Apia, utc("2011-12-30T05:00:00Z"));
         let Opening::Opens { at, .. } = apia else { panic!("{apia:?}") };
         assert_eq!(local(Tz::Pacific__Apia, at).to_string(), "2011-12-31 09:00:00");
@@ -323,10 +320,10 @@ mod tests {
     }
 
     proptest! {
-        /// What opens later is open then, and what is open lies in a window of a day that is none of
-        /// the holidays.
+        /// The schedule is open at the returned opening time, which falls on a window's day and not
+        /// on a holiday.
         #[test]
-        fn openings_keep_their_word(
+        fn schedule_is_open_at_the_returned_time(
             zone in any_zone(),
             second in 1_700_000_000_i64..1_900_000_000,
             from in 0_u16..1_400,
@@ -344,7 +341,7 @@ mod tests {
                 holidays: BTreeSet::from([holiday]),
                 workdays: Workdays::default(),
             };
-            let (begins, until) = match schedule.at(zone, now) {
+            let (start, until) = match schedule.at(zone, now) {
                 Opening::Open { until } => (now, until),
                 Opening::Opens { at, .. } => {
                     prop_assert!(at > now);
@@ -353,13 +350,13 @@ mod tests {
                         other => return Err(TestCaseError::fail(format!("{other:?}"))),
                     }
                 }
-                // A window that lies wholly in an hour that is skipped.
-                Opening::Over => return Ok(()),
+                // The window lies entirely in a skipped hour.
+                Opening::Ended => return Ok(()),
             };
-            prop_assert!(begins < until);
-            let shown = local(zone, begins);
-            prop_assert_ne!(shown.date(), holiday);
-            prop_assert!([day, day.succ()].contains(&shown.date().weekday()));
+            prop_assert!(start < until);
+            let local_time = local(zone, start);
+            prop_assert_ne!(local_time.date(), holiday);
+            prop_assert!([day, day.succ()].contains(&local_time.date().weekday()));
         }
     }
 }

@@ -5,45 +5,45 @@ use std::cell::OnceCell;
 
 use crate::csv::{Records, is_note_header, is_number};
 
-/// A column whose header has one of these holds amounts of its own.
-const AMOUNT_WORDS: [&str; 8] = ["额", "费", "价", "款", "amount", "balance", "price", "total"];
+/// Keywords that identify the header of an amount column.
+const AMOUNT_KEYWORDS: [&str; 8] = ["额", "费", "价", "款", "amount", "balance", "price", "total"];
 
 /// Whether a column's header names an amount, as `金额(元)` does.
-pub(super) fn names_amount(header: &str) -> bool {
+pub(super) fn is_amount_header(header: &str) -> bool {
     let header = header.to_lowercase();
-    AMOUNT_WORDS.iter().chain(&["money"]).any(|word| header.contains(word))
+    AMOUNT_KEYWORDS.iter().chain(&["money"]).any(|keyword| header.contains(keyword))
 }
 
-/// Watches one column of amounts.
-pub(super) struct SplitAmount<'a> {
+/// Detects split amounts in one column.
+pub(super) struct SplitAmountDetector<'a> {
     text: &'a str,
-    head: &'a [String],
+    header: &'a [String],
     column: usize,
     /// Whether the next column is used by the campaign.
     is_next_used: bool,
-    /// Read from the whole file, once, and only if a row is in doubt.
-    next: OnceCell<Next>,
+    /// Computed from the whole file, once, and only if a row is ambiguous.
+    next: OnceCell<NextColumn>,
 }
 
-/// What the rows that are not in doubt have in the next column.
+/// The kinds of value that unambiguous rows have in the next column.
 #[derive(Default)]
-struct Next {
+struct NextColumn {
     has_numbers: bool,
     has_others: bool,
 }
 
-impl<'a> SplitAmount<'a> {
-    pub(super) fn new(text: &'a str, head: &'a [String], column: usize, used: &[usize]) -> Self {
+impl<'a> SplitAmountDetector<'a> {
+    pub(super) fn new(text: &'a str, header: &'a [String], column: usize, used: &[usize]) -> Self {
         let is_next_used = used.contains(&(column + 1));
-        Self { text, head, column, is_next_used, next: OnceCell::new() }
+        Self { text, header, column, is_next_used, next: OnceCell::new() }
     }
 
-    /// The reason to reject a row, if its amount appears to be split.
+    /// Returns the reason to reject a row, if its amount appears to be split.
     pub(super) fn problem(&self, fields: &[String]) -> Option<String> {
         let (first, rest) = self.halves(fields)?;
-        let is_split = fields.len() > self.head.len() || !self.is_own_value(rest);
+        let is_split = fields.len() > self.header.len() || !self.belongs_to_next_column(rest);
         is_split.then(|| {
-            let name = self.head[self.column].trim();
+            let name = self.header[self.column].trim();
             format!(
                 "{name}: the comma in {first},{rest} is ambiguous: write the amount without commas \
                  or in quotes, or write {first}.00 if {rest} belongs to the next column"
@@ -51,7 +51,7 @@ impl<'a> SplitAmount<'a> {
         })
     }
 
-    /// The cell and the next one, if a comma between them would make one amount.
+    /// Returns the cell and the next one, if joining them with a comma would form an amount.
     fn halves<'f>(&self, fields: &'f [String]) -> Option<(&'f str, &'f str)> {
         let (first, rest) =
             (fields.get(self.column)?.trim(), fields.get(self.column + 1)?.trim_end());
@@ -64,27 +64,27 @@ impl<'a> SplitAmount<'a> {
     }
 
     /// Whether `rest` is plausible as the next column's value, such as a room number.
-    fn is_own_value(&self, rest: &str) -> bool {
-        let name = self.head.get(self.column + 1).map_or("", |name| name.trim()).to_lowercase();
+    fn belongs_to_next_column(&self, rest: &str) -> bool {
+        let name = self.header.get(self.column + 1).map_or("", |name| name.trim()).to_lowercase();
         if name.is_empty() || (is_note_header(&name) && !self.is_next_used) {
             return false;
         }
-        if self.is_next_used || AMOUNT_WORDS.iter().any(|word| name.ends_with(word)) {
+        if self.is_next_used || AMOUNT_KEYWORDS.iter().any(|keyword| name.ends_with(keyword)) {
             return true;
         }
         let next = self.next.get_or_init(|| self.read_next());
         next.has_numbers || (!next.has_others && is_digits(rest) && rest != "000")
     }
 
-    fn read_next(&self) -> Next {
-        let mut next = Next::default();
-        for record in Records::of(self.text).flatten() {
+    fn read_next(&self) -> NextColumn {
+        let mut next = NextColumn::default();
+        for record in Records::new(self.text).flatten() {
             let fields = record.fields;
             if self.halves(&fields).is_none() && fields.iter().any(|field| is_number(field)) {
                 let cell = fields.get(self.column + 1);
                 let is_numeric = cell.is_some_and(|cell| cell.trim().parse::<f64>().is_ok());
                 next.has_numbers |= is_numeric;
-                // An empty cell says nothing; a row that leaves the column out does.
+                // An empty cell is no evidence, but a row that omits the column is.
                 next.has_others |= !is_numeric && cell.is_none_or(|cell| !cell.trim().is_empty());
             }
         }

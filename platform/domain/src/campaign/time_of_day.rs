@@ -11,7 +11,7 @@ pub struct TimeOfDay(u16);
 const MINUTES_PER_DAY: u16 = 24 * 60;
 
 impl TimeOfDay {
-    /// The end of a day.
+    /// 24:00.
     pub const END: Self = Self(MINUTES_PER_DAY);
 
     /// Minutes from midnight, 0 to 1,440.
@@ -19,7 +19,7 @@ impl TimeOfDay {
         self.0
     }
 
-    /// The time so many minutes from midnight; beyond the day its end.
+    /// Values beyond the day are clamped to 24:00.
     pub const fn from_minutes(minutes: u16) -> Self {
         if minutes > MINUTES_PER_DAY { Self::END } else { Self(minutes) }
     }
@@ -29,13 +29,13 @@ impl FromStr for TimeOfDay {
     type Err = BadTimeOfDay;
 
     fn from_str(text: &str) -> Result<Self, BadTimeOfDay> {
-        let two = |digits: &str| -> Option<u16> {
+        let two_digits = |digits: &str| -> Option<u16> {
             (digits.len() == 2 && digits.bytes().all(|byte| byte.is_ascii_digit()))
                 .then(|| digits.parse().ok())
                 .flatten()
         };
         let parsed = text.split_once(':').and_then(|(hour, minute)| {
-            let (hour, minute) = (two(hour)?, two(minute)?);
+            let (hour, minute) = (two_digits(hour)?, two_digits(minute)?);
             let minutes = hour * 60 + minute;
             (minute < 60 && minutes <= MINUTES_PER_DAY).then_some(Self(minutes))
         });
@@ -63,7 +63,7 @@ impl From<TimeOfDay> for String {
     }
 }
 
-/// Not a time of day: fault of the client.
+/// An invalid time of day (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a time of day: expected HH:MM, 00:00 to 24:00")]
 pub struct BadTimeOfDay(pub String);

@@ -6,13 +6,13 @@ use chrono::NaiveDate;
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
-use super::schedule::{Side, instant, local};
+use super::schedule::{WindowEdge, instant, local};
 use crate::Micros;
 use crate::calendar::Calendar;
 use crate::centre::{self, Name, Routing};
 
-/// Only the choices are stored. Their contents are loaded for each use, so that edits apply to
-/// running campaigns.
+/// A campaign's choice of schedule resource and calendar. Only the choice is stored. The contents
+/// are loaded for each use, so that edits apply to running campaigns.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Workdays {
@@ -27,12 +27,12 @@ pub struct Workdays {
 }
 
 impl Workdays {
-    /// The choices, with nothing loaded.
+    /// Creates the choice without loading its contents.
     pub fn new(schedule: Option<Name>, national_calendar: bool) -> Self {
         Self { schedule, national_calendar, resource: None, calendar: None }
     }
 
-    /// Whether the campaign follows neither.
+    /// Whether the campaign follows neither a schedule resource nor the calendar.
     pub fn is_empty(&self) -> bool {
         self.schedule.is_none() && !self.national_calendar
     }
@@ -48,7 +48,8 @@ impl Workdays {
     }
 
     pub(super) fn is_holiday(&self, date: NaiveDate) -> bool {
-        self.national_calendar && self.calendar.as_ref().is_some_and(|one| one.is_holiday(date))
+        self.national_calendar
+            && self.calendar.as_ref().is_some_and(|calendar| calendar.is_holiday(date))
     }
 
     pub(super) fn is_make_up_day(&self, date: NaiveDate) -> bool {
@@ -56,16 +57,16 @@ impl Workdays {
             || self.resource.as_ref().is_some_and(|(schedule, _)| schedule.is_make_up_day(date))
     }
 
-    /// The parts of a time span in which the schedule resource is open, in its own zone. Some may
-    /// be empty.
+    /// Returns the parts of a time span in which the schedule resource is open, in its own zone.
+    /// Some may be empty.
     pub(super) fn clip(&self, opens: Micros, closes: Micros) -> Vec<(Micros, Micros)> {
         let Some((schedule, zone)) = &self.resource else { return vec![(opens, closes)] };
         let (first, last) = (local(*zone, opens).date(), local(*zone, closes).date());
         let mut parts = Vec::new();
         for day in first.iter_days().take_while(|day| *day <= last) {
             for (from, to) in schedule.hours_on(day, self.calendar.as_deref()).unwrap_or_default() {
-                let from = instant(*zone, day, from, Side::Opening);
-                let to = instant(*zone, day, to, Side::Closing);
+                let from = instant(*zone, day, from, WindowEdge::Opening);
+                let to = instant(*zone, day, to, WindowEdge::Closing);
                 parts.push((from.max(opens), to.min(closes)));
             }
         }

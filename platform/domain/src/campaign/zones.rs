@@ -1,4 +1,4 @@
-//! In which zone somebody lives, by the beginning of the number.
+//! Finds a callee's time zone from the number's prefix.
 
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
@@ -7,8 +7,8 @@ use crate::Number;
 use crate::numbers::Prefix;
 use crate::time::parse_zone;
 
-/// Countries that are one zone, by country code (E.164 assignments, IANA zones). A country of several
-/// zones is not here: a campaign that calls there names its prefixes itself.
+/// Countries with a single time zone, by country code (E.164 assignments, IANA zones). For other
+/// countries, a campaign must define its own prefixes.
 const COUNTRIES: &[(&str, Tz)] = &[
     ("86", Tz::Asia__Shanghai),
     ("852", Tz::Asia__Hong_Kong),
@@ -54,8 +54,8 @@ const COUNTRIES: &[(&str, Tz)] = &[
     ("977", Tz::Asia__Kathmandu),
 ];
 
-/// The zones of a campaign's callees: its own prefixes first, the longest one wins; then the table of
-/// countries; then the default.
+/// The time zones of a campaign's callees. The campaign's longest matching prefix applies first,
+/// then the country table, then the default.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Stored", into = "Stored")]
 pub struct Zones {
@@ -63,7 +63,7 @@ pub struct Zones {
     by_prefix: Vec<(Prefix, Tz)>,
 }
 
-/// As it is kept: by names.
+/// The stored form, with zones as names.
 #[derive(Serialize, Deserialize)]
 struct Stored {
     default: String,
@@ -72,20 +72,19 @@ struct Stored {
 }
 
 impl Zones {
-    /// The tables' zones, and `default` for whom they do not know.
+    /// Uses the country table, and `default` for numbers that are not in it.
     pub const fn with_default(default: Tz) -> Self {
         Self { default, by_prefix: Vec::new() }
     }
 
-    /// The same with a zone for numbers of a prefix. Of two for the same the later one counts.
+    /// Sets the zone for a prefix, replacing any earlier one.
     #[must_use]
-    pub fn and(mut self, prefix: Prefix, zone: Tz) -> Self {
+    pub fn with_prefix(mut self, prefix: Prefix, zone: Tz) -> Self {
         self.by_prefix.retain(|(known, _)| *known != prefix);
         self.by_prefix.push((prefix, zone));
         self
     }
 
-    /// Where nothing else is known.
     pub const fn default_zone(&self) -> Tz {
         self.default
     }
@@ -95,20 +94,20 @@ impl Zones {
         self.by_prefix.iter().map(|(prefix, zone)| (prefix, *zone))
     }
 
-    /// The zone of whoever has this number.
-    pub fn of(&self, number: &Number) -> Tz {
+    pub fn zone_for(&self, number: &Number) -> Tz {
         let own = |prefix: &Prefix| self.by_prefix.iter().find(|(known, _)| known == prefix);
         if !self.by_prefix.is_empty()
-            && let Some((_, zone)) = Prefix::all_of(number).find_map(|prefix| own(&prefix))
+            && let Some((_, zone)) = Prefix::prefixes_of(number).find_map(|prefix| own(&prefix))
         {
             return *zone;
         }
-        country(number).unwrap_or(self.default)
+        country_zone(number).unwrap_or(self.default)
     }
 }
 
-/// Service numbers have no E.164 form, and belong to mainland China as all of the grammar does.
-fn country(number: &Number) -> Option<Tz> {
+/// Service numbers have no E.164 form and, like the rest of the numbering plan, belong to mainland
+/// China.
+fn country_zone(number: &Number) -> Option<Tz> {
     let Some(e164) = number.e164() else { return Some(Tz::Asia__Shanghai) };
     let digits = e164.trim_start_matches('+');
     COUNTRIES.iter().find(|(code, _)| digits.starts_with(code)).map(|(_, zone)| *zone)
@@ -135,7 +134,7 @@ impl TryFrom<Stored> for Zones {
         for (prefix, name) in stored.by_prefix {
             let prefix: Prefix =
                 prefix.parse().map_err(|error: crate::numbers::BadPrefix| error.to_string())?;
-            zones = zones.and(prefix, zone(&name)?);
+            zones = zones.with_prefix(prefix, zone(&name)?);
         }
         Ok(zones)
     }
@@ -147,11 +146,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_tells_where_its_owner_lives() {
+    fn finds_the_zone_by_prefix() {
         let zones = Zones::with_default(Tz::UTC)
-            .and("+1".parse().unwrap(), Tz::America__Chicago)
-            .and("+1212".parse().unwrap(), Tz::America__New_York)
-            .and("0991".parse().unwrap(), Tz::Asia__Urumqi);
+            .with_prefix("+1".parse().unwrap(), Tz::America__Chicago)
+            .with_prefix("+1212".parse().unwrap(), Tz::America__New_York)
+            .with_prefix("0991".parse().unwrap(), Tz::Asia__Urumqi);
         let cases = [
             ("13800100001", Tz::Asia__Shanghai),
             ("01080001001", Tz::Asia__Shanghai),
@@ -164,12 +163,12 @@ mod tests {
             ("+61291234567", Tz::UTC),
         ];
         for (number, zone) in cases {
-            assert_eq!(zones.of(&Number::parse_dialable(number).unwrap()), zone, "{number}");
+            assert_eq!(zones.zone_for(&Number::parse_dialable(number).unwrap()), zone, "{number}");
         }
     }
 
     #[test]
-    fn no_country_code_of_the_table_begins_another() {
+    fn no_country_code_is_a_prefix_of_another() {
         // E.164: country codes are a prefix code; a wrong row would hide others.
         for (code, _) in COUNTRIES {
             let others = COUNTRIES.iter().filter(|(other, _)| other.starts_with(code));
@@ -178,9 +177,9 @@ mod tests {
     }
 
     #[test]
-    fn zones_are_kept_by_name() {
+    fn zones_are_stored_by_name() {
         let zones = Zones::with_default(Tz::Asia__Shanghai)
-            .and("+1212".parse().unwrap(), Tz::America__New_York);
+            .with_prefix("+1212".parse().unwrap(), Tz::America__New_York);
         let stored = serde_json::to_string(&zones).unwrap();
         assert_eq!(
             stored,

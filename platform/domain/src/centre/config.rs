@@ -1,5 +1,4 @@
 //! Queues and agents as calls use them: the stored documents with their defaults applied.
-#![expect(missing_docs, reason = "the resource documents describe each field")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,9 +17,9 @@ pub type Name = Arc<str>;
 /// Skills and their levels, 1 to 10.
 pub type Skills = BTreeMap<Name, u32>;
 /// Items to speak, which may contain `{variables}`.
-pub type Say = Vec<ContentTemplate>;
+pub type PromptTemplate = Vec<ContentTemplate>;
 
-/// One account's configuration. A call keeps the one that it started with.
+/// One account's routing configuration. A call uses the version that it started with.
 #[derive(Debug, Clone, Default)]
 pub struct Routing {
     pub zone: Tz,
@@ -33,7 +32,8 @@ pub struct Routing {
 }
 
 impl Routing {
-    /// The state of a schedule. A missing one is open, so that it turns no caller away.
+    /// Returns a schedule's state. A missing schedule counts as open, so that no caller is turned
+    /// away.
     pub fn opening(&self, schedule: &str, now: Micros) -> Opening {
         self.schedules
             .get(schedule)
@@ -46,7 +46,7 @@ impl Routing {
     }
 
     /// Whether a destination exists. A number always does.
-    pub fn has(&self, destination: &Destination) -> bool {
+    pub fn contains(&self, destination: &Destination) -> bool {
         match destination {
             Destination::Queue(name) => self.queues.contains_key(name),
             Destination::Flow(name) => self.flows.contains_key(name),
@@ -55,7 +55,8 @@ impl Routing {
         }
     }
 
-    /// The dispositions that an agent may give a call: its queue's, else those of all their queues.
+    /// Returns the dispositions that an agent may give a call: those of the call's queue, or else
+    /// of all the agent's queues.
     pub fn dispositions(&self, agent: &str, queue: Option<&str>) -> Vec<&str> {
         let queues = match queue.and_then(|name| self.queues.get(name)) {
             Some(queue) => vec![queue],
@@ -69,15 +70,16 @@ impl Routing {
         all.filter(|disposition| seen.insert(*disposition)).collect()
     }
 
-    /// What a phone means by the digits or name that it dialled.
-    pub fn dialled(&self, text: &str) -> Option<Destination> {
+    /// Resolves the digits or name that a phone dialled.
+    pub fn resolve_dialled(&self, text: &str) -> Option<Destination> {
         let internal = [Destination::Agent, Destination::Queue, Destination::Flow];
-        let internal = internal.into_iter().map(|kind| kind(text.into())).find(|to| self.has(to));
+        let internal =
+            internal.into_iter().map(|kind| kind(text.into())).find(|to| self.contains(to));
         internal.or_else(|| Number::parse_dialable(text).ok().map(Destination::Number))
     }
 }
 
-/// Where a call goes.
+/// A call's destination.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Destination {
@@ -88,8 +90,8 @@ pub enum Destination {
 }
 
 impl Destination {
-    /// What an agent dials to reach it.
-    pub fn dialled(&self) -> String {
+    /// Returns the text that an agent dials to reach this destination.
+    pub fn dial_string(&self) -> String {
         match self {
             Self::Queue(name) | Self::Flow(name) | Self::Agent(name) => name.to_string(),
             Self::Number(number) => number.to_string(),
@@ -100,23 +102,23 @@ impl Destination {
 /// Speech with its variables filled in.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Prompt {
-    /// The media library; absent for the call's own application.
+    /// The application whose media library to use. `None` means the call's own.
     pub library: Option<ApplicationId>,
     pub contents: Vec<(Content, Lang)>,
-    /// Why items were left out.
+    /// The reasons that items were left out.
     pub problems: Vec<String>,
 }
 
 impl Prompt {
-    /// An item that cannot be spoken gives way to its fallback or is left out, so that the caller
-    /// still hears the rest.
+    /// Fills in the variables. An item that cannot be spoken is replaced by its fallback or left
+    /// out, so that the caller still hears the rest.
     pub fn fill<'a>(
         library: Option<&ApplicationId>,
-        say: impl IntoIterator<Item = &'a ContentTemplate>,
+        template: impl IntoIterator<Item = &'a ContentTemplate>,
         variables: &Variables,
     ) -> Self {
         let mut prompt = Self { library: library.cloned(), ..Self::default() };
-        for (index, item) in say.into_iter().enumerate() {
+        for (index, item) in template.into_iter().enumerate() {
             match item.fill(index, variables) {
                 Ok(content) => prompt.contents.push(content),
                 Err(_) => {
@@ -153,12 +155,12 @@ pub struct Queue {
     #[serde(default = "or::<1>")]
     pub pause_after_missed: u32,
     #[serde(default)]
-    pub welcome: Say,
+    pub welcome: PromptTemplate,
     pub music: Option<String>,
     #[serde(default)]
     pub announcements: Vec<Announcement>,
     #[serde(default)]
-    pub agent_hears: Say,
+    pub agent_hears: PromptTemplate,
     pub max_waiting: Option<usize>,
     pub when_full: Option<Destination>,
     pub max_wait_s: Option<u32>,
@@ -173,7 +175,7 @@ pub struct Queue {
     pub wrap_up_s: u32,
     #[serde(default)]
     pub dispositions: Vec<String>,
-    /// Absent means on.
+    /// `None` means on.
     pub record: Option<bool>,
 }
 
@@ -190,7 +192,7 @@ pub enum Strategy {
 
 #[derive(Debug, Clone, Deserialize)]
 pub struct Announcement {
-    pub say: Say,
+    pub say: PromptTemplate,
     #[serde(default = "or::<30>")]
     pub after_s: u32,
     pub every_s: Option<u32>,
@@ -199,7 +201,7 @@ pub struct Announcement {
 #[derive(Debug, Clone, Deserialize)]
 pub struct CallBackOffer {
     pub after_s: u32,
-    pub say: Say,
+    pub say: PromptTemplate,
     pub key: char,
 }
 

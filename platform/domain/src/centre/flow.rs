@@ -1,5 +1,4 @@
-//! A flow as calls use it: the stored document with its defaults applied.
-#![expect(missing_docs, reason = "the flow document describes each field")]
+//! An IVR flow: the stored document with its defaults applied.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +7,8 @@ use serde::Deserialize;
 use super::config::or;
 use crate::ApplicationId;
 use crate::campaign::Variables;
-use crate::centre::{Destination, Name, Say, Skills};
-use crate::stream::{CONNECT_S, MAX_S};
+use crate::centre::{Destination, Name, PromptTemplate, Skills};
+use crate::stream::{DEFAULT_CONNECT_TIMEOUT_S, DEFAULT_MAX_DURATION_S};
 
 #[derive(Debug, Clone, Deserialize)]
 pub struct Flow {
@@ -26,22 +25,22 @@ pub struct Flow {
 #[serde(rename_all = "snake_case")]
 pub enum Step {
     Play {
-        say: Say,
+        say: PromptTemplate,
         next: Name,
     },
     Menu {
-        say: Say,
+        say: PromptTemplate,
         keys: BTreeMap<char, Name>,
         #[serde(default = "or::<5>")]
         wait_s: u32,
         #[serde(default = "or::<2>")]
         times: u32,
         #[serde(default)]
-        wrong_key: Say,
+        wrong_key: PromptTemplate,
         otherwise: Name,
     },
     Collect {
-        say: Say,
+        say: PromptTemplate,
         keep_as: String,
         #[serde(default = "or::<1>")]
         min_digits: u32,
@@ -79,9 +78,9 @@ pub enum Step {
         listen_only: bool,
         #[serde(default)]
         parameters: Variables,
-        #[serde(default = "or::<CONNECT_S>")]
+        #[serde(default = "or::<DEFAULT_CONNECT_TIMEOUT_S>")]
         wait_s: u32,
-        #[serde(default = "or::<MAX_S>")]
+        #[serde(default = "or::<DEFAULT_MAX_DURATION_S>")]
         max_s: u32,
         next: Vec<Name>,
         otherwise: Name,
@@ -101,13 +100,13 @@ pub enum Step {
         otherwise: Option<Name>,
     },
     Voicemail {
-        say: Say,
+        say: PromptTemplate,
         #[serde(default = "or::<120>")]
         max_s: u32,
         next: Option<Name>,
     },
     HangUp {
         #[serde(default)]
-        say: Say,
+        say: PromptTemplate,
     },
 }

@@ -1,4 +1,4 @@
-//! Fuzz targets and error messages of the parsers of back-end replies and agent operations.
+//! Fuzz and error message tests for parsing back-end replies and agent operations.
 
 use serde_json::{Map, Value};
 use yunling_fuzz::{Limits, Target};
@@ -9,25 +9,25 @@ use super::operation::{BadParam, CallControl, Operation, Params, StatusChange};
 fn target<'a>(name: &'a str, seeds: &[&str]) -> Target<'a> {
     Target {
         name,
-        run_by: "test -p yunling-domain --lib fuzzing",
+        cargo_args: "test -p yunling-domain --lib fuzzing",
         seeds: seeds.iter().map(|seed| seed.as_bytes().to_vec()).collect(),
-        words: &[
+        dictionary: &[
             "\\u0000", "\\ud800", "1e400", "null", "[]", "{}", "\"\"", "+86", "云", "\u{feff}",
         ],
-        longest: 8_192,
+        max_len: 8_192,
         limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 512 },
     }
 }
 
-/// Reads `name {params}`.
-fn operation(text: &str) -> Result<Operation, BadParam> {
+/// Parses `name {params}`.
+fn parse_operation(text: &str) -> Result<Operation, BadParam> {
     let (name, params) = text.split_once(' ').unwrap_or((text, ""));
     let params: Map<String, Value> = serde_json::from_str(params).unwrap_or_default();
     Operation::parse(name, Params(&params))
 }
 
 #[test]
-fn any_reply_is_read_or_refused() {
+fn any_reply_is_parsed_or_rejected() {
     let seeds = [
         r#"{"next":"vip","keep":{"name":"云","level":3,"known":true}}"#,
         r#"{"to":{"number":"+8613800100001","queue":"","agent":null}}"#,
@@ -42,15 +42,15 @@ fn any_reply_is_read_or_refused() {
             );
             Ok((next.is_some(), to.is_some(), keep.len()))
         }
-        Err(why) => {
-            assert!((1..1_024).contains(&why.len()), "{why}");
-            Err(why.len())
+        Err(message) => {
+            assert!((1..1_024).contains(&message.len()), "{message}");
+            Err(message.len())
         }
     });
 }
 
 #[test]
-fn any_operation_is_read_or_refused() {
+fn any_operation_is_parsed_or_rejected() {
     let seeds = [
         "holdCall",
         r#"login {"phoneType":3,"workStatus":"2"}"#,
@@ -63,7 +63,7 @@ fn any_operation_is_read_or_refused() {
         r#"disposition {"disposition":"solved"}"#,
     ];
     target("agent_operation", &seeds).run(|input| {
-        match operation(&String::from_utf8_lossy(input)) {
+        match parse_operation(&String::from_utf8_lossy(input)) {
             Ok(parsed) => {
                 match &parsed {
                     Operation::Call(CallControl::SendDtmf(digits)) => assert!(
@@ -96,20 +96,23 @@ fn empty_values_in_a_reply_mean_absent() {
 
 #[test]
 fn errors_name_the_field_and_the_cause() {
-    for (body, why) in [
+    for (body, message) in [
         (r#"{"keep":{"id":[1]}}"#, "keep.id: expected a string"),
         (r#"{"keep":{"\u0000":1}}"#, "keep: a name must not contain NUL"),
         (r#"{"to":"sales"}"#, "to: expected an object"),
     ] {
-        assert_eq!(Reply::parse(body.as_bytes()), Err(why.to_owned()));
+        assert_eq!(Reply::parse(body.as_bytes()), Err(message.to_owned()));
     }
-    for (text, why) in [
+    for (text, message) in [
         ("dance", "op: unknown operation"),
         ("callOut", "userNumber: is required"),
         (r#"login {"phoneType":4}"#, "phoneType: expected one of 1, 2, 3"),
         (r#"consult {"queue":"q"}"#, "agentNo: expected agentNo or number"),
         (r#"sendDtmf {"digits":"A"}"#, "digits: expected only 0-9, * and #"),
     ] {
-        assert_eq!(operation(text).map_err(|error| error.to_string()), Err(why.to_owned()));
+        assert_eq!(
+            parse_operation(text).map_err(|error| error.to_string()),
+            Err(message.to_owned())
+        );
     }
 }

@@ -1,5 +1,4 @@
 //! Runs a flow. Live calls and the simulator share this state machine.
-#![expect(missing_docs, reason = "message fields are named for their contents")]
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -8,34 +7,36 @@ use super::reply::MAX_VARIABLES;
 pub use super::reply::Reply;
 use crate::Micros;
 use crate::campaign::{ContentTemplate, Variables};
-use crate::centre::{Destination, Flow, Name, Opening, Prompt, Routing, Say, Skills, Step};
+use crate::centre::{
+    Destination, Flow, Name, Opening, Prompt, PromptTemplate, Routing, Skills, Step,
+};
 use crate::event::EventBody;
 use crate::stream::StreamSpec;
 
-/// A call ends after this many destinations without a key or a wait.
+/// A call ends after this many destinations without a DTMF key or a wait.
 pub const MAX_HOPS: u32 = 20;
-/// Why a reply's `to` was not followed.
+/// The error for a reply whose `to` does not exist.
 pub const UNKNOWN_DESTINATION: &str = "to: no such queue, flow or agent";
 const MAX_TYPE_AHEAD: usize = 32;
 
-/// What happened since the last [`Action`].
+/// An event since the last [`Action`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Input {
     Played,
     Key(char),
-    /// A wait, or the longest voicemail, is over.
+    /// A wait expired, or a voicemail reached its maximum length.
     Timeout,
-    /// The back end's reply, or why there is none.
+    /// The back end's reply, or the error.
     Reply(Result<Reply, String>),
-    /// The queue gave the caller up, the transfer was not answered, or the stream broke.
+    /// The queue diverted the caller, the transfer was not answered, or the stream failed.
     Failed,
 }
 
-/// What to do next. It replaces the previous action.
+/// The next thing to do, which replaces the previous action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
     Say(Prompt),
-    /// Wait for a key in silence.
+    /// Wait silently for a DTMF key.
     Wait {
         seconds: u32,
     },
@@ -43,7 +44,8 @@ pub enum Action {
         url: String,
         wait_s: u32,
     },
-    /// Connect, and reply when a listener has connected or a two-way stream has ended.
+    /// Connect the stream. Reply once a listen-only stream has connected or a two-way stream has
+    /// ended.
     Stream {
         spec: StreamSpec,
         max_s: u32,
@@ -66,25 +68,25 @@ pub enum Action {
     HangUp,
 }
 
-/// What a call carries from one flow to the next.
+/// The state that a call carries from one flow to the next.
 #[derive(Debug, Default)]
 pub struct Context {
     pub routing: Arc<Routing>,
     pub now: Micros,
-    /// `caller`, `called`, and what steps have kept.
+    /// `caller`, `called`, and the variables that steps have set.
     pub variables: Variables,
-    /// Keys pressed before a step asked for them.
+    /// DTMF keys pressed before a step collects them.
     pub type_ahead: VecDeque<char>,
-    /// Timeline events, for the caller to drain.
+    /// Timeline events, for the owner of the context to drain.
     pub events: Vec<EventBody>,
 }
 
 impl Context {
-    pub(crate) fn keep(&mut self, variables: Variables) {
+    pub(crate) fn merge_variables(&mut self, variables: Variables) {
         for (name, value) in variables {
-            let has_room =
+            let has_capacity =
                 self.variables.len() < 2 * MAX_VARIABLES || self.variables.contains_key(&name);
-            if has_room && !matches!(name.as_str(), "caller" | "called") {
+            if has_capacity && !matches!(name.as_str(), "caller" | "called") {
                 self.variables.insert(name, value);
             }
         }
@@ -99,8 +101,8 @@ pub struct Ivr {
     tries: u32,
     digits: String,
     is_recording: bool,
-    /// Callers press the end key even after the last possible digit.
-    spare_end_key: Option<char>,
+    /// An end key to ignore, because callers press it even after the last possible digit.
+    trailing_end_key: Option<char>,
 }
 
 impl Ivr {
@@ -112,14 +114,14 @@ impl Ivr {
             tries: 0,
             digits: String::new(),
             is_recording: false,
-            spare_end_key: None,
+            trailing_end_key: None,
         };
         let action = ivr.enter(Some(&step), context);
         let action = ivr.use_type_ahead(context).unwrap_or(action);
         (ivr, action)
     }
 
-    /// The flow and the step.
+    /// Returns the current flow and step.
     pub fn position(&self) -> (Name, Name) {
         (Arc::clone(&self.flow.name), Arc::clone(&self.step))
     }
@@ -135,8 +137,8 @@ impl Ivr {
     }
 
     /// Returns `None` if the previous action continues.
-    pub fn on(&mut self, input: Input, context: &mut Context) -> Option<Action> {
-        let action = self.step_on(input, context);
+    pub fn handle(&mut self, input: Input, context: &mut Context) -> Option<Action> {
+        let action = self.handle_input(input, context);
         self.use_type_ahead(context).or(action)
     }
 
@@ -147,15 +149,15 @@ impl Ivr {
             Some(Step::Menu { .. } | Step::Collect { .. })
         ) && let Some(key) = context.type_ahead.pop_front()
         {
-            action = self.step_on(Input::Key(key), context).or(action);
+            action = self.handle_input(Input::Key(key), context).or(action);
         }
         action
     }
 
-    fn step_on(&mut self, input: Input, context: &mut Context) -> Option<Action> {
-        // A back end replies sooner than the caller presses the end key.
+    fn handle_input(&mut self, input: Input, context: &mut Context) -> Option<Action> {
+        // A back end's reply may arrive before the caller presses the end key.
         if !matches!(input, Input::Reply(_))
-            && self.spare_end_key.take().is_some_and(|key| input == Input::Key(key))
+            && self.trailing_end_key.take().is_some_and(|key| input == Input::Key(key))
         {
             return None;
         }
@@ -216,7 +218,7 @@ impl Ivr {
                     if self.digits.len() < *max_digits as usize {
                         return Some(Action::Wait { seconds: *wait_s });
                     }
-                    self.spare_end_key = Some(end_key);
+                    self.trailing_end_key = Some(end_key);
                 }
                 let digits = std::mem::take(&mut self.digits);
                 if digits.len() < *min_digits as usize {
@@ -227,13 +229,13 @@ impl Ivr {
             }
             (Step::Stream { otherwise, .. }, Input::Failed | Input::Timeout) => Some(otherwise),
             (Step::Stream { .. }, Input::Reply(Ok(Reply { to: Some(to), keep, .. })))
-                if context.routing.has(&to) =>
+                if context.routing.contains(&to) =>
             {
-                context.keep(keep);
+                context.merge_variables(keep);
                 return Some(Action::HandOver(to));
             }
             (Step::Stream { otherwise, .. }, Input::Reply(Ok(Reply { to: Some(_), keep, .. }))) => {
-                context.keep(keep);
+                context.merge_variables(keep);
                 context.events.push(EventBody::AskFailed { why: UNKNOWN_DESTINATION.to_owned() });
                 Some(otherwise)
             }
@@ -245,7 +247,7 @@ impl Ivr {
                     let step = next
                         .iter()
                         .find(|step| reply.next.as_ref().is_none_or(|named| named == *step));
-                    context.keep(reply.keep);
+                    context.merge_variables(reply.keep);
                     step.ok_or_else(|| format!("next: expected one of {}", next.join(", ")))
                 });
                 Some(chosen.unwrap_or_else(|why| {
@@ -271,7 +273,13 @@ impl Ivr {
         Some(self.enter(next, context))
     }
 
-    fn retry(&mut self, say: &Say, times: u32, otherwise: &Name, context: &mut Context) -> Action {
+    fn retry(
+        &mut self,
+        say: &PromptTemplate,
+        times: u32,
+        otherwise: &Name,
+        context: &mut Context,
+    ) -> Action {
         self.tries += 1;
         context.type_ahead.clear();
         if self.tries < times {
@@ -311,7 +319,7 @@ impl Ivr {
                     }
                 }
                 Step::Choose { by, cases, otherwise } => {
-                    choose(cases, context.variables.get(by).map_or("", String::as_str))
+                    match_case(cases, context.variables.get(by).map_or("", String::as_str))
                         .unwrap_or(otherwise)
                 }
                 Step::HangUp { say } if say.is_empty() => break,
@@ -358,8 +366,8 @@ impl Ivr {
     }
 }
 
-/// The exact case, else the longest matching prefix.
-fn choose<'a>(cases: &'a BTreeMap<String, Name>, value: &str) -> Option<&'a Name> {
+/// Returns the step for the exact case, or else for the longest matching prefix.
+fn match_case<'a>(cases: &'a BTreeMap<String, Name>, value: &str) -> Option<&'a Name> {
     let prefixes = cases
         .iter()
         .filter(|(case, _)| case.strip_suffix('*').is_some_and(|prefix| value.starts_with(prefix)));

@@ -6,13 +6,13 @@ mod config;
 mod flow;
 pub mod ivr;
 pub mod operation;
+mod prompts;
 pub(crate) mod reply;
-mod said;
 mod schedule;
 
 pub use config::{
-    Agent, Announcement, CallBackOffer, Destination, Name, PhoneType, Prompt, Queue, Routing, Say,
-    ServiceLevel, Skills, Strategy,
+    Agent, Announcement, CallBackOffer, Destination, Name, PhoneType, Prompt, PromptTemplate,
+    Queue, Routing, ServiceLevel, Skills, Strategy,
 };
 pub use flow::{Flow, Step};
 pub use schedule::{Opening, Schedule};

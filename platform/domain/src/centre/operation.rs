@@ -1,5 +1,4 @@
-//! What an agent can do. CTI and the REST API share these names and parameters.
-#![expect(missing_docs, reason = "docs/reference/cti.md describes each operation")]
+//! Agent operations. CTI and the REST API share these names and parameters.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -12,7 +11,7 @@ const MAX_TEXT_BYTES: usize = 256;
 const MAX_CAUSE_CHARS: usize = 64;
 const MAX_DIGITS: usize = 32;
 
-/// An operation, and the call that it is meant for.
+/// An operation and its target call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Action {
     pub operation: Operation,
@@ -21,7 +20,7 @@ pub struct Action {
 }
 
 impl Action {
-    /// Reads an operation by its published name, with its `conversationSid`.
+    /// Parses an operation by its published name, with its `conversationSid`.
     pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
         let operation = Operation::parse(name, params)?;
         let conversation = match operation {
@@ -113,7 +112,7 @@ impl Supervision {
     }
 }
 
-/// Why a valid operation was refused. Nothing has changed.
+/// The reason that a valid operation was refused without effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Refused {
@@ -133,7 +132,7 @@ pub struct BadParam {
     pub problem: String,
 }
 
-fn bad(field: &str, problem: impl Into<String>) -> BadParam {
+fn bad_param(field: &str, problem: impl Into<String>) -> BadParam {
     BadParam { field: field.to_owned(), problem: problem.into() }
 }
 
@@ -147,21 +146,21 @@ impl Params<'_> {
             None | Some(Value::Null) => return Ok(None),
             Some(Value::String(text)) => text.clone(),
             Some(Value::Array(_) | Value::Object(_)) => {
-                return Err(bad(field, "expected a string"));
+                return Err(bad_param(field, "expected a string"));
             }
             Some(scalar) => scalar.to_string(),
         };
         if text.len() > max_bytes {
-            return Err(bad(field, format!("expected at most {max_bytes} bytes")));
+            return Err(bad_param(field, format!("expected at most {max_bytes} bytes")));
         }
         if text.contains('\0') {
-            return Err(bad(field, "must not contain NUL"));
+            return Err(bad_param(field, "must not contain NUL"));
         }
         Ok(Some(text).filter(|text| !text.is_empty()))
     }
 
     pub fn required(self, field: &str, max_bytes: usize) -> Result<String, BadParam> {
-        self.text(field, max_bytes)?.ok_or_else(|| bad(field, "is required"))
+        self.text(field, max_bytes)?.ok_or_else(|| bad_param(field, "is required"))
     }
 
     pub fn flag(self, field: &str) -> Result<bool, BadParam> {
@@ -175,7 +174,7 @@ impl Params<'_> {
         let names: Vec<&str> = values.iter().map(|(name, _)| *name).collect();
         found
             .map(|(_, value)| Some(*value))
-            .ok_or_else(|| bad(field, format!("expected one of {}", names.join(", "))))
+            .ok_or_else(|| bad_param(field, format!("expected one of {}", names.join(", "))))
     }
 
     pub(super) fn destination(self, agent: &str) -> Result<Option<Destination>, BadParam> {
@@ -186,12 +185,13 @@ impl Params<'_> {
                 "queue" => Destination::Queue(text.trim().into()),
                 "flow" => Destination::Flow(text.trim().into()),
                 "number" => Destination::Number(
-                    Number::parse_dialable(&text).map_err(|error| bad(field, error.to_string()))?,
+                    Number::parse_dialable(&text)
+                        .map_err(|error| bad_param(field, error.to_string()))?,
                 ),
                 _ => Destination::Agent(text.trim().into()),
             };
             if found.replace(to).is_some() {
-                return Err(bad(
+                return Err(bad_param(
                     field,
                     format!("expected only one of {agent}, number, queue and flow"),
                 ));
@@ -202,10 +202,10 @@ impl Params<'_> {
 }
 
 impl Operation {
-    /// Reads an operation by its published name.
+    /// Parses an operation by its published name.
     pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
         use CallControl::{Bridge, Conference, ConsultCancel, ConsultComplete, HangUp, Hold, Mute};
-        let plain = [
+        let parameterless = [
             HangUp,
             Bridge,
             Hold(true),
@@ -216,7 +216,7 @@ impl Operation {
             ConsultComplete,
             Conference,
         ];
-        if let Some(control) = plain.into_iter().find(|control| control.name() == name) {
+        if let Some(control) = parameterless.into_iter().find(|control| control.name() == name) {
             return Ok(Self::Call(control));
         }
         let modes = [Supervision::Monitor, Supervision::Whisper, Supervision::Barge];
@@ -245,7 +245,7 @@ impl Operation {
                     .or(params.text("description", MAX_TEXT_BYTES)?)
                     .unwrap_or_default();
                 if cause.chars().count() > MAX_CAUSE_CHARS {
-                    return Err(bad(
+                    return Err(bad_param(
                         "pauseCause",
                         format!("expected at most {MAX_CAUSE_CHARS} characters"),
                     ));
@@ -260,24 +260,27 @@ impl Operation {
             "transfer" => match params.destination("agentNo")? {
                 Some(to) => Self::Call(CallControl::Transfer(to)),
                 None => {
-                    return Err(bad("agentNo", "expected one of agentNo, number, queue and flow"));
+                    return Err(bad_param(
+                        "agentNo",
+                        "expected one of agentNo, number, queue and flow",
+                    ));
                 }
             },
             "consult" => match params.destination("agentNo")? {
                 Some(to @ (Destination::Agent(_) | Destination::Number(_))) => {
                     Self::Call(CallControl::Consult(to))
                 }
-                _ => return Err(bad("agentNo", "expected agentNo or number")),
+                _ => return Err(bad_param("agentNo", "expected agentNo or number")),
             },
             "sendDtmf" => {
                 let digits = params.required("digits", MAX_DIGITS)?;
                 if !digits.chars().all(|key| matches!(key, '0'..='9' | '*' | '#')) {
-                    return Err(bad("digits", "expected only 0-9, * and #"));
+                    return Err(bad_param("digits", "expected only 0-9, * and #"));
                 }
                 Self::Call(CallControl::SendDtmf(digits))
             }
             "disposition" => Self::Disposition(params.required("disposition", MAX_TEXT_BYTES)?),
-            _ => return Err(bad("op", "unknown operation")),
+            _ => return Err(bad_param("op", "unknown operation")),
         })
     }
 }

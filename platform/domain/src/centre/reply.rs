@@ -1,5 +1,4 @@
-//! How a back end or a voice agent routes a call, and the data that it attaches.
-#![expect(missing_docs, reason = "message fields are named for their contents")]
+//! A routing reply from a back end or voice agent, with the variables that it sets.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -21,7 +20,7 @@ pub struct Reply {
 }
 
 impl Reply {
-    /// Reads a reply body. `null`, `""` and `[]` mean absent, as serialisers write them.
+    /// Parses a reply body. `null`, `""` and `[]` mean absent, as serialisers write them.
     ///
     /// # Errors
     /// Names the field and the cause.
@@ -47,7 +46,7 @@ impl Reply {
 }
 
 impl Params<'_> {
-    /// An object of call variables.
+    /// Parses an object of call variables.
     pub fn variables(self, field: &str) -> Result<Variables, BadParam> {
         let bad = |problem| BadParam { field: field.to_owned(), problem };
         let (given, mut variables) = (self.object(field)?, Variables::new());
@@ -60,15 +59,15 @@ impl Params<'_> {
             if name.contains('\0') {
                 return Err(bad("a name must not contain NUL".to_owned()));
             }
-            let value = Params(&given).text(name, MAX_VALUE_BYTES).map_err(inside(field))?;
+            let value = Params(&given).text(name, MAX_VALUE_BYTES).map_err(nest_error(field))?;
             variables.insert(name.clone(), value.unwrap_or_default());
         }
         Ok(variables)
     }
 
-    /// An object with one of `queue`, `flow`, `agent` and `number`.
+    /// Parses an object with one of `queue`, `flow`, `agent` and `number`.
     pub fn nested_destination(self, field: &str) -> Result<Option<Destination>, BadParam> {
-        Params(&self.object(field)?).destination("agent").map_err(inside(field))
+        Params(&self.object(field)?).destination("agent").map_err(nest_error(field))
     }
 
     fn object(self, field: &str) -> Result<Map<String, Value>, BadParam> {
@@ -84,6 +83,6 @@ impl Params<'_> {
     }
 }
 
-fn inside(outer: &str) -> impl Fn(BadParam) -> BadParam {
+fn nest_error(outer: &str) -> impl Fn(BadParam) -> BadParam {
     move |error| BadParam { field: format!("{outer}.{}", error.field), ..error }
 }

@@ -37,9 +37,7 @@ struct SpecialDays {
 /// The state of a schedule at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Opening {
-    /// Within the hours.
     Open,
-    /// Outside the hours.
     Closed,
     /// On a special day without hours.
     Holiday,
@@ -78,7 +76,7 @@ impl Schedule {
         self.special(date).is_some_and(|days| !days.hours.is_empty())
     }
 
-    /// The open hours of a date; `None` on a holiday. Special days override the calendar.
+    /// Returns a date's open hours, or `None` on a holiday. Special days override the calendar.
     pub(crate) fn hours_on(
         &self,
         date: NaiveDate,

@@ -16,7 +16,7 @@ pub(crate) struct DialStep {
     pub(crate) wait_ms: u32,
 }
 
-/// Checks the `extension` of a notice.
+/// Validates a notice's `extension`.
 ///
 /// # Errors
 /// [`ParameterError`], `-4`.
@@ -29,7 +29,7 @@ pub fn extension(text: &str) -> Result<&str, ParameterError> {
     if is_valid { Ok(text) } else { Err(ParameterError::bad("extension", expected)) }
 }
 
-/// The step with this index, from 0; none after the last.
+/// Returns the step at `index`, or `None` after the last.
 pub(crate) fn dial_step(extension: &str, index: usize) -> Option<DialStep> {
     let digits = std::iter::once("").chain(extension.split(',')).nth(index)?;
     let wait_ms = PAUSE_MS + DIGIT_MS * u32::try_from(digits.len()).ok()?;

@@ -3,26 +3,25 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// Which key of the telephone is meant: `finishkey`, `repeatkey` (RESOLUTIONS, keys).
+/// The DTMF keys that `finishkey` or `repeatkey` matches (RESOLUTIONS, keys).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum KeyRule {
-    /// `any`: each of the twelve.
+    /// `any`: all twelve keypad keys.
     Any,
     /// One of `0-9*#`.
     One(char),
 }
 
-/// The twelve keys of a telephone; A to D are on no telephone that a listener has.
-const fn is_telephone_key(key: char) -> bool {
+/// Excludes A to D, which ordinary phones lack.
+const fn is_keypad_key(key: char) -> bool {
     matches!(key, '0'..='9' | '*' | '#')
 }
 
 impl KeyRule {
-    /// Whether a key that was pressed is meant.
     pub const fn matches(self, key: char) -> bool {
         match self {
-            Self::Any => is_telephone_key(key),
+            Self::Any => is_keypad_key(key),
             Self::One(wanted) => wanted as u32 == key as u32,
         }
     }
@@ -34,7 +33,7 @@ impl FromStr for KeyRule {
     fn from_str(s: &str) -> Result<Self, Self::Err> {
         let mut chars = s.chars();
         match (chars.next(), chars.next()) {
-            (Some(key), None) if is_telephone_key(key) => Ok(Self::One(key)),
+            (Some(key), None) if is_keypad_key(key) => Ok(Self::One(key)),
             _ if s == "any" => Ok(Self::Any),
             _ => Err(BadKeyRule(s.chars().take(16).collect())),
         }
@@ -64,13 +63,13 @@ impl From<KeyRule> for String {
     }
 }
 
-/// Not a key: fault of the client.
+/// An invalid key rule (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a key: expected one of 0-9 * # or \"any\"")]
 pub struct BadKeyRule(pub String);
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 
@@ -89,14 +88,14 @@ mod tests {
     }
 
     #[test]
-    fn any_means_the_keys_of_a_telephone() {
+    fn any_matches_only_keypad_keys() {
         for key in ['A', 'D', 'x', ' ', '１'] {
             assert!(!KeyRule::Any.matches(key), "{key:?}");
         }
     }
 
     #[test]
-    fn rules_keep_their_form_in_documents() {
+    fn rules_round_trip_through_json() {
         for text in ["\"any\"", "\"#\"", "\"7\""] {
             let rule: KeyRule = serde_json::from_str(text).unwrap();
             assert_eq!(serde_json::to_string(&rule).unwrap(), text);

@@ -4,24 +4,24 @@ use super::spoken::StoredItem;
 use super::{Content, KeyRule};
 use crate::Lang;
 
-/// The most items of `contents` (RESOLUTIONS, contents).
+/// The maximum number of items in `contents` (RESOLUTIONS, contents).
 pub const MAX_CONTENTS: usize = 50;
 
-/// What one notice or captcha says, as stored with its request.
+/// The content of one notice or captcha, as stored with its request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NoticeSpec {
-    /// What is said, in order, each in its language; 1 to [`MAX_CONTENTS`].
+    /// The items to play, in order, each with its language; 1 to [`MAX_CONTENTS`].
     #[serde(serialize_with = "write_items", deserialize_with = "read_items")]
     pub contents: Vec<(Content, Lang)>,
-    /// How often, 1 to 3, replays that the listener asks for not counted.
+    /// The number of plays, 1 to 3, not counting replays that the callee requests.
     pub times: u8,
-    /// The key that confirms; wins where both match.
+    /// The DTMF key that confirms. Takes priority if both rules match.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_key: Option<KeyRule>,
-    /// The key that asks for a replay.
+    /// The DTMF key that requests a replay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat_key: Option<KeyRule>,
-    /// The voice file that is played after the confirming key.
+    /// The audio file to play after the confirmation key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_voice: Option<String>,
     /// Sent as DTMF after the answer, before the contents.
@@ -30,8 +30,8 @@ pub struct NoticeSpec {
 }
 
 impl NoticeSpec {
-    /// A captcha: the code, spelled so often, no keys (RESOLUTIONS, captcha). The code has been
-    /// checked by [`crate::parameter::captcha_code`].
+    /// Creates a captcha that spells the code `times` times and accepts no keys (RESOLUTIONS,
+    /// captcha). The code must have passed [`crate::parameter::captcha_code`].
     pub fn captcha(code: &str, lang: Lang, times: u8) -> Self {
         Self {
             contents: vec![(Content::Digits(code.to_owned()), lang)],
@@ -45,7 +45,7 @@ impl NoticeSpec {
 }
 
 fn write_items<S: Serializer>(items: &[(Content, Lang)], serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_seq(items.iter().map(|(content, lang)| StoredItem::of(content, *lang)))
+    serializer.collect_seq(items.iter().map(|(content, lang)| StoredItem::new(content, *lang)))
 }
 
 fn read_items<'de, D: Deserializer<'de>>(
@@ -53,12 +53,12 @@ fn read_items<'de, D: Deserializer<'de>>(
 ) -> Result<Vec<(Content, Lang)>, D::Error> {
     Vec::<StoredItem>::deserialize(deserializer)?
         .iter()
-        .map(|item| item.read().map_err(serde::de::Error::custom))
+        .map(|item| item.parse().map_err(serde::de::Error::custom))
         .collect()
 }
 
 #[cfg(test)]
-#[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
 

@@ -1,28 +1,25 @@
 use serde::{Deserialize, Serialize};
 
-use super::tidy::tidy;
+use super::normalise::normalise;
 use crate::Lang;
 use crate::numbers::is_invisible;
 use crate::speech::{self, Kind, SpeechError};
 
-/// The longest name of a voice file, in characters.
+/// The maximum length of an audio file name.
 const MAX_NAME_CHARS: usize = 255;
-/// The longest `text` item, in characters.
+/// The maximum length of a `text` item.
 pub const MAX_TEXT_CHARS: usize = 500;
-/// The most characters in all `text` items of a message. A waiting call holds their audio.
+/// The maximum total length of a message's `text` items. A waiting call holds their audio.
 const MAX_MESSAGE_CHARS: usize = 1_000;
 
-/// One item of `contents`; what it holds has been checked and can be spoken.
+/// One validated item of `contents`.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Content {
-    /// A file of the application's media library.
-    Voice {
-        /// Its name there.
-        name: String,
-    },
+    /// A file in the application's media library.
+    Voice { name: String },
     /// Free text, for the text-to-speech provider.
     Text {
-        /// On one line.
+        /// A single line.
         text: String,
         /// The audio file that a flow or queue plays if the text is not synthesised in time.
         fallback: Option<String>,
@@ -33,16 +30,15 @@ pub enum Content {
     Money(String),
     /// A cardinal number.
     Number(String),
-    /// Digits and letters, one by one.
+    /// Digits and letters, read one by one.
     Digits(String),
 }
 
 impl Content {
-    /// Checks one item of a request: `type` and `content` as given. Whether a voice file exists is
-    /// the media library's to say.
+    /// Validates a request item's `type` and `content`. Does not check that an audio file exists.
     ///
     /// # Errors
-    /// [`ContentError`]: fault of the client.
+    /// [`ContentError`], a client error.
     pub fn parse(kind: &str, content: &str, lang: Lang) -> Result<Self, ContentError> {
         match kind {
             "voice" => voice_name(content).map(|name| Self::Voice { name }),
@@ -55,7 +51,7 @@ impl Content {
         }
     }
 
-    /// Its `type` on the published surface.
+    /// Returns the published `type`.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Voice { .. } => "voice",
@@ -67,7 +63,7 @@ impl Content {
         }
     }
 
-    /// Its `content` on the published surface.
+    /// Returns the published `content`.
     pub fn text(&self) -> &str {
         match self {
             Self::Voice { name } => name,
@@ -76,8 +72,8 @@ impl Content {
         }
     }
 
-    /// What the speech grammar is to read out; none for a voice file or free text.
-    pub fn spoken(&self) -> Option<(Kind, &str)> {
+    /// Returns the input for the speech grammar, or `None` for an audio file or free text.
+    pub fn grammar_input(&self) -> Option<(Kind, &str)> {
         match self {
             Self::Voice { .. } | Self::Text { .. } => None,
             Self::Time(text) => Some((Kind::Time, text)),
@@ -127,38 +123,32 @@ pub fn check_text_total(contents: &[(Content, Lang)]) -> Result<(), (usize, Cont
 }
 
 fn speakable(kind: Kind, content: &str, lang: Lang) -> Result<String, ContentError> {
-    let content = tidy(kind, content);
+    let content = normalise(kind, content);
     speech::say(kind, &content, lang, &speech::Settings::default())?;
     Ok(content)
 }
 
-/// Why an item of `contents` is not taken: fault of the client.
+/// An invalid item of `contents` (a client error).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ContentError {
-    /// Not a type of the interface.
     #[error("unknown type {0:?}: expected voice, text, time, money, number or digits")]
     UnknownType(String),
-    /// Not the name of a file.
     #[error("expected an audio file name: 1 to {MAX_NAME_CHARS} characters without / or \\")]
     BadVoiceName,
     /// A text of only spaces and punctuation.
     #[error("expected text with at least one word or number")]
     NoWords,
-    /// One text is too long.
     #[error("expected at most {MAX_TEXT_CHARS} characters of text, found {found}")]
-    TextTooLong {
-        /// Its characters.
-        found: usize,
-    },
-    /// The texts together are too long.
+    TextTooLong { found: usize },
+    /// The message's texts are too long in total.
     #[error("expected at most {MAX_MESSAGE_CHARS} characters of text in one message")]
     MessageTooLong,
-    /// It does not fit its type.
+    /// The content does not match its type.
     #[error(transparent)]
     Unspeakable(#[from] SpeechError),
 }
 
-/// How an item is stored with its language; read again, it is checked again.
+/// The stored form of an item and its language. It is validated again when read.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StoredItem {
     #[serde(rename = "type")]
@@ -169,11 +159,11 @@ pub(super) struct StoredItem {
 }
 
 impl StoredItem {
-    pub(super) fn of(content: &Content, lang: Lang) -> Self {
+    pub(super) fn new(content: &Content, lang: Lang) -> Self {
         Self { kind: content.kind().to_owned(), content: content.text().to_owned(), lang }
     }
 
-    pub(super) fn read(&self) -> Result<(Content, Lang), ContentError> {
+    pub(super) fn parse(&self) -> Result<(Content, Lang), ContentError> {
         Content::parse(&self.kind, &self.content, self.lang).map(|content| (content, self.lang))
     }
 }
@@ -183,9 +173,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn items_of_a_request() {
-        // RESOLUTIONS, contents: (type, content, taken as)
-        let taken = [
+    fn parses_request_items() {
+        // RESOLUTIONS, contents: (type, content, normalised content)
+        let accepted = [
             ("voice", "prompt1.wav", "prompt1.wav"),
             ("voice", " 欢迎.wav ", "欢迎.wav"),
             ("text", " 您好，\r\n张三\u{200b}\0", "您好， 张三"),
@@ -197,11 +187,11 @@ mod tests {
             ("number", "10000000000000000", "10000000000000000"),
             ("digits", "112aZ", "112aZ"),
         ];
-        for (kind, content, as_text) in taken {
+        for (kind, content, as_text) in accepted {
             for lang in Lang::ALL {
                 let parsed = Content::parse(kind, content, lang).expect("it is taken");
                 assert_eq!((parsed.kind(), parsed.text()), (kind, as_text));
-                assert_eq!(parsed.spoken().is_none(), matches!(kind, "voice" | "text"));
+                assert_eq!(parsed.grammar_input().is_none(), matches!(kind, "voice" | "text"));
             }
         }
         let refused = [
@@ -222,9 +212,9 @@ mod tests {
             ("digits", "1-2", "digits and letters"),
             ("digits", "", "digits and letters"),
         ];
-        for (kind, content, because) in refused {
+        for (kind, content, expected) in refused {
             let error = Content::parse(kind, content, Lang::Zh).expect_err("it is refused");
-            assert!(error.to_string().contains(because), "{kind} {content:?}: {error}");
+            assert!(error.to_string().contains(expected), "{kind} {content:?}: {error}");
         }
     }
 }

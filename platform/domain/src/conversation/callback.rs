@@ -1,5 +1,5 @@
-//! The published callbacks of click-to-call: 呼叫状态 and 呼叫话单. Every value is a string, an absent
-//! one is `""`; what is ours stands behind what the document lists.
+//! The published click-to-call callbacks: call status (呼叫状态) and CDR (呼叫话单). All values are
+//! strings, `""` if absent. Our additions follow the published fields.
 
 use chrono_tz::Tz;
 use serde::Serialize;
@@ -8,40 +8,35 @@ use super::{CallStatus, Ending};
 use crate::Micros;
 use crate::call_cause::CallCause;
 use crate::cdr;
-use crate::cdr::{CdrLegFacts, CdrLegObject, text_of};
+use crate::cdr::{CdrLegFacts, CdrLegObject, string_or_empty};
 
-/// What a status callback tells.
+/// The inputs to a status callback.
 #[derive(Debug, Clone)]
 pub struct StatusFacts<'a> {
-    /// The conversation.
     pub conversation: &'a str,
-    /// The leg's call.
+    /// The leg's call ID.
     pub call: &'a str,
     /// The SoftVersion of the request.
     pub api_version: &'a str,
-    /// The tenant.
     pub account: &'a str,
-    /// The application.
     pub application: &'a str,
-    /// The line number shown, national form.
+    /// The caller ID, in national form.
     pub from: &'a str,
-    /// The number called as callbacks show it.
+    /// The called number, formatted for callbacks.
     pub to: &'a str,
-    /// What happened.
     pub status: CallStatus,
-    /// When.
     pub at: Micros,
-    /// Why it ended; on `completed` only.
+    /// On `completed` only.
     pub cause: Option<CallCause>,
     /// Additive `hangupReason`; on `completed` only.
     pub hangup_reason: Option<&'a str>,
-    /// Additive `sipCode`: the final status, where there was one.
+    /// Additive `sipCode`: the final status, if any.
     pub sip_code: Option<u16>,
-    /// As the request gave it.
+    /// Echoed from the request.
     pub user_data: Option<&'a str>,
-    /// Additive `seq`, rising within the conversation.
+    /// Additive `seq`, increasing within the conversation.
     pub seq: u32,
-    /// The account's zone.
+    /// The account's time zone.
     pub zone: Tz,
     /// Whether the far end placed the call.
     pub is_inbound: bool,
@@ -69,7 +64,6 @@ pub struct StatusCallback {
 }
 
 impl StatusCallback {
-    /// The body for these facts.
     pub fn new(facts: &StatusFacts<'_>) -> Self {
         Self {
             conversation_sid: facts.conversation.to_owned(),
@@ -86,38 +80,33 @@ impl StatusCallback {
             user_data: facts.user_data.unwrap_or_default().to_owned(),
             seq: facts.seq.to_string(),
             hangup_reason: facts.hangup_reason.unwrap_or_default().to_owned(),
-            sip_code: text_of(facts.sip_code),
+            sip_code: string_or_empty(facts.sip_code),
         }
     }
 
-    /// The very text that is signed, sent and repeated.
+    /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a struct of strings is always JSON")
     }
 }
 
-/// What the CDR callback of a conversation tells.
+/// The inputs to a conversation's CDR callback.
 #[derive(Debug, Clone)]
 pub struct CdrFacts<'a> {
-    /// The tenant.
     pub account: &'a str,
-    /// The application.
     pub application: &'a str,
-    /// The conversation.
     pub conversation: &'a str,
-    /// Where the recording can be had, if there is one by now.
+    /// Set if the recording is already available.
     pub recording_url: Option<&'a str>,
-    /// Its length.
     pub recording_duration_s: Option<u64>,
-    /// As the request gave it.
+    /// Echoed from the request.
     pub user_data: Option<&'a str>,
-    /// How it ended.
     pub ending: Ending,
     /// Additive `hangupReason`.
     pub hangup_reason: &'a str,
-    /// Its legs by `callSeq`.
+    /// Ordered by `callSeq`.
     pub legs: Vec<CdrLegFacts<'a>>,
-    /// The account's zone.
+    /// The account's time zone.
     pub zone: Tz,
 }
 
@@ -138,7 +127,7 @@ pub struct CdrCallback {
 }
 
 impl CdrFacts<'_> {
-    /// The full record, which contact-centre calls send instead of [`CdrCallback`].
+    /// Converts to the full record, which contact-centre calls send instead of [`CdrCallback`].
     pub fn into_record(self, request: &str, kind: &str) -> cdr::CdrObject {
         let Self {
             account,
@@ -178,14 +167,13 @@ impl CdrFacts<'_> {
 }
 
 impl CdrCallback {
-    /// The body for these facts.
     pub fn new(facts: &CdrFacts<'_>) -> Self {
         Self {
             account_sid: facts.account.to_owned(),
             app_sid: facts.application.to_owned(),
             conversation_sid: facts.conversation.to_owned(),
             recording_url: facts.recording_url.unwrap_or_default().to_owned(),
-            recording_duration: text_of(facts.recording_duration_s),
+            recording_duration: string_or_empty(facts.recording_duration_s),
             user_data: facts.user_data.unwrap_or_default().to_owned(),
             bye_type: facts.ending.bye_type.number().to_string(),
             cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
@@ -194,7 +182,7 @@ impl CdrCallback {
         }
     }
 
-    /// The very text that is signed, sent and repeated.
+    /// Returns the exact text that is signed, sent and retried.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a struct of strings is always JSON")
     }

@@ -2,7 +2,8 @@ use super::*;
 use crate::conversation::{ByeType, EndedBy};
 use chrono_tz::Asia::Shanghai;
 
-/// 2019-08-14 12:26:54 in Shanghai, and so many seconds later: the sample's first stamp.
+/// Returns the time `second` seconds after the sample's first timestamp, 2019-08-14 12:26:54 in
+/// Shanghai.
 fn at(second: i64) -> Micros {
     Micros((1_565_756_814 + second) * 1_000_000)
 }
@@ -52,7 +53,7 @@ fn sample() -> CdrFacts<'static> {
     }
 }
 
-/// The document's own sample, without its extra bracket (RESOLUTIONS, CDR).
+/// The published sample, without its extra bracket (RESOLUTIONS, CDR).
 const SAMPLE: &str = r#"{
   "accountSid": "400a8e279a5b7f0f33c1d8b58bcfe3dd",
   "appSid": "aebd5b2621c64582a69474382d253530",
@@ -86,34 +87,34 @@ const SAMPLE: &str = r#"{
   }]
 }"#;
 
-/// Everything that the sample has is there with the same value.
-fn holds(ours: &serde_json::Value, sample: &serde_json::Value, at: &str) {
+/// Asserts that `actual` has every field of `sample`, with the same value.
+fn assert_contains(actual: &serde_json::Value, sample: &serde_json::Value, path: &str) {
     match sample {
         serde_json::Value::Object(fields) => {
             for (name, value) in fields {
-                holds(&ours[name], value, &format!("{at}.{name}"));
+                assert_contains(&actual[name], value, &format!("{path}.{name}"));
             }
         }
         serde_json::Value::Array(items) => {
-            assert_eq!(ours.as_array().map(Vec::len), Some(items.len()), "{at}");
+            assert_eq!(actual.as_array().map(Vec::len), Some(items.len()), "{path}");
             for (index, item) in items.iter().enumerate() {
-                holds(&ours[index], item, &format!("{at}[{index}]"));
+                assert_contains(&actual[index], item, &format!("{path}[{index}]"));
             }
         }
-        other => assert_eq!(ours, other, "{at}"),
+        other => assert_eq!(actual, other, "{path}"),
     }
 }
 
 #[test]
-fn the_cdr_is_the_documents_sample_and_what_we_add() {
+fn cdr_is_the_published_sample_plus_additions() {
     let body = CdrCallback::new(&sample()).to_json();
-    let ours = serde_json::from_str(&body).expect("our own JSON");
-    holds(&ours, &serde_json::from_str(SAMPLE).expect("the sample"), "cdr");
+    let actual = serde_json::from_str(&body).expect("our own JSON");
+    assert_contains(&actual, &serde_json::from_str(SAMPLE).expect("the sample"), "cdr");
     insta::assert_snapshot!("cdr", body);
 }
 
 #[test]
-fn a_call_that_nobody_answered_has_empty_stamps() {
+fn unanswered_call_has_empty_timestamps() {
     let mut facts = sample();
     facts.legs.truncate(1);
     let caller = CdrLegFacts {
@@ -137,7 +138,7 @@ fn a_call_that_nobody_answered_has_empty_stamps() {
 }
 
 #[test]
-fn a_status_has_the_documents_fields_in_order() {
+fn status_has_the_published_fields_in_order() {
     let facts = StatusFacts {
         conversation: "CV50001201908141226560665400000001",
         call: "CA10002201908141226569209000000183",

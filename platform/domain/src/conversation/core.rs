@@ -1,18 +1,18 @@
-//! What every program builds on: legs, plays, listen sets and the recording.
+//! The state shared by all programs: legs, plays, listen sets and the recording.
 
 use super::centre::Effect;
 use super::effects::Effects;
 use super::leg::{Leg, LegEvent};
 use super::{
-    Addition, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output, Party, Segment, Summary,
-    Timer,
+    Addition, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, Segment,
+    Summary, Timer,
 };
-use crate::call_cause::{LegFacts, Verdict, judge};
+use crate::call_cause::{LegFacts, Verdict, classify};
 use crate::centre::Prompt;
 use crate::event::EventBody;
 use crate::{EndKind, Micros, Termination};
 
-/// What a program reacts to.
+/// An event for a program to handle.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Event {
     Start,
@@ -20,7 +20,7 @@ pub(super) enum Event {
     Timer(Timer),
     Add(Addition),
     /// A cancel or a shutdown. The program must call [`Core::end`].
-    Stop(HangUpWhy),
+    Stop(HangUpReason),
 }
 
 #[derive(Debug, Default)]
@@ -30,7 +30,7 @@ pub(super) struct Core {
     legs: Vec<Leg>,
     pub(super) bridged_at: Option<Micros>,
     is_recording: bool,
-    ending: Option<HangUpWhy>,
+    ending: Option<HangUpReason>,
 }
 
 impl Core {
@@ -41,22 +41,22 @@ impl Core {
         let event = match input {
             Input::Start => self.legs.is_empty().then_some(Event::Start)?,
             Input::Leg(party, input) => {
-                Event::Leg(party, self.with_leg(party, |leg, effects| leg.on(input, effects))??)
+                Event::Leg(party, self.with_leg(party, |leg, effects| leg.handle(input, effects))??)
             }
             Input::Timer(timer) if !self.effects.is_due(timer) => return None,
             Input::Timer(Timer::NoReply(party)) => {
-                self.hang_up(party, HangUpWhy::NoReply);
+                self.hang_up(party, HangUpReason::NoReply);
                 return None;
             }
             Input::Timer(Timer::Ring(party)) => {
-                self.hang_up(party, HangUpWhy::RingTimeout);
+                self.hang_up(party, HangUpReason::RingTimeout);
                 return None;
             }
             Input::Timer(timer) => Event::Timer(timer),
             Input::Add(addition) => return Some(Event::Add(addition)),
             Input::Centre(_) => return None,
-            Input::Cancel => Event::Stop(HangUpWhy::Requested),
-            Input::Shutdown => Event::Stop(HangUpWhy::PlatformFault),
+            Input::Cancel => Event::Stop(HangUpReason::Requested),
+            Input::Shutdown => Event::Stop(HangUpReason::PlatformFault),
         };
         (!self.is_ending()).then_some(event)
     }
@@ -64,22 +64,22 @@ impl Core {
     fn with_leg<T>(
         &mut self,
         party: Party,
-        act: impl FnOnce(&mut Leg, &mut Effects) -> T,
+        apply: impl FnOnce(&mut Leg, &mut Effects) -> T,
     ) -> Option<T> {
-        Some(act(self.legs.get_mut(usize::from(party.0))?, &mut self.effects))
+        Some(apply(self.legs.get_mut(usize::from(party.0))?, &mut self.effects))
     }
 
     pub(super) fn leg(&self, party: Party) -> Option<&Leg> {
         self.legs.get(usize::from(party.0))
     }
 
-    /// The party that [`Self::dial`] adds next; none if the conversation is full.
+    /// Returns the party that [`Self::dial`] adds next, or `None` if the conversation is full.
     pub(super) fn next_party(&self) -> Option<Party> {
         u16::try_from(self.legs.len()).ok().filter(|legs| *legs < Party::MAX_LEGS).map(Party)
     }
 
-    /// The legs that are answered and not being hung up.
-    pub(super) fn up(&self) -> Vec<Party> {
+    /// Returns the parties whose legs are answered and not being hung up.
+    pub(super) fn up_parties(&self) -> Vec<Party> {
         self.legs.iter().filter(|leg| leg.is_up()).map(Leg::party).collect()
     }
 
@@ -88,24 +88,24 @@ impl Core {
         self.legs.extend(leg);
     }
 
-    pub(super) fn hang_up(&mut self, party: Party, why: HangUpWhy) {
-        self.with_leg(party, |leg, effects| leg.hang_up(why, effects));
+    pub(super) fn hang_up(&mut self, party: Party, reason: HangUpReason) {
+        self.with_leg(party, |leg, effects| leg.hang_up(reason, effects));
     }
 
-    /// Plays to one leg, in place of its current play.
-    pub(super) fn play(&mut self, party: Party, what: Segment) {
-        self.with_leg(party, |leg, effects| leg.play(what, effects));
+    /// Plays to one leg, replacing its current play.
+    pub(super) fn play(&mut self, party: Party, segment: Segment) {
+        self.with_leg(party, |leg, effects| leg.play(segment, effects));
     }
 
     pub(super) fn stop_play(&mut self, party: Party) {
         self.with_leg(party, Leg::stop_play);
     }
 
-    pub(super) fn is_playing(&self, party: Party, what: Segment) -> bool {
-        self.leg(party).is_some_and(|leg| leg.is_playing(what))
+    pub(super) fn is_playing(&self, party: Party, segment: Segment) -> bool {
+        self.leg(party).is_some_and(|leg| leg.is_playing(segment))
     }
 
-    /// Sets which leg hears which, as `hears(listener, speaker)` says.
+    /// Sets each leg's listen set from the predicate `hears(listener, speaker)`.
     pub(super) fn route_audio(&mut self, hears: impl Fn(Party, Party) -> bool) {
         let parties: Vec<Party> = self.legs.iter().map(Leg::party).collect();
         for leg in self.legs.iter_mut().filter(|leg| !leg.is_ended()) {
@@ -118,18 +118,18 @@ impl Core {
 
     /// Stops all plays, and lets the legs that are up hear one another.
     pub(super) fn bridge(&mut self) {
-        let parties = self.up();
+        let parties = self.up_parties();
         parties.iter().for_each(|party| self.stop_play(*party));
         self.route_audio(|listener, speaker| {
             parties.contains(&listener) && parties.contains(&speaker)
         });
-        self.effects.put(Output::Event(None, EventBody::Connected { parties }));
+        self.effects.push(Output::Event(None, EventBody::Connected { parties }));
         self.bridged_at.get_or_insert(self.effects.now);
     }
 
     pub(super) fn unbridge(&mut self) {
         self.route_audio(|_, _| false);
-        self.effects.put(Output::Event(None, EventBody::Parted));
+        self.effects.push(Output::Event(None, EventBody::Parted));
     }
 
     /// Lets one leg hear another that has not answered yet.
@@ -140,19 +140,19 @@ impl Core {
     }
 
     /// Records from now until the conversation ends.
-    pub(super) fn record(&mut self) {
+    pub(super) fn start_recording(&mut self) {
         if !std::mem::replace(&mut self.is_recording, true) {
-            self.effects.put(Output::StartRecording);
+            self.effects.push(Output::StartRecording);
         }
     }
 
     /// Hangs up every leg. The conversation finishes when all of them have ended.
-    pub(super) fn end(&mut self, why: HangUpWhy) {
-        self.ending = Some(why);
+    pub(super) fn end(&mut self, reason: HangUpReason) {
+        self.ending = Some(reason);
         self.effects.disarm_program_timers();
         self.stop_recording();
         for leg in &mut self.legs {
-            leg.hang_up(why, &mut self.effects);
+            leg.hang_up(reason, &mut self.effects);
         }
     }
 
@@ -160,7 +160,7 @@ impl Core {
         self.ending.is_some()
     }
 
-    /// The results of all legs, once the conversation is ready to finish.
+    /// Returns the results of all legs once the conversation is ready to finish.
     pub(super) fn ended_legs(&self) -> Option<Vec<LegOutcome>> {
         self.ending?;
         self.legs.iter().map(Leg::outcome).collect()
@@ -171,11 +171,11 @@ impl Core {
             Some(leg) => Verdict { call_cause: leg.cause, fault: leg.fault },
             None => {
                 let facts = LegFacts { hung_up: self.ending, ..LegFacts::default() };
-                judge(&Termination::new(EndKind::Cancelled), &facts)
+                classify(&Termination::new(EndKind::Cancelled), &facts)
             }
         };
         let bridged_at = self.bridged_at;
-        self.effects.put(Output::Finished(Outcome { summary, legs, verdict, bridged_at }));
+        self.effects.push(Output::Finished(Outcome { summary, legs, verdict, bridged_at }));
     }
 
     /// Adds the leg of an inbound call.
@@ -193,8 +193,8 @@ impl Core {
         self.leg(party).is_some_and(Leg::is_up)
     }
 
-    pub(super) fn say(&mut self, party: Party, prompt: Prompt) {
-        self.put(Effect::Load(prompt));
+    pub(super) fn play_prompt(&mut self, party: Party, prompt: Prompt) {
+        self.push_effect(Effect::Load(prompt));
         self.play(party, Segment::Prompt);
     }
 
@@ -204,16 +204,16 @@ impl Core {
 
     pub(super) fn stop_recording(&mut self) {
         if std::mem::take(&mut self.is_recording) {
-            self.effects.put(Output::StopRecording);
+            self.effects.push(Output::StopRecording);
         }
     }
 
-    pub(super) fn put(&mut self, effect: Effect) {
-        self.effects.put(Output::Centre(Box::new(effect)));
+    pub(super) fn push_effect(&mut self, effect: Effect) {
+        self.effects.push(Output::Centre(Box::new(effect)));
     }
 
-    /// Adds an event of the whole conversation to the timeline.
-    pub(super) fn log(&mut self, event: EventBody) {
-        self.effects.put(Output::Event(None, event));
+    /// Adds a conversation-level event to the timeline.
+    pub(super) fn log_event(&mut self, event: EventBody) {
+        self.effects.push(Output::Event(None, event));
     }
 }

@@ -7,7 +7,7 @@ use crate::Micros;
 use crate::event::EventBody;
 
 /// Clock rounding can make a timer fire this much early.
-const EARLY_MS: i64 = 1;
+const EARLY_TOLERANCE_MS: i64 = 1;
 
 #[derive(Debug)]
 pub(super) struct Effects {
@@ -28,20 +28,21 @@ impl Effects {
         std::mem::take(&mut self.outputs)
     }
 
-    pub(super) fn put(&mut self, output: Output) {
+    pub(super) fn push(&mut self, output: Output) {
         self.outputs.push(output);
     }
 
     pub(super) fn emit(&mut self, party: Party, event: EventBody) {
-        self.put(Output::Event(Some(party), event));
+        self.push(Output::Event(Some(party), event));
     }
 
-    /// Whether a timer that fired is due. One from an earlier arming is armed for the remainder.
+    /// Whether a timer that fired is due. If it fired for an earlier arming, re-arms it for the
+    /// remaining time.
     pub(super) fn is_due(&mut self, timer: Timer) -> bool {
         let Some(due) = self.timers.get(&timer) else { return false };
         let early_ms = due.ms_since(self.now);
-        if early_ms > EARLY_MS {
-            self.put(Output::Arm { timer, after_ms: u32::try_from(early_ms).unwrap_or(u32::MAX) });
+        if early_ms > EARLY_TOLERANCE_MS {
+            self.push(Output::Arm { timer, after_ms: u32::try_from(early_ms).unwrap_or(u32::MAX) });
             return false;
         }
         self.timers.remove(&timer);
@@ -50,7 +51,7 @@ impl Effects {
 
     pub(super) fn arm(&mut self, timer: Timer, after_ms: u32) {
         self.timers.insert(timer, self.now.plus_ms(i64::from(after_ms)));
-        self.put(Output::Arm { timer, after_ms });
+        self.push(Output::Arm { timer, after_ms });
     }
 
     /// Arms a timer unless it is armed already.
@@ -62,11 +63,11 @@ impl Effects {
 
     pub(super) fn disarm(&mut self, timer: Timer) {
         if self.timers.remove(&timer).is_some() {
-            self.put(Output::Disarm(timer));
+            self.push(Output::Disarm(timer));
         }
     }
 
-    /// Disarms every timer but those of legs, which disarm their own.
+    /// Disarms all timers except those of legs, which disarm their own.
     pub(super) fn disarm_program_timers(&mut self) {
         for timer in self.timers.keys().copied().collect::<Vec<_>>() {
             if !matches!(timer, Timer::NoReply(_) | Timer::Ring(_) | Timer::EarlyAudio(_)) {

@@ -1,113 +1,100 @@
 use super::{Addition, Party};
 use crate::Termination;
 
-/// What happened.
+/// An input to the conversation state machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Input {
-    /// The permits are taken: begin.
+    /// Start the conversation. Its permits have been taken.
     Start,
-    /// Something happened to a party's leg.
+    /// An event on a party's leg.
     Leg(Party, LegInput),
     /// A timer fired.
     Timer(Timer),
-    /// addCall. Answered by [`super::Output::Added`] or [`super::Output::NotAdded`].
+    /// addCall. The response is [`super::Output::Added`] or [`super::Output::NotAdded`].
     Add(Addition),
     /// cancelCall, or an operator.
     Cancel,
-    /// The node stops and has waited long enough: end now.
+    /// The node is shutting down and its grace period has passed, so end now.
     Shutdown,
     /// For contact-centre calls only.
     Centre(Box<super::centre::Message>),
 }
 
-/// What happened to a leg.
+/// An event on a leg.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LegInput {
-    /// The gate has said over how many trunks it may be tried; before that it is
+    /// The gate has determined how many trunks may be tried, overriding
     /// [`super::DialOptions::trunks`].
     Routed {
         /// At least 1.
         trunks: usize,
     },
-    /// It has no line yet and looks for one: its time to reply and to ring has not begun.
-    Waits,
-    /// Its INVITE leaves: from now on it may keep silent, and ring, for so long.
-    Sent,
+    /// The leg is waiting for a free line, so its no-reply and ring timers do not run.
+    WaitingForLine,
+    /// The INVITE was sent, which starts the no-reply and ring timers.
+    InviteSent,
     /// The trunk replied 100.
     Trying,
     /// The trunk replied 180, 183 or another 18x.
     Ringing {
         /// The SIP status.
         code: u16,
-        /// It carried a description of media.
+        /// The response carried SDP.
         early_media: bool,
     },
     /// Early media has started to arrive.
     EarlyAudio,
     /// Early media has stopped arriving.
     EarlyAudioStopped,
-    /// It picked up, and media was agreed on.
+    /// The party answered, and media was negotiated.
     Answered,
-    /// A play is over.
-    PlayFinished {
-        /// The play.
-        play: u32,
-        /// How it ended.
-        end: PlayEnd,
-    },
+    /// A play ended.
+    PlayFinished { play: u32, end: PlayEnd },
     /// A play reached a mark.
-    Mark {
-        /// The play.
-        play: u32,
-        /// The mark.
-        mark: u32,
-    },
+    Mark { play: u32, mark: u32 },
     /// A DTMF digit arrived.
     Dtmf(char),
-    /// Its media has stopped arriving.
-    MediaLost {
-        /// For how long.
-        silent_ms: u64,
-    },
-    /// It is over.
+    /// Media has stopped arriving.
+    MediaLost { silent_ms: u64 },
+    /// The leg ended.
     Ended(Termination),
 }
 
 /// How a play ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PlayEnd {
-    /// It was played to its end.
     Completed,
-    /// It was stopped or replaced, or its leg ended.
-    Cut,
-    /// It could not be started.
+    /// The play was stopped or replaced, or its leg ended.
+    Interrupted,
+    /// The play could not be started.
     Refused,
 }
 
-/// What a timer is for. There is at most one of each.
+/// A conversation's timers. At most one of each is armed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Timer {
-    /// The trunk has not replied at all; from the INVITE until any reply.
+    /// Runs from the INVITE until any response.
     NoReply(Party),
-    /// The phone has not been answered; from the INVITE until the answer.
+    /// Runs from the INVITE until the answer.
     Ring(Party),
-    /// Audio was promised with a 18x and does not flow: the ringback tone is played instead.
+    /// An 18x announced early media that has not arrived. On expiry, the ringback tone is played
+    /// instead.
     EarlyAudio(Party),
-    /// A minute of talk is left.
+    /// One minute of talk time remains.
     LastMinute,
     /// The conversation has reached its maximum duration.
     MaxDuration,
-    /// The time to press a key after a play is over.
+    /// The time to press a DTMF key after a play has expired.
     KeyWindow,
-    /// A play was cut, and the end of its leg has not been reported.
+    /// A play was interrupted, and the end of its leg has not been reported.
     LegEnd,
     /// The next step of dialling a notice's extension is due.
     Extension,
     /// The next queue announcement is due.
     Announcement,
-    /// The longest wait in a queue is over.
+    /// The maximum wait in a queue has expired.
     MaxWait,
-    /// An agent whose phone answered by itself has not accepted the call.
+    /// An agent whose phone auto-answered has not accepted the call.
     Bridge(Party),
     /// An agent whose call failed has heard the busy tone.
     BusyTone,

@@ -2,19 +2,18 @@
 
 use super::effects::Effects;
 use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, Segment, Timer};
-use crate::call_cause::{LegFacts, judge, may_fail_over};
-use crate::conversation::HangUpWhy;
+use crate::call_cause::{LegFacts, classify, may_fail_over};
+use crate::conversation::HangUpReason;
 use crate::event::EventBody;
 use crate::{EndKind, Micros, Termination};
 
-/// How a leg is dialled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DialOptions {
     /// How many trunks may be tried, in order; at least 1.
     pub trunks: usize,
-    /// How long it may ring, from the INVITE on.
+    /// The ring timeout, counted from the INVITE.
     pub ring_ms: u32,
-    /// How long a trunk may keep silent before the next one is tried.
+    /// How long to wait for a trunk's first response before trying the next.
     pub no_reply_ms: u32,
 }
 
@@ -28,10 +27,10 @@ pub(super) struct Leg {
     started_at: Micros,
     ring_at: Option<Micros>,
     answered_at: Option<Micros>,
-    /// What we asked its end for first.
-    hung_up: Option<HangUpWhy>,
-    /// It rang, or picked up, though we had cancelled.
-    reached_late: Late,
+    /// The reason for our first hang-up request.
+    hung_up: Option<HangUpReason>,
+    /// Ringing or an answer that arrived after we cancelled.
+    late_response: LateResponse,
     /// Whether the current trunk has replied.
     has_reply: bool,
     listens_to: Vec<Party>,
@@ -41,48 +40,49 @@ pub(super) struct Leg {
 
 #[derive(Debug)]
 enum Stage {
-    /// A trunk was asked.
+    /// An INVITE is pending.
     Dialling,
-    /// We have cancelled; its end is awaited.
-    GivingUp,
-    /// It has answered.
+    /// We have cancelled and are waiting for the leg to end.
+    Cancelling,
+    /// Answered.
     Up,
-    /// We have hung up; its end is awaited.
-    Leaving,
-    /// It is over.
-    Ended { at: Micros, termination: Termination },
+    /// We have hung up and are waiting for the leg to end.
+    HangingUp,
+    Ended {
+        at: Micros,
+        termination: Termination,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Late {
-    Not,
+enum LateResponse {
+    Absent,
     Rang,
-    PickedUp,
+    Answered,
 }
 
-/// What a leg tells the conversation.
+/// An event from a leg to the conversation's program.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LegEvent {
-    /// A 18x came.
-    Rings {
+    /// An 18x arrived.
+    Ringing {
         early_media: bool,
     },
-    /// Audio came before the answer.
+    /// Early media started.
     EarlyAudio,
     EarlyAudioStopped,
-    /// It has picked up.
     Answered,
-    /// Its current play has ended.
+    /// The current play ended.
     Played(Segment, PlayEnd),
-    /// Its current play has reached a mark.
+    /// The current play reached a mark.
     Mark(u32),
     Dtmf(char),
     MediaLost {
         silent_ms: u64,
     },
-    /// It is over, and was up.
+    /// The leg ended after being answered.
     Left,
-    /// It is over, and was never answered.
+    /// The leg ended without being answered.
     Failed,
 }
 
@@ -90,7 +90,7 @@ impl Leg {
     /// Dials a party over its first trunk.
     pub(super) fn dial(party: Party, options: DialOptions, effects: &mut Effects) -> Self {
         let leg = Self::new(party, options, effects);
-        leg.ask_trunk(effects);
+        leg.dial_trunk(effects);
         leg
     }
 
@@ -104,7 +104,7 @@ impl Leg {
             ring_at: None,
             answered_at: None,
             hung_up: None,
-            reached_late: Late::Not,
+            late_response: LateResponse::Absent,
             has_reply: false,
             listens_to: Vec::new(),
             plays: 0,
@@ -118,27 +118,27 @@ impl Leg {
         self.party
     }
 
-    /// It has answered and is not being hung up.
+    /// Whether the leg is answered and not being hung up.
     pub(super) fn is_up(&self) -> bool {
         matches!(self.stage, Stage::Up)
     }
 
-    /// It rings, as far as we know.
-    pub(super) fn rings(&self) -> bool {
+    /// Whether the leg is unanswered and has had an 18x.
+    pub(super) fn is_ringing(&self) -> bool {
         matches!(self.stage, Stage::Dialling) && self.ring_at.is_some()
     }
 
-    fn ask_trunk(&self, effects: &mut Effects) {
-        effects.put(Output::Dial { party: self.party, attempt: self.attempt });
-        self.arm(effects);
+    fn dial_trunk(&self, effects: &mut Effects) {
+        effects.push(Output::Dial { party: self.party, attempt: self.attempt });
+        self.arm_timers(effects);
     }
 
-    fn arm(&self, effects: &mut Effects) {
+    fn arm_timers(&self, effects: &mut Effects) {
         effects.arm(Timer::NoReply(self.party), self.options.no_reply_ms);
         effects.arm(Timer::Ring(self.party), self.options.ring_ms);
     }
 
-    pub(super) fn on(&mut self, input: LegInput, effects: &mut Effects) -> Option<LegEvent> {
+    pub(super) fn handle(&mut self, input: LegInput, effects: &mut Effects) -> Option<LegEvent> {
         match (&mut self.stage, input) {
             (Stage::Ended { .. }, _) => None,
             (_, LegInput::Ended(termination)) => self.on_ended(termination, effects),
@@ -146,15 +146,15 @@ impl Leg {
                 self.options.trunks = trunks;
                 None
             }
-            (Stage::Dialling, LegInput::Waits) => {
-                self.disarm(effects);
+            (Stage::Dialling, LegInput::WaitingForLine) => {
+                self.disarm_timers(effects);
                 None
             }
-            (Stage::Dialling, LegInput::Sent) => {
+            (Stage::Dialling, LegInput::InviteSent) => {
                 let attempt = self.attempt;
                 effects.emit(self.party, EventBody::Dialling { attempt, trunk: attempt.into() });
                 if self.ring_at.is_none() {
-                    self.arm(effects);
+                    self.arm_timers(effects);
                 }
                 None
             }
@@ -173,26 +173,26 @@ impl Leg {
                     effects.emit(self.party, EventBody::Ringing { code, early_media });
                     self.set_status(CallStatus::Ringing, effects);
                 }
-                Some(LegEvent::Rings { early_media })
+                Some(LegEvent::Ringing { early_media })
             }
             (Stage::Dialling, LegInput::EarlyAudio) => Some(LegEvent::EarlyAudio),
             (Stage::Dialling, LegInput::EarlyAudioStopped) => Some(LegEvent::EarlyAudioStopped),
             (Stage::Dialling, LegInput::Answered) => {
-                self.disarm(effects);
+                self.disarm_timers(effects);
                 self.answered_at = Some(effects.now);
                 self.stage = Stage::Up;
                 effects.emit(self.party, EventBody::Answered);
                 self.set_status(CallStatus::Answered, effects);
                 Some(LegEvent::Answered)
             }
-            (Stage::GivingUp, LegInput::Ringing { .. }) => {
-                if self.reached_late == Late::Not {
-                    self.reached_late = Late::Rang;
+            (Stage::Cancelling, LegInput::Ringing { .. }) => {
+                if self.late_response == LateResponse::Absent {
+                    self.late_response = LateResponse::Rang;
                 }
                 None
             }
-            (Stage::GivingUp, LegInput::Answered) => {
-                self.picked_up_late(effects);
+            (Stage::Cancelling, LegInput::Answered) => {
+                self.on_late_answer(effects);
                 None
             }
             (Stage::Up, LegInput::MediaLost { silent_ms }) => {
@@ -203,70 +203,69 @@ impl Leg {
                 self.playing.filter(|(current, _)| *current == play).map(|_| LegEvent::Mark(mark))
             }
             (Stage::Up, LegInput::PlayFinished { play, end }) => {
-                let (_, what) = self.playing.take_if(|(current, _)| *current == play)?;
-                Some(LegEvent::Played(what, end))
+                let (_, segment) = self.playing.take_if(|(current, _)| *current == play)?;
+                Some(LegEvent::Played(segment, end))
             }
             _ => None,
         }
     }
 
-    /// Ends the leg, if nobody has yet. One that only waits for a silent trunk's word is not dialled
-    /// again.
-    pub(super) fn hang_up(&mut self, why: HangUpWhy, effects: &mut Effects) {
+    /// Hangs up, unless the leg is already ending. If it is being cancelled for lack of a response,
+    /// this prevents failover.
+    pub(super) fn hang_up(&mut self, reason: HangUpReason, effects: &mut Effects) {
         match self.stage {
             Stage::Dialling => {
-                self.disarm(effects);
-                self.stage = Stage::GivingUp;
+                self.disarm_timers(effects);
+                self.stage = Stage::Cancelling;
             }
             Stage::Up => {
                 self.playing = None;
-                self.stage = Stage::Leaving;
+                self.stage = Stage::HangingUp;
             }
-            Stage::GivingUp if self.hung_up == Some(HangUpWhy::NoReply) => {
-                self.hung_up = Some(why);
-                return effects.emit(self.party, EventBody::HangingUp { why });
+            Stage::Cancelling if self.hung_up == Some(HangUpReason::NoReply) => {
+                self.hung_up = Some(reason);
+                return effects.emit(self.party, EventBody::HangingUp { why: reason });
             }
-            Stage::GivingUp | Stage::Leaving | Stage::Ended { .. } => return,
+            Stage::Cancelling | Stage::HangingUp | Stage::Ended { .. } => return,
         }
-        self.hung_up = Some(why);
-        effects.emit(self.party, EventBody::HangingUp { why });
-        effects.put(Output::HangUp { party: self.party, why });
+        self.hung_up = Some(reason);
+        effects.emit(self.party, EventBody::HangingUp { why: reason });
+        effects.push(Output::HangUp { party: self.party, reason });
     }
 
-    /// Plays to the party, if it is up.
-    pub(super) fn play(&mut self, what: Segment, effects: &mut Effects) {
+    /// Plays to the party if the leg is up.
+    pub(super) fn play(&mut self, segment: Segment, effects: &mut Effects) {
         if self.is_up() {
             self.plays += 1;
-            self.playing = Some((self.plays, what));
-            effects.put(Output::Play { party: self.party, play: self.plays, what });
+            self.playing = Some((self.plays, segment));
+            effects.push(Output::Play { party: self.party, play: self.plays, segment });
         }
     }
 
-    /// Stops what it is played, if anything is.
+    /// Stops the current play, if any.
     pub(super) fn stop_play(&mut self, effects: &mut Effects) {
         if let Some((play, _)) = self.playing.take() {
-            effects.put(Output::StopPlay { party: self.party, play });
+            effects.push(Output::StopPlay { party: self.party, play });
         }
     }
 
-    /// Whether the party is being played this.
-    pub(super) fn is_playing(&self, what: Segment) -> bool {
-        self.playing.is_some_and(|(_, playing)| playing == what)
+    pub(super) fn is_playing(&self, segment: Segment) -> bool {
+        self.playing.is_some_and(|(_, playing)| playing == segment)
     }
 
-    /// Replaces its listen set. Only a change becomes an output.
+    /// Replaces the listen set, emitting an output only if it changed.
     pub(super) fn listen(&mut self, to: Vec<Party>, effects: &mut Effects) {
         if self.listens_to != to {
             self.listens_to.clone_from(&to);
-            effects.put(Output::Listen { party: self.party, to });
+            effects.push(Output::Listen { party: self.party, to });
         }
     }
 
     fn on_ended(&mut self, termination: Termination, effects: &mut Effects) -> Option<LegEvent> {
-        self.disarm(effects);
+        self.disarm_timers(effects);
         self.playing = None;
         if termination.kind == EndKind::CancelledAfterAnswer {
-            self.picked_up_late(effects);
+            self.on_late_answer(effects);
         }
         let next = self.attempt.saturating_add(1);
         let has_next = next > self.attempt && usize::from(next) < self.options.trunks;
@@ -280,42 +279,42 @@ impl Leg {
             self.attempt = next;
             self.hung_up = None;
             self.stage = Stage::Dialling;
-            self.ask_trunk(effects);
+            self.dial_trunk(effects);
             return None;
         }
-        let cause = judge(&termination, &self.facts()).call_cause;
+        let cause = classify(&termination, &self.facts()).call_cause;
         effects.emit(self.party, EventBody::Ended { termination: termination.clone() });
         self.stage = Stage::Ended { at: effects.now, termination };
-        effects.put(Output::Status {
+        effects.push(Output::Status {
             party: self.party,
             status: CallStatus::Completed,
             cause: Some(cause),
             hangup_reason: self.outcome().map(|outcome| outcome.hangup_reason()),
         });
         match (self.answered_at, self.hung_up) {
-            // The program has already treated it as gone.
-            (Some(_), Some(HangUpWhy::MediaLost)) => None,
+            // The program has already treated the party as gone.
+            (Some(_), Some(HangUpReason::MediaLost)) => None,
             (Some(_), _) => Some(LegEvent::Left),
             (None, _) => Some(LegEvent::Failed),
         }
     }
 
-    fn picked_up_late(&mut self, effects: &mut Effects) {
-        if self.answered_at.is_none() && self.reached_late != Late::PickedUp {
-            self.reached_late = Late::PickedUp;
+    fn on_late_answer(&mut self, effects: &mut Effects) {
+        if self.answered_at.is_none() && self.late_response != LateResponse::Answered {
+            self.late_response = LateResponse::Answered;
             effects.emit(self.party, EventBody::AnswerCrossedCancel);
         }
     }
 
     fn facts(&self) -> LegFacts {
         LegFacts {
-            saw_18x: self.ring_at.is_some() || self.reached_late != Late::Not,
+            saw_18x: self.ring_at.is_some() || self.late_response != LateResponse::Absent,
             answered: self.answered_at.is_some(),
             hung_up: self.hung_up,
         }
     }
 
-    fn disarm(&self, effects: &mut Effects) {
+    fn disarm_timers(&self, effects: &mut Effects) {
         effects.disarm(Timer::NoReply(self.party));
         effects.disarm(Timer::Ring(self.party));
         effects.disarm(Timer::EarlyAudio(self.party));
@@ -323,13 +322,13 @@ impl Leg {
 
     fn set_status(&self, status: CallStatus, effects: &mut Effects) {
         let party = self.party;
-        effects.put(Output::Status { party, status, cause: None, hangup_reason: None });
+        effects.push(Output::Status { party, status, cause: None, hangup_reason: None });
     }
 
-    /// What it came to; nothing while it has not ended.
+    /// Returns the leg's result, or `None` until it has ended.
     pub(super) fn outcome(&self) -> Option<LegOutcome> {
         let Stage::Ended { at, termination } = &self.stage else { return None };
-        let verdict = judge(termination, &self.facts());
+        let verdict = classify(termination, &self.facts());
         Some(LegOutcome {
             party: self.party,
             started_at: self.started_at,
@@ -341,7 +340,7 @@ impl Leg {
             termination: termination.clone(),
             attempts: self.attempt.saturating_add(1),
             hung_up: self.hung_up,
-            crossed_answer: self.reached_late == Late::PickedUp,
+            crossed_answer: self.late_response == LateResponse::Answered,
         })
     }
 
@@ -349,10 +348,10 @@ impl Leg {
         matches!(self.stage, Stage::Ended { .. })
     }
 
-    /// Whether its peer went away without hanging up.
+    /// Whether the peer disappeared without hanging up.
     pub(super) fn is_lost(&self) -> bool {
         let kind = self.outcome().map(|outcome| outcome.termination.kind);
-        self.hung_up == Some(HangUpWhy::MediaLost)
+        self.hung_up == Some(HangUpReason::MediaLost)
             || matches!(kind, Some(EndKind::SessionExpired | EndKind::ConnectionLost))
     }
 
@@ -365,6 +364,8 @@ impl Leg {
     }
 
     pub(super) fn hangup_reason(&self) -> Option<&'static str> {
-        self.outcome().map(|outcome| outcome.hangup_reason()).or(self.hung_up.map(HangUpWhy::name))
+        self.outcome()
+            .map(|outcome| outcome.hangup_reason())
+            .or(self.hung_up.map(HangUpReason::name))
     }
 }

@@ -1,5 +1,5 @@
-//! The state machine of a conversation: a core with legs, plays, listen sets, recording and timers,
-//! and a program that decides what to do with them.
+//! The conversation state machine: a core with legs, plays, listen sets, recording and timers, and
+//! a program that decides what to do with them.
 //!
 //! It takes an [`Input`] and returns [`Output`]s to execute in order. Late, repeated and unknown
 //! inputs are ignored. For any sequence of inputs:
@@ -22,11 +22,11 @@ mod output;
 mod party;
 
 pub use callback::{CdrCallback, CdrFacts, StatusCallback, StatusFacts};
-pub use click_to_call::{Addition, ConversationPhase, Record, Ringback, Voices};
+pub use click_to_call::{Addition, ConversationPhase, RecordMode, Ringback, Voices};
 pub use input::{Input, LegInput, PlayEnd, Timer};
 pub use leg::DialOptions;
 pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Summary};
-pub use output::{AddRefusal, CallStatus, HangUpWhy, Output, Segment};
+pub use output::{AddRefusal, CallStatus, HangUpReason, Output, Segment};
 pub use party::{Party, Role};
 
 use self::core::Core;
@@ -34,15 +34,14 @@ use crate::Micros;
 use click_to_call::ClickToCall;
 use notice::Notice;
 
-/// One conversation.
 #[derive(Debug)]
 pub struct Conversation {
     core: Core,
     program: Program,
-    is_over: bool,
+    is_finished: bool,
 }
 
-/// The script of a conversation.
+/// The call logic for each type of conversation.
 #[derive(Debug)]
 enum Program {
     Notice(Notice),
@@ -51,22 +50,22 @@ enum Program {
 }
 
 impl Conversation {
-    /// A notice or verification code that waits for [`Input::Start`].
+    /// Creates a notice or verification code call, which waits for [`Input::Start`].
     pub fn notice(plan: notice::Plan) -> Self {
         Self::new(Program::Notice(Notice::new(plan)))
     }
 
-    /// A click-to-call conversation that waits for [`Input::Start`].
+    /// Creates a click-to-call conversation, which waits for [`Input::Start`].
     pub fn click_to_call(plan: click_to_call::Plan) -> Self {
         Self::new(Program::ClickToCall(ClickToCall::new(plan)))
     }
 
-    /// A contact-centre call.
+    /// Creates a contact-centre call.
     pub fn centre(plan: centre::Plan) -> Self {
         Self::new(Program::Centre(Box::new(centre::Centre::new(plan))))
     }
 
-    /// What a contact-centre call's flows have collected.
+    /// Returns the variables that a contact-centre call's flows have collected.
     pub fn variables(&self) -> Option<&crate::campaign::Variables> {
         match &self.program {
             Program::Centre(program) => Some(program.variables()),
@@ -74,15 +73,15 @@ impl Conversation {
         }
     }
 
-    /// The party that a contact-centre call's flow or queue acts on.
+    /// Returns the party that a contact-centre call's flow or queue acts on.
     pub fn routed_party(&self) -> Party {
         match &self.program {
-            Program::Centre(program) => program.routed(),
+            Program::Centre(program) => program.routed_party(),
             Program::Notice(_) | Program::ClickToCall(_) => Party::FIRST,
         }
     }
 
-    /// An agent's second line that is recorded in place of the customer, for a voicemail.
+    /// Returns the agent's second line if it, rather than the customer, is leaving a voicemail.
     pub fn voicemail_line(&self) -> Option<Party> {
         match &self.program {
             Program::Centre(program) => program.voicemail_line(),
@@ -91,10 +90,10 @@ impl Conversation {
     }
 
     fn new(program: Program) -> Self {
-        Self { core: Core::default(), program, is_over: false }
+        Self { core: Core::default(), program, is_finished: false }
     }
 
-    /// Applies an input, and returns what to do.
+    /// Applies an input and returns the outputs to execute.
     pub fn handle(&mut self, now: Micros, input: Input) -> Vec<Output> {
         if let Input::Centre(message) = input {
             self.core.effects.now = now;
@@ -103,15 +102,15 @@ impl Conversation {
             }
         } else if let Some(event) = self.core.handle(now, input) {
             match &mut self.program {
-                Program::Notice(program) => program.on(event, &mut self.core),
-                Program::ClickToCall(program) => program.on(event, &mut self.core),
-                Program::Centre(program) => program.on(event, &mut self.core),
+                Program::Notice(program) => program.on_event(event, &mut self.core),
+                Program::ClickToCall(program) => program.on_event(event, &mut self.core),
+                Program::Centre(program) => program.handle(event, &mut self.core),
             }
         }
-        if !self.is_over
+        if !self.is_finished
             && let Some(legs) = self.core.ended_legs()
         {
-            self.is_over = true;
+            self.is_finished = true;
             let summary = match &self.program {
                 Program::Notice(program) => program.summary(),
                 Program::ClickToCall(program) => program.summary(&legs),
@@ -122,7 +121,6 @@ impl Conversation {
         self.core.effects.take()
     }
 
-    /// How far it is.
     pub fn phase(&self) -> ConversationPhase {
         match &self.program {
             _ if self.core.is_ending() => ConversationPhase::Ending,
@@ -132,13 +130,13 @@ impl Conversation {
         }
     }
 
-    /// The result of a leg that has ended.
+    /// Returns a leg's result once it has ended.
     pub fn leg_outcome(&self, party: Party) -> Option<LegOutcome> {
         self.core.leg(party)?.outcome()
     }
 
     /// Whether [`Output::Finished`] was returned.
-    pub fn is_over(&self) -> bool {
-        self.is_over
+    pub fn is_finished(&self) -> bool {
+        self.is_finished
     }
 }

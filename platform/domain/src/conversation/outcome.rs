@@ -2,33 +2,33 @@ use serde::{Deserialize, Serialize};
 
 use super::Party;
 use crate::call_cause::{CallCause, Verdict};
-use crate::conversation::HangUpWhy;
+use crate::conversation::HangUpReason;
 use crate::event::EventBody;
 use crate::{Fault, Micros, Termination};
 
-/// What a conversation came to.
+/// The result of a conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
     /// The program's result.
     pub summary: Summary,
-    /// Every leg, by `callSeq`; none if it was stopped before it started.
+    /// All legs, ordered by `callSeq`. Empty if the conversation was stopped before it started.
     pub legs: Vec<LegOutcome>,
-    /// The first leg's cause and fault, or those of the stop.
+    /// The first leg's cause and fault, or those of the stop if there is no leg.
     pub verdict: Verdict,
-    /// When its parties were first bridged.
+    /// When the parties were first bridged.
     pub bridged_at: Option<Micros>,
 }
 
-/// The result of a program, besides that of its legs.
+/// A program's result, in addition to those of its legs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Summary {
     /// A notice or verification code.
     Notice {
-        /// The confirming key.
+        /// The DTMF key that the callee pressed to confirm.
         input_key: Option<char>,
     },
-    /// A click-to-call conversation.
-    ClickToCall {
+    /// A click-to-call or contact-centre conversation.
+    MultiLeg {
         /// `byeType` and `endedBy`.
         ending: Ending,
         /// `hangupReason`.
@@ -37,15 +37,15 @@ pub enum Summary {
 }
 
 impl Summary {
-    /// The conversation's last event, given the cause and fault of its first leg.
+    /// Builds the conversation's last event from its first leg's cause and fault.
     pub fn event(self, cause: CallCause, fault: Fault) -> EventBody {
         match self {
             Self::Notice { input_key } => {
                 let result = u8::from(cause != CallCause::Completed);
                 EventBody::Finished { result, reason: cause.reason(), cause, fault, input_key }
             }
-            Self::ClickToCall { ending: Ending { bye_type, by }, .. } => {
-                EventBody::TalkFinished { bye_type, by }
+            Self::MultiLeg { ending: Ending { bye_type, by }, .. } => {
+                EventBody::ConversationFinished { bye_type, by }
             }
         }
     }
@@ -66,21 +66,22 @@ pub struct Ending {
 pub enum ByeType {
     /// 0: the caller's leg failed or was not answered.
     CallerNotAnswered,
-    /// 1: the caller left, or the call was cancelled, between its answer and the callee's.
+    /// 1: the caller left, or the call was cancelled, after the caller answered and before the
+    /// callee did.
     CallerLeftEarly,
     /// 2: the callee's leg failed or was not answered.
     CalleeNotAnswered,
-    /// 3: the caller hung up, or a third party did last, or the call was cancelled, from the
-    /// callee's answer on.
+    /// 3: after the callee answered, the caller hung up, a third party hung up last, or the call
+    /// was cancelled.
     CallerHungUp,
     /// 4: the callee hung up.
     CalleeHungUp,
-    /// 5: the greatest length was reached.
+    /// 5: the maximum duration was reached.
     TimeLimit,
 }
 
 impl ByeType {
-    /// Its published number.
+    /// Returns the published number.
     pub const fn number(self) -> u8 {
         match self {
             Self::CallerNotAnswered => 0,
@@ -117,7 +118,7 @@ impl From<ByeType> for u8 {
     }
 }
 
-/// Who or what ended a conversation.
+/// The party or event that ended a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EndedBy {
@@ -125,18 +126,18 @@ pub enum EndedBy {
     Caller,
     /// The callee, or its leg's failure.
     Callee,
-    /// A third party, the last but one to leave.
+    /// A third party left, leaving only one party.
     ThirdParty,
     /// cancelCall, or an operator.
     Api,
-    /// Its greatest length.
+    /// The maximum duration was reached.
     TimeLimit,
     /// The node stopped.
     Platform,
 }
 
 impl EndedBy {
-    /// Its value in callbacks.
+    /// Returns the value used in callbacks.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Caller => "caller",
@@ -150,38 +151,37 @@ impl EndedBy {
 }
 
 impl LegOutcome {
-    /// Additive `hangupReason`: why we hung up, or else what ended it.
+    /// Returns the additive `hangupReason`: our reason for hanging up, or else the kind of
+    /// termination.
     pub const fn hangup_reason(&self) -> &'static str {
         match self.hung_up {
-            Some(why) => why.name(),
+            Some(reason) => reason.name(),
             None => self.termination.kind.name(),
         }
     }
 }
 
-/// What one leg came to. Stored with a leg that has left, so its form is one that older rows have.
+/// The result of one leg. It is stored when the leg ends, so its format must stay compatible with
+/// older rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LegOutcome {
-    /// Whose it was.
     pub party: Party,
-    /// The first dial.
+    /// When the leg was first dialled.
     pub started_at: Micros,
-    /// The first 18x.
+    /// When the first 18x arrived.
     pub ring_at: Option<Micros>,
-    /// The answer; none for one that crossed our CANCEL.
+    /// `None` if unanswered, or if the answer crossed our CANCEL.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Micros,
     /// The published cause.
     pub cause: CallCause,
-    /// Whose fault it was.
     pub fault: Fault,
-    /// The network's fact of the last attempt.
+    /// How the last attempt ended.
     pub termination: Termination,
     /// How many trunks were tried.
     pub attempts: u8,
-    /// What we asked its end for first, if we did.
-    pub hung_up: Option<HangUpWhy>,
-    /// It picked up while our CANCEL was on its way.
+    /// The reason for our first hang-up request, if any.
+    pub hung_up: Option<HangUpReason>,
+    /// The party's answer crossed our CANCEL.
     pub crossed_answer: bool,
 }

@@ -4,87 +4,60 @@ use super::{Outcome, Party, Timer};
 use crate::call_cause::CallCause;
 use crate::event::EventBody;
 
-/// What is to be done, in order.
+/// An action for the runtime. Outputs are executed in order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
     /// Call a party over a trunk. The leg's end is always reported with
     /// [`super::LegInput::Ended`].
     Dial {
-        /// The party.
         party: Party,
         /// 0 for the first trunk tried.
         attempt: u8,
     },
-    /// Play to one party alone, cutting what it was played before. Its end is reported with
-    /// [`super::LegInput::PlayFinished`], but for what is [`Segment::repeats`].
+    /// Play to one party, interrupting its current play. The end is reported with
+    /// [`super::LegInput::PlayFinished`], unless [`Segment::repeats`] is true.
     Play {
-        /// The party.
         party: Party,
         /// The play's number within the party's leg, from 1.
         play: u32,
-        /// What to play.
-        what: Segment,
+        segment: Segment,
     },
     /// Stop a play at once.
-    StopPlay {
-        /// The party.
-        party: Party,
-        /// The play.
-        play: u32,
-    },
-    /// Play over what a party hears, without any report.
-    Announce {
-        /// The party.
-        party: Party,
-        /// What to play.
-        what: Segment,
-    },
+    StopPlay { party: Party, play: u32 },
+    /// Play over the party's other audio. The end is not reported.
+    Announce { party: Party, segment: Segment },
     /// Replace the set of legs that a leg hears. A play takes precedence over them.
     Listen {
         /// The listener.
         party: Party,
-        /// The legs it hears.
+        /// The legs that the listener hears.
         to: Vec<Party>,
     },
     /// Turn the detection of in-band DTMF on or off.
     AwaitDtmf {
-        /// The party.
         party: Party,
         /// Whether digits are expected.
         on: bool,
     },
     /// Send DTMF digits to a party.
     SendDtmf {
-        /// The party.
         party: Party,
         /// At most 32 of `0`-`9`, `*` and `#`.
         digits: String,
     },
-    /// Start the conversation's recording. Comes once at most.
+    /// Start the conversation's recording. Emitted at most once.
     StartRecording,
-    /// End it; its file is complete then.
+    /// Stop the recording and complete its file.
     StopRecording,
     /// End a leg.
-    HangUp {
-        /// The party.
-        party: Party,
-        /// Why.
-        why: HangUpWhy,
-    },
-    /// Start a timer; one with the same name is replaced.
-    Arm {
-        /// What for.
-        timer: Timer,
-        /// When it fires, from now.
-        after_ms: u32,
-    },
+    HangUp { party: Party, reason: HangUpReason },
+    /// Start a timer, replacing any armed timer of the same kind.
+    Arm { timer: Timer, after_ms: u32 },
     /// Stop a timer.
     Disarm(Timer),
-    /// A status callback of a party is due.
+    /// Send a status callback for a party.
     Status {
-        /// The party.
         party: Party,
-        /// Its state.
         status: CallStatus,
         /// `callCause`, on `completed` only.
         cause: Option<CallCause>,
@@ -93,17 +66,17 @@ pub enum Output {
     },
     /// Add to the event log: an event of one leg, or of the whole conversation.
     Event(Option<Party>, EventBody),
-    /// The addCall was taken: this is the third party.
+    /// The addCall was accepted. Holds the third party.
     Added(Party),
     /// The addCall was refused.
     NotAdded(AddRefusal),
-    /// The conversation is over: write the record. Comes exactly once, and last.
+    /// The conversation has ended, so write its record. Emitted exactly once, and last.
     Finished(Outcome),
-    /// Of contact-centre calls only.
+    /// For contact-centre calls only.
     Centre(Box<super::centre::Effect>),
 }
 
-/// What is played.
+/// A piece of audio to play.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Segment {
@@ -117,7 +90,7 @@ pub enum Segment {
     RingbackTone,
     /// `ringbackVoice` or its default.
     RingbackVoice,
-    /// The busy tone, for some seconds.
+    /// A few seconds of busy tone.
     BusyTone,
     /// `failVoice` or its default.
     FailVoice,
@@ -125,7 +98,7 @@ pub enum Segment {
     CallerVoice,
     /// `calleeVoice`.
     CalleeVoice,
-    /// For those who wait while a third party is called.
+    /// Played to the waiting parties while a third party is called.
     HoldMusic,
     /// `lastMinVoice` or its default.
     LastMinute,
@@ -144,7 +117,7 @@ pub enum Segment {
 }
 
 impl Segment {
-    /// Whether it begins anew at its end, until it is stopped or replaced.
+    /// Whether the segment loops until it is stopped or replaced.
     pub const fn repeats(self) -> bool {
         matches!(
             self,
@@ -157,18 +130,17 @@ impl Segment {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CallStatus {
-    /// An INVITE is about to leave.
+    /// An INVITE is about to be sent.
     Initiated,
-    /// The first 18x came.
+    /// The first 18x arrived.
     Ringing,
-    /// It picked up.
     Answered,
-    /// It is over.
+    /// The leg has ended.
     Completed,
 }
 
 impl CallStatus {
-    /// Its value in callbacks.
+    /// Returns the value used in callbacks.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Initiated => "initiated",
@@ -179,44 +151,44 @@ impl CallStatus {
     }
 }
 
-/// Why an addCall is refused (RESOLUTIONS, addCall refused).
+/// The reason that an addCall is refused (RESOLUTIONS, addCall refused).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AddRefusal {
-    /// The two are not connected yet.
+    /// The caller and callee are not connected yet.
     NotBridged,
-    /// There are three, the one being called included.
+    /// There are already three parties, including one being called.
     AlreadyThree,
-    /// It is ending, or over.
+    /// The conversation is ending or has ended.
     Ended,
 }
 
-/// Why we end a leg.
+/// Our reason for ending a leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum HangUpWhy {
-    /// All was said.
+pub enum HangUpReason {
+    /// The call completed normally.
     Normal,
-    /// It rang for too long.
+    /// The ring timeout expired.
     RingTimeout,
-    /// The trunk gave no sign of life in time.
+    /// The trunk did not respond in time.
     NoReply,
-    /// The call reached its greatest length.
+    /// The call reached its maximum duration.
     MaxDuration,
-    /// Somebody asked for it.
+    /// A client, agent or operator requested it.
     Requested,
     /// The other party left.
     OtherPartyLeft,
-    /// Nothing was heard of it any more: its network or its media is gone.
+    /// The party's network or media was lost.
     MediaLost,
-    /// A fault of ours, or shutdown.
+    /// A platform fault or shutdown.
     PlatformFault,
     /// Another agent took the call.
     AnsweredElsewhere,
 }
 
-impl HangUpWhy {
-    /// Its stable name.
+impl HangUpReason {
+    /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Normal => "normal",

@@ -1,10 +1,10 @@
-//! What the cells of a list hold: headers, phone numbers and spreadsheet text markers.
+//! Recognises headers, phone numbers and spreadsheet text markers in cells.
 
-use super::FORMULA;
+use super::FORMULA_PREFIXES;
 use crate::Number;
 use crate::numbers::NumberError;
 
-/// Headers of the number column. One of the first group wins over one of the second.
+/// Headers of the number column. The first group takes precedence over the second.
 #[rustfmt::skip]
 const NUMBER_HEADERS: [&[&str]; 2] = [
     &["number", "to", "phone", "号码", "电话", "手机号"],
@@ -17,8 +17,8 @@ const NUMBER_HEADERS: [&[&str]; 2] = [
     ],
 ];
 
-/// Endings of other such headers, as in `家长手机号` or `Work Phone`.
-const HEADER_ENDINGS: [&str; 8] =
+/// Suffixes of other number headers, as in `家长手机号` or `Work Phone`.
+const HEADER_SUFFIXES: [&str; 8] =
     ["手机", "手机号", "手机号码", "电话", "电话号码", "phone", "phonenumber", "mobile"];
 const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
 
@@ -29,26 +29,29 @@ pub(crate) fn is_note_header(name: &str) -> bool {
 
 /// The number column, if `cells` is a header row.
 pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
-    let name = |cell: &str| unmarked(cell).trim().replace([' ', '_', '-'], "").to_lowercase();
+    let name =
+        |cell: &str| strip_text_marker(cell).trim().replace([' ', '_', '-'], "").to_lowercase();
     let names: Vec<String> = cells.iter().map(|cell| name(cell.as_ref())).collect();
-    let among = |names: &[String]| {
+    let find_known = |names: &[String]| {
         NUMBER_HEADERS
             .iter()
             .find_map(|known| names.iter().position(|name| known.contains(&&**name)))
     };
-    among(&names).or_else(|| {
-        let names: Vec<String> = names.iter().map(|name| undecorated(name)).collect();
-        // A lone cell that ends so is more likely a title.
+    find_known(&names).or_else(|| {
+        let names: Vec<String> = names.iter().map(|name| strip_decoration(name)).collect();
+        // A lone cell with such a suffix is more likely a title.
         let is_title = names.iter().filter(|name| !name.is_empty()).count() < 2;
-        let ends = |name: &String| HEADER_ENDINGS.iter().any(|ending| name.ends_with(ending));
-        // Of several phone columns, the first may hold the staff's numbers.
-        let is_only = names.iter().filter(|name| ends(name)).count() == 1;
-        among(&names).or_else(|| names.iter().position(ends).filter(|_| is_only && !is_title))
+        let has_ending =
+            |name: &String| HEADER_SUFFIXES.iter().any(|ending| name.ends_with(ending));
+        // With several phone columns, the first may hold staff numbers.
+        let is_only = names.iter().filter(|name| has_ending(name)).count() == 1;
+        find_known(&names)
+            .or_else(|| names.iter().position(has_ending).filter(|_| is_only && !is_title))
     })
 }
 
-/// `手机号` of `*手机号1（必填）`.
-fn undecorated(name: &str) -> String {
+/// Reduces a header such as `*手机号1（必填）` to `手机号`.
+fn strip_decoration(name: &str) -> String {
     let name = name.split(['(', '（']).next().unwrap_or(name);
     let name = name.trim_matches(['*', '.', ':', '：', '#']);
     name.strip_suffix('1').unwrap_or(name).to_owned()
@@ -56,19 +59,20 @@ fn undecorated(name: &str) -> String {
 
 /// Whether the cell is a mobile, landline or foreign number.
 pub(crate) fn is_number(cell: &str) -> bool {
-    phone_number(unmarked(cell).trim_matches('"')).is_ok()
+    phone_number(strip_text_marker(cell).trim_matches('"')).is_ok()
 }
 
-/// A cell's number. Scripts that read the column as decimals write `13800100001.0`.
+/// Parses a cell's number. Scripts that read the column as decimals write `13800100001.0`.
 pub(crate) fn phone_number(cell: &str) -> Result<Number, NumberError> {
     Number::parse_voice(cell.strip_suffix(".0").or(cell.strip_suffix(".00")).unwrap_or(cell))
 }
 
-/// A cell without the marker that makes a spreadsheet treat it as text: `="…"`, or an apostrophe
-/// before a digit or a formula.
-pub fn unmarked(cell: &str) -> &str {
-    let needs_marker =
-        |text: &&str| text.starts_with(|c: char| c.is_ascii_digit() || FORMULA.contains(&c));
+/// Strips the marker that makes a spreadsheet treat a cell as text: `="…"`, or an apostrophe before
+/// a digit or a formula.
+pub fn strip_text_marker(cell: &str) -> &str {
+    let needs_marker = |text: &&str| {
+        text.starts_with(|c: char| c.is_ascii_digit() || FORMULA_PREFIXES.contains(&c))
+    };
     let quoted = cell.strip_prefix("=\"").and_then(|text| text.strip_suffix('"'));
     quoted.or(cell.strip_prefix('\'').filter(needs_marker)).unwrap_or(cell)
 }

@@ -1,36 +1,36 @@
 //! Finds the numbers in a do-not-call file. A missed number would be called, so everything that
 //! looks like one is either returned or reported.
 
-use super::{Column, ColumnRole, Records, is_note_header, number_column, unmarked};
-use crate::numbers::{NumberError, fold, is_invisible, is_scientific};
+use super::{Column, ColumnRole, Records, is_note_header, number_column, strip_text_marker};
+use crate::numbers::{NumberError, fold_to_ascii, is_invisible, is_scientific};
 use crate::{Number, NumberClass};
 
-/// A header that contains one of these is that of a number column.
-const HEADER_WORDS: [&str; 5] = ["手机", "电话", "座机", "phone", "mobile"];
-/// The most space-separated groups of one number: `+86 138 0010 0001`.
+/// A header that contains one of these keywords marks a number column.
+const HEADER_KEYWORDS: [&str; 5] = ["手机", "电话", "座机", "phone", "mobile"];
+/// The maximum number of space-separated groups in one number, as in `+86 138 0010 0001`.
 const MAX_GROUPS: usize = 4;
-/// How much of a cell a problem quotes.
-const QUOTED_CHARS: usize = 40;
+/// The maximum length of a cell quoted in a problem message.
+const MAX_QUOTED_CHARS: usize = 40;
 
-/// A row that is not empty. It has numbers, a problem, or both.
+/// A non-empty row. It has numbers, a problem, or both.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Row {
-    /// Where it begins, from 1.
+    /// The 1-based line on which the row starts.
     pub line: u32,
-    /// The numbers to list.
+    /// The numbers to add to the list.
     pub numbers: Vec<Number>,
-    /// The note for each of them.
+    /// The note stored with each number.
     pub note: String,
-    /// Why the row, or a part of it, is not listed.
+    /// The reason that all or part of the row is not added.
     pub problem: Option<String>,
-    /// Of a header row: the columns that it names.
+    /// The named columns, if this is a header row.
     pub columns: Vec<Column>,
 }
 
-/// The rows of a file.
+/// Parses the rows of a file.
 pub fn rows(text: &str) -> impl Iterator<Item = Row> {
     let (mut header, mut has_numbers) = (None, false);
-    Records::of(text).lenient().filter_map(move |record| {
+    Records::new(text).lenient().filter_map(move |record| {
         let record = match record {
             Ok(record) => record,
             Err(error) => {
@@ -38,11 +38,12 @@ pub fn rows(text: &str) -> impl Iterator<Item = Row> {
                 return Some(Row { line: error.line, problem, ..Row::default() });
             }
         };
-        let cells: Vec<&str> = record.fields.iter().map(|cell| unmarked(cell.trim())).collect();
+        let cells: Vec<&str> =
+            record.fields.iter().map(|cell| strip_text_marker(cell.trim())).collect();
         let first = cells.iter().position(|cell| !cell.is_empty())?;
         let mut row = read_row(&cells, first, header.as_ref());
         has_numbers |= !row.numbers.is_empty();
-        if !has_numbers && let Some(found) = Header::of(&cells) {
+        if !has_numbers && let Some(found) = Header::detect(&cells) {
             row.columns = found.columns(&cells);
             header = Some(found);
             row.problem = Some("header row".to_owned());
@@ -52,31 +53,31 @@ pub fn rows(text: &str) -> impl Iterator<Item = Row> {
 }
 
 struct Header {
-    /// By column: whether it holds numbers.
-    is_numbers: Vec<bool>,
+    /// Whether each column holds numbers.
+    number_columns: Vec<bool>,
     note: Option<usize>,
 }
 
 impl Header {
-    fn of(cells: &[&str]) -> Option<Self> {
+    fn detect(cells: &[&str]) -> Option<Self> {
         if cells.iter().any(|cell| cell.chars().filter(|c| c.is_numeric()).count() > 4) {
             return None;
         }
         let names: Vec<String> = cells.iter().map(|cell| cell.to_lowercase()).collect();
         // A lone cell that mentions phones is more likely a title.
         let is_title = names.iter().filter(|name| !name.is_empty()).count() == 1;
-        let is_numbers = |name: &String| {
+        let is_number_column = |name: &String| {
             number_column(&[name]).is_some()
-                || (!is_title && HEADER_WORDS.iter().any(|word| name.contains(word)))
+                || (!is_title && HEADER_KEYWORDS.iter().any(|word| name.contains(word)))
         };
-        let is_numbers: Vec<bool> = names.iter().map(is_numbers).collect();
+        let is_number_column: Vec<bool> = names.iter().map(is_number_column).collect();
         let note = names.iter().position(|name| is_note_header(name));
-        is_numbers.contains(&true).then_some(Self { is_numbers, note })
+        is_number_column.contains(&true).then_some(Self { number_columns: is_number_column, note })
     }
 
     fn columns(&self, cells: &[&str]) -> Vec<Column> {
         let column = |(index, name): (usize, &&str)| {
-            let role = if self.is_numbers[index] {
+            let role = if self.number_columns[index] {
                 ColumnRole::Number
             } else if self.note == Some(index) {
                 ColumnRole::Note
@@ -90,37 +91,37 @@ impl Header {
 }
 
 fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
-    let scans: Vec<Scan> = cells.iter().map(|cell| Scan::of(cell)).collect();
-    let has_bare_number = scans.iter().any(Scan::is_bare);
+    let scans: Vec<CellScan> = cells.iter().map(|cell| CellScan::new(cell)).collect();
+    let has_bare_number = scans.iter().any(CellScan::is_bare);
     // Without a header, a service number beside a phone number is more likely a customer ID.
-    let has_phone = scans.iter().any(|scan| !scan.numbers.is_empty() || scan.is_damaged);
+    let has_phone = scans.iter().any(|scan| !scan.numbers.is_empty() || scan.has_invalid_number);
     let (mut row, mut invalid, mut label) = (Row::default(), None, None);
     for (column, (cell, scan)) in cells.iter().zip(scans).enumerate() {
-        let is_numbers = match header.and_then(|header| header.is_numbers.get(column)) {
-            Some(is_numbers) => *is_numbers,
+        let is_number_column = match header.and_then(|header| header.number_columns.get(column)) {
+            Some(is_number_column) => *is_number_column,
             None if has_bare_number => scan.is_bare(),
             None if has_phone => !scan.numbers.is_empty(),
             None => column == first,
         };
-        let about = |problem: &str| {
-            format!("{:?}: {problem}", cell.chars().take(QUOTED_CHARS).collect::<String>())
+        let describe = |problem: &str| {
+            format!("{:?}: {problem}", cell.chars().take(MAX_QUOTED_CHARS).collect::<String>())
         };
         match Number::parse_dialable(cell) {
-            Ok(number) if is_numbers => row.numbers.push(number),
+            Ok(number) if is_number_column => row.numbers.push(number),
             Err(NumberError::Empty) => {}
-            _ if is_numbers && !scan.numbers.is_empty() => {
-                if scan.is_damaged {
-                    row.problem.get_or_insert(about("one of these numbers is invalid"));
+            _ if is_number_column && !scan.numbers.is_empty() => {
+                if scan.has_invalid_number {
+                    row.problem.get_or_insert(describe("one of these numbers is invalid"));
                 }
                 row.numbers.extend(scan.numbers);
                 label = label.or(Some(scan.text));
             }
-            Err(error) if is_numbers || (scan.is_damaged && header.is_none()) => {
-                if !is_numbers && !row.numbers.is_empty() && row.note.is_empty() {
+            Err(error) if is_number_column || (scan.has_invalid_number && header.is_none()) => {
+                if !is_number_column && !row.numbers.is_empty() && row.note.is_empty() {
                     (*cell).clone_into(&mut row.note);
                 }
-                let cause = about(&error.to_string());
-                // A placeholder such as 无 in a second number column is no problem.
+                let cause = describe(&error.to_string());
+                // A placeholder such as 无 in a second number column is not reported.
                 let slot =
                     if cell.contains(char::is_numeric) { &mut row.problem } else { &mut invalid };
                 slot.get_or_insert(cause);
@@ -128,7 +129,7 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
             _ => {
                 if !scan.numbers.is_empty() {
                     let problem = "this number is outside the number columns and was not added";
-                    row.problem.get_or_insert(about(problem));
+                    row.problem.get_or_insert(describe(problem));
                 }
                 if !row.numbers.is_empty() && row.note.is_empty() {
                     (*cell).clone_into(&mut row.note);
@@ -149,52 +150,55 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
 
 /// The phone numbers in a cell's text.
 #[derive(Default)]
-struct Scan {
+struct CellScan {
     numbers: Vec<Number>,
-    /// Whether it also holds something that looks like a phone number but is invalid.
-    is_damaged: bool,
-    /// The words around the numbers.
+    /// Whether the cell also holds something that looks like a phone number but is invalid.
+    has_invalid_number: bool,
+    /// The text around the numbers.
     text: String,
 }
 
-impl Scan {
-    fn of(cell: &str) -> Self {
-        let mut scan = Self { is_damaged: is_scientific(cell), ..Self::default() };
-        let cell: String = cell.chars().filter(|c| !is_invisible(*c)).map(fold).collect();
+impl CellScan {
+    fn new(cell: &str) -> Self {
+        let mut scan = Self { has_invalid_number: is_scientific(cell), ..Self::default() };
+        let cell: String = cell.chars().filter(|c| !is_invisible(*c)).map(fold_to_ascii).collect();
         let cell = cell.replace('+', " +").replace("( +", " (+");
-        // 转 stays with its number: listing a switchboard for one extension would be a guess.
-        let is_part = |c: char| c.is_ascii_digit() || " +-()转".contains(c);
-        for run in cell.split(|c| !is_part(c)) {
+        // 转 (extension) stays with its number: listing the whole switchboard for one extension
+        // would be a guess.
+        let is_number_char = |c: char| c.is_ascii_digit() || " +-()转".contains(c);
+        for run in cell.split(|c| !is_number_char(c)) {
             let groups: Vec<&str> = run.split(' ').filter(|group| !group.is_empty()).collect();
-            let (mut rest, mut unread) = (&groups[..], String::new());
+            let (mut rest, mut unparsed) = (&groups[..], String::new());
             while let Some(group) = rest.first() {
                 let mut lengths = (1..=rest.len().min(MAX_GROUPS)).rev();
-                match lengths.find_map(|length| Some((length, phone(&rest[..length].join(" "))?))) {
+                match lengths
+                    .find_map(|length| Some((length, parse_phone(&rest[..length].join(" "))?)))
+                {
                     Some((length, number)) => {
                         scan.numbers.push(number);
                         rest = &rest[length..];
                     }
                     None => {
-                        scan.is_damaged |= resembles_phone(group);
-                        unread += group;
+                        scan.has_invalid_number |= resembles_phone(group);
+                        unparsed += group;
                         rest = &rest[1..];
                     }
                 }
             }
-            scan.is_damaged |= resembles_phone(&unread);
+            scan.has_invalid_number |= resembles_phone(&unparsed);
         }
         cell.trim_matches(|c: char| !c.is_alphabetic()).clone_into(&mut scan.text);
         scan
     }
 
-    /// Whether the cell holds numbers and no words.
+    /// Whether the cell holds numbers and no other text.
     fn is_bare(&self) -> bool {
         !self.numbers.is_empty() && self.text.is_empty()
     }
 }
 
-/// A number that cannot be mistaken for a short ID.
-fn phone(text: &str) -> Option<Number> {
+/// Parses a number that cannot be mistaken for a short ID.
+fn parse_phone(text: &str) -> Option<Number> {
     let trimmed = || Number::parse_dialable(text.trim_matches(['(', ')', '-', '转']));
     let number = Number::parse_dialable(text).or_else(|_| trimmed()).ok()?;
     (!matches!(number.class(), NumberClass::Short | NumberClass::Emergency)).then_some(number)
@@ -203,7 +207,7 @@ fn phone(text: &str) -> Option<Number> {
 fn resembles_phone(text: &str) -> bool {
     let digits: String = text.chars().filter(char::is_ascii_digit).collect();
     let national = digits.strip_prefix("86").unwrap_or(&digits);
-    // 17 and 18 digits are an identity card number.
+    // 17 or 18 digits are an identity card number.
     (national.starts_with(['0', '1']) && matches!(national.len(), 10..=16 | 19..))
         || (digits == text && Number::parse_dialable(text) == Err(NumberError::MissingZero))
 }
@@ -214,8 +218,8 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_row_gives_its_numbers_and_reports_the_rest() {
-        // The file's last row: numbers, note, part of the problem.
+    fn a_row_yields_its_numbers_and_reports_problems() {
+        // (file, then its last row's numbers, note, and a substring of the problem)
         let cases = [
             ("10001,13800100001,投诉", "13800100001", "投诉", None),
             ("95588,bank", "95588", "bank", None),

@@ -4,38 +4,35 @@ mod cells;
 pub mod do_not_call;
 mod records;
 
-pub use cells::unmarked;
+pub use cells::strip_text_marker;
 pub(crate) use cells::{is_note_header, is_number, number_column, phone_number};
 pub use records::Records;
 
-/// The longest field that is read, bytes.
 pub const MAX_FIELD_BYTES: usize = 4 * 1_024;
-/// The most fields of a record.
+/// The maximum number of fields in a record.
 pub const MAX_FIELDS: usize = 100;
-/// As much of a record that cannot be read as is given back, characters.
-const SHOWN_CHARS: usize = 500;
-/// What a formula begins with.
-const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
+/// The maximum length of a malformed record's text in its error.
+const MAX_ERROR_TEXT_CHARS: usize = 500;
+/// The characters that start a spreadsheet formula.
+const FORMULA_PREFIXES: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 
-/// One record of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
-    /// The line of the file in which it begins, from 1.
+    /// The 1-based line on which the record starts.
     pub line: u32,
-    /// Its fields, without their quotes.
+    /// The fields, unquoted.
     pub fields: Vec<String>,
 }
 
-/// A column that a header names.
+/// A column named in the header row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
-    /// Its header.
+    /// The header text.
     pub name: String,
-    /// What an import does with it.
     pub role: ColumnRole,
 }
 
-/// What an import does with a column.
+/// How an import uses a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ColumnRole {
     /// Phone numbers.
@@ -53,7 +50,7 @@ pub enum ColumnRole {
 }
 
 impl ColumnRole {
-    /// Its name in the API.
+    /// The name used in the API.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Number => "number",
@@ -66,60 +63,58 @@ impl ColumnRole {
     }
 }
 
-/// A record that cannot be read: fault of the client.
+/// A malformed record. This is a client error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {problem}")]
 pub struct CsvError {
-    /// The line in which the record begins, from 1.
+    /// The 1-based line on which the record starts.
     pub line: u32,
-    /// What is wrong with it.
     pub problem: CsvProblem,
-    /// The record as it stands in the file; the beginning of a long one.
+    /// The raw record, truncated if it is long.
     pub text: String,
 }
 
-/// What is wrong with a record.
+/// The reason that a record is malformed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CsvProblem {
-    /// A quoted field does not end, or takes in the rows after it.
+    /// A quoted field is never closed, or swallows the following rows.
     #[error("a quote is not closed")]
-    OpenQuote,
-    /// There is text behind a quoted field.
+    UnclosedQuote,
     #[error("expected a comma after a closing quote")]
-    TextBehindQuote,
-    /// [`MAX_FIELD_BYTES`]
+    TextAfterQuote,
+    /// A field exceeds [`MAX_FIELD_BYTES`].
     #[error("a field is longer than {MAX_FIELD_BYTES} bytes")]
-    LongField,
-    /// [`MAX_FIELDS`]
+    FieldTooLong,
+    /// The record exceeds [`MAX_FIELDS`].
     #[error("there are more than {MAX_FIELDS} fields")]
-    ManyFields,
+    TooManyFields,
 }
 
-/// Appends a record with its line's end. A field that a spreadsheet would take for a formula is given
-/// an apostrophe in front (OWASP, CSV injection), but for what only is a number with its sign.
-pub fn push_record<'a>(to: &mut String, fields: impl IntoIterator<Item = &'a str>) {
+/// Appends a record and its line ending. A field that a spreadsheet would treat as a formula is
+/// prefixed with an apostrophe (OWASP, CSV injection), unless it is just a signed number.
+pub fn push_record<'a>(out: &mut String, fields: impl IntoIterator<Item = &'a str>) {
     for (index, field) in fields.into_iter().enumerate() {
         if index > 0 {
-            to.push(',');
+            out.push(',');
         }
-        push_field(to, field);
+        push_field(out, field);
     }
-    to.push_str("\r\n");
+    out.push_str("\r\n");
 }
 
-fn push_field(to: &mut String, field: &str) {
-    let formula = field.starts_with(FORMULA);
+fn push_field(out: &mut String, field: &str) {
+    let is_formula = field.starts_with(FORMULA_PREFIXES);
     let is_digit = |byte: &u8| byte.is_ascii_digit() || *byte == b'.';
     let is_number = || field.len() > 1 && field.as_bytes()[1..].iter().all(is_digit);
-    let mark = if formula && !is_number() { "'" } else { "" };
+    let mark = if is_formula && !is_number() { "'" } else { "" };
     if field.bytes().any(|byte| matches!(byte, b',' | b'"' | b'\n' | b'\r')) {
-        to.push('"');
-        to.push_str(mark);
-        to.push_str(&field.replace('"', "\"\""));
-        to.push('"');
+        out.push('"');
+        out.push_str(mark);
+        out.push_str(&field.replace('"', "\"\""));
+        out.push('"');
     } else {
-        to.push_str(mark);
-        to.push_str(field);
+        out.push_str(mark);
+        out.push_str(field);
     }
 }
 
@@ -130,7 +125,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn records_are_read_as_spreadsheets_write_them() {
+    fn parses_spreadsheet_output() {
         // (text, records: line and fields)
         type Case = (&'static str, &'static [(u32, &'static [&'static str])]);
         let cases: [Case; 12] = [
@@ -148,7 +143,7 @@ mod tests {
             ("a\rb\n", &[(1, &["a"]), (2, &["b"])]),
         ];
         for (text, expected) in cases {
-            let found: Vec<Record> = Records::of(text).map(Result::unwrap).collect();
+            let found: Vec<Record> = Records::new(text).map(Result::unwrap).collect();
             let expected: Vec<Record> = expected
                 .iter()
                 .map(|(line, fields)| Record {
@@ -161,18 +156,18 @@ mod tests {
     }
 
     #[test]
-    fn a_record_that_cannot_be_read_costs_no_other() {
+    fn a_malformed_record_does_not_affect_others() {
         let long = format!("a\n{}\nb", "x".repeat(MAX_FIELD_BYTES + 1));
         let many = format!("a\n{}\nb", ",".repeat(MAX_FIELDS));
-        let (x, commas) = ("x".repeat(SHOWN_CHARS), ",".repeat(MAX_FIELDS));
+        let (x, commas) = ("x".repeat(MAX_ERROR_TEXT_CHARS), ",".repeat(MAX_FIELDS));
         let cases = [
-            ("a\n\"x\"y,1\r\nb", CsvProblem::TextBehindQuote, "\"x\"y,1"),
-            (long.as_str(), CsvProblem::LongField, x.as_str()),
-            (many.as_str(), CsvProblem::ManyFields, commas.as_str()),
-            ("a\n1,\"x\nb", CsvProblem::OpenQuote, "1,\"x"),
+            ("a\n\"x\"y,1\r\nb", CsvProblem::TextAfterQuote, "\"x\"y,1"),
+            (long.as_str(), CsvProblem::FieldTooLong, x.as_str()),
+            (many.as_str(), CsvProblem::TooManyFields, commas.as_str()),
+            ("a\n1,\"x\nb", CsvProblem::UnclosedQuote, "1,\"x"),
         ];
         for (file, problem, text) in cases {
-            let found: Vec<_> = Records::of(file).collect();
+            let found: Vec<_> = Records::new(file).collect();
             let error = CsvError { line: 2, problem, text: text.to_owned() };
             assert_eq!(found[1], Err(error), "{problem:?}");
             assert_eq!(found.len(), 3, "{problem:?}");
@@ -181,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stray_quote_costs_only_its_own_line() {
+    fn a_stray_quote_affects_only_its_own_line() {
         let cases: [(&str, &[Result<u32, u32>]); 6] = [
             ("a\n\"x\n\"y,1\nb", &[Ok(1), Err(2), Err(3), Ok(4)]),
             ("1,\"a\r\n2,b\r\n3,\"c\"\r\n4,d", &[Err(1), Ok(2), Ok(3), Ok(4)]),
@@ -192,25 +187,25 @@ mod tests {
         ];
         for (file, expected) in cases {
             let lines =
-                Records::of(file).map(|row| row.map(|row| row.line).map_err(|row| row.line));
+                Records::new(file).map(|row| row.map(|row| row.line).map_err(|row| row.line));
             assert_eq!(lines.collect::<Vec<_>>(), expected, "{file:?}");
         }
     }
 
     #[test]
-    fn nothing_that_is_written_is_a_formula() {
+    fn formulas_are_escaped_on_write() {
         let mut text = String::new();
         let written = ["=1+1", "+8613800100001", "-5", "@a", "a\"b", "", "-", "'a"];
         push_record(&mut text, written);
         assert_eq!(text, "'=1+1,+8613800100001,-5,'@a,\"a\"\"b\",,'-,'a\r\n");
-        let read = Records::of(&text).next().unwrap().unwrap();
-        let fields: Vec<&str> = read.fields.iter().map(|field| unmarked(field)).collect();
+        let read = Records::new(&text).next().unwrap().unwrap();
+        let fields: Vec<&str> = read.fields.iter().map(|field| strip_text_marker(field)).collect();
         assert_eq!(fields, written);
     }
 
     proptest! {
         #[test]
-        fn what_is_written_is_read_again(
+        fn written_records_round_trip(
             rows in prop::collection::vec(prop::collection::vec("[a-z,\"\\r\\n 号]{0,6}", 1..5), 1..5),
         ) {
             let mut text = String::new();
@@ -218,8 +213,8 @@ mod tests {
                 push_record(&mut text, row.iter().map(String::as_str));
             }
             let read: Vec<Vec<String>> =
-                Records::of(&text).map(|record| record.unwrap().fields).collect();
-            // A row of one empty field is an empty line, and a leading CR is marked.
+                Records::new(&text).map(|record| record.unwrap().fields).collect();
+            // A row of one empty field is an empty line, and a leading CR gets an apostrophe.
             let expected: Vec<Vec<String>> = rows
                 .into_iter()
                 .filter(|row| row.len() > 1 || !row[0].is_empty())
@@ -229,8 +224,8 @@ mod tests {
         }
 
         #[test]
-        fn any_text_comes_to_an_end(text in "[ab,\"\\r\\n]{0,40}") {
-            prop_assert!(Records::of(&text).count() <= text.len());
+        fn parsing_always_terminates(text in "[ab,\"\\r\\n]{0,40}") {
+            prop_assert!(Records::new(&text).count() <= text.len());
         }
     }
 

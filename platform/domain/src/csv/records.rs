@@ -1,24 +1,25 @@
-//! Reads records with the `csv` crate, which accepts any quoting. Each record is checked against its
-//! text, so that a stray quote cannot take in the rows after it.
+//! Reads records with the `csv` crate, which accepts any quoting. Each record is checked against
+//! its raw text, so that a stray quote cannot swallow the following rows.
 
 use std::io::{Cursor, SeekFrom};
 
 use csv::{ByteRecord, Position, Reader, ReaderBuilder};
 
 use super::cells::{is_number, number_column};
-use super::{CsvError, CsvProblem, MAX_FIELD_BYTES, MAX_FIELDS, Record, SHOWN_CHARS};
+use super::{CsvError, CsvProblem, MAX_ERROR_TEXT_CHARS, MAX_FIELD_BYTES, MAX_FIELDS, Record};
 
 const LINE_ENDS: [char; 2] = ['\r', '\n'];
 /// In order of preference.
 const DELIMITERS: [char; 4] = [',', '\t', ';', '|'];
-/// How many lines are searched for the delimiter.
+/// The number of lines searched for the delimiter.
 const SAMPLE_LINES: usize = 50;
 /// More digits than a date has.
 const MIN_NUMBER_DIGITS: usize = 9;
-/// The most fields of a record in [`Records::lenient`]: a whole batch on one line fits.
+/// The maximum number of fields per record with [`Records::lenient`]. A whole batch on one line
+/// fits.
 const MAX_LENIENT_FIELDS: usize = 200_000;
 
-/// The records of a text, with any line ends. Empty lines are skipped.
+/// An iterator over the records of a text, with any line endings. Empty lines are skipped.
 #[derive(Debug)]
 pub struct Records<'a> {
     reader: Reader<Cursor<&'a [u8]>>,
@@ -26,22 +27,22 @@ pub struct Records<'a> {
     delimiter: char,
     rest: &'a str,
     line: u32,
-    /// While more than this is left, a record is one line. Lines that a stray quote took in are
-    /// read again this way, which keeps the cost linear.
-    single_lines_above: usize,
+    /// While more than this many bytes remain, each record is a single line. Lines swallowed by a
+    /// stray quote are reread this way, which keeps the cost linear.
+    single_line_threshold: usize,
     is_lenient: bool,
-    is_delimiter_named: bool,
+    is_delimiter_declared: bool,
 }
 
 impl<'a> Records<'a> {
-    /// Detects the delimiter: comma, tab, semicolon or bar.
-    pub fn of(text: &'a str) -> Self {
+    /// Creates a reader and detects the delimiter: comma, tab, semicolon or bar.
+    pub fn new(text: &'a str) -> Self {
         let text = text.trim_start_matches('\u{feff}');
-        // Excel's way to name the delimiter.
-        let named = DELIMITERS.into_iter().find_map(|delimiter| {
+        // Excel's `sep=` line declares the delimiter.
+        let declared = DELIMITERS.into_iter().find_map(|delimiter| {
             Some((delimiter, text.strip_prefix("sep=")?.strip_prefix(delimiter)?))
         });
-        let (delimiter, rest) = named.unwrap_or_else(|| (detect_delimiter(text), text));
+        let (delimiter, rest) = declared.unwrap_or_else(|| (detect_delimiter(text), text));
         let mut builder = ReaderBuilder::new();
         builder.has_headers(false).flexible(true).delimiter(delimiter as u8).buffer_capacity(256);
         Self {
@@ -50,39 +51,40 @@ impl<'a> Records<'a> {
             delimiter,
             rest,
             line: 1,
-            single_lines_above: usize::MAX,
+            single_line_threshold: usize::MAX,
             is_lenient: false,
-            is_delimiter_named: named.is_some(),
+            is_delimiter_declared: declared.is_some(),
         }
     }
 
-    /// For lists whose cells need not line up: stray quotes are dropped, and long rows are read.
+    /// Drops stray quotes and accepts long rows, for lists whose cells need not line up.
     #[must_use]
     pub(super) fn lenient(self) -> Self {
         Self { is_lenient: true, ..self }
     }
 
-    /// Whether an unquoted thousands separator may have split a cell. A file that names its delimiter
-    /// was written by a program, which quotes such cells.
+    /// Whether an unquoted thousands separator may have split a cell. A file that declares its
+    /// delimiter was written by a program, which quotes such cells.
     pub(crate) fn may_split_amounts(&self) -> bool {
-        self.delimiter == ',' && !self.is_delimiter_named
+        self.delimiter == ',' && !self.is_delimiter_declared
     }
 
     fn advance(&mut self, bytes: usize) {
-        let (passed, rest) = self.rest.split_at(bytes);
-        let lines = passed.matches(LINE_ENDS).count() - passed.matches("\r\n").count();
+        let (consumed, rest) = self.rest.split_at(bytes);
+        let lines = consumed.matches(LINE_ENDS).count() - consumed.matches("\r\n").count();
         self.line = self.line.saturating_add(u32::try_from(lines).unwrap_or(u32::MAX));
         self.rest = rest;
     }
 
-    /// The first record of `text`: its own text, without the line end, and its fields.
+    /// Parses the first record of `text`. Returns its raw text, without the line ending, and its
+    /// fields.
     fn parse(&mut self, text: &'a str) -> (&'a str, Result<Vec<String>, CsvProblem>) {
         *self.reader.get_mut() = Cursor::new(text.as_bytes());
         self.reader.seek_raw(SeekFrom::Start(0), Position::new()).expect("memory can be read");
         self.reader.read_byte_record(&mut self.record).expect("memory can be read");
         let raw = text[..self.reader.position().byte() as usize].trim_end_matches(LINE_ENDS);
         if self.record.len() > if self.is_lenient { MAX_LENIENT_FIELDS } else { MAX_FIELDS } {
-            return (raw, Err(CsvProblem::ManyFields));
+            return (raw, Err(CsvProblem::TooManyFields));
         }
         let fields: Vec<String> =
             self.record.iter().map(|field| String::from_utf8_lossy(field).into_owned()).collect();
@@ -95,22 +97,27 @@ impl<'a> Records<'a> {
             rest = match rest.strip_prefix('"') {
                 Some(quoted) => quoted
                     .strip_prefix(&field.replace('"', "\"\""))
-                    .ok_or(CsvProblem::TextBehindQuote)?
+                    .ok_or(CsvProblem::TextAfterQuote)?
                     .strip_prefix('"')
-                    .ok_or(CsvProblem::OpenQuote)?,
-                None => rest.strip_prefix(field).ok_or(CsvProblem::TextBehindQuote)?,
+                    .ok_or(CsvProblem::UnclosedQuote)?,
+                None => rest.strip_prefix(field).ok_or(CsvProblem::TextAfterQuote)?,
             };
             rest = rest.strip_prefix(self.delimiter).unwrap_or(rest);
             if field.len() > MAX_FIELD_BYTES && !self.is_lenient {
-                return Err(CsvProblem::LongField);
+                return Err(CsvProblem::FieldTooLong);
             }
         }
-        if self.holds_several_rows(raw, fields.len()) { Err(CsvProblem::OpenQuote) } else { Ok(()) }
+        if self.spans_several_rows(raw, fields.len()) {
+            Err(CsvProblem::UnclosedQuote)
+        } else {
+            Ok(())
+        }
     }
 
-    /// Two stray quotes, such as ditto marks, make valid CSV. They show in a later line that has as
-    /// many cells as the first line or the record, and a phone number, valid or not, in the same one.
-    fn holds_several_rows(&self, raw: &str, fields: usize) -> bool {
+    /// Detects rows merged by two stray quotes, such as ditto marks, which form valid CSV. The sign
+    /// is a later line with as many cells as the first line or the record, and a phone number,
+    /// valid or not, in the same column.
+    fn spans_several_rows(&self, raw: &str, fields: usize) -> bool {
         let Some((first, others)) = raw.split_once(LINE_ENDS) else { return false };
         let resembles_number = |cell: &str| {
             let digits = cell.bytes().filter(u8::is_ascii_digit).count();
@@ -120,7 +127,9 @@ impl<'a> Records<'a> {
         others.split(LINE_ENDS).any(|line| {
             let cells = || line.split(self.delimiter);
             [numbers.len(), fields].contains(&cells().count())
-                && cells().zip(&numbers).any(|(cell, above)| *above && resembles_number(cell))
+                && cells()
+                    .zip(&numbers)
+                    .any(|(cell, is_number_column)| *is_number_column && resembles_number(cell))
         })
     }
 }
@@ -129,31 +138,33 @@ impl Iterator for Records<'_> {
     type Item = Result<Record, CsvError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        // Joined files have a byte order mark where each began.
+        // Concatenated files have a byte order mark at the start of each.
         self.advance(self.rest.find(|c| !matches!(c, '\r' | '\n' | '\u{feff}'))?);
         let (line, rest) = (self.line, self.rest);
         let first_line = &rest[..rest.find(LINE_ENDS).unwrap_or(rest.len())];
         let (mut raw, mut fields) =
-            self.parse(if rest.len() > self.single_lines_above { first_line } else { rest });
+            self.parse(if rest.len() > self.single_line_threshold { first_line } else { rest });
         if fields.is_err() {
-            self.single_lines_above = self.single_lines_above.min(rest.len() - raw.len());
+            self.single_line_threshold = self.single_line_threshold.min(rest.len() - raw.len());
             (raw, fields) = self.parse(first_line);
         }
         self.advance(raw.len());
         Some(match fields {
             Ok(fields) => Ok(Record { line, fields }),
-            Err(CsvProblem::OpenQuote | CsvProblem::TextBehindQuote) if self.is_lenient => {
+            Err(CsvProblem::UnclosedQuote | CsvProblem::TextAfterQuote) if self.is_lenient => {
                 let fields = raw.splitn(MAX_LENIENT_FIELDS, self.delimiter);
                 Ok(Record { line, fields: fields.map(|field| field.replace('"', " ")).collect() })
             }
-            Err(problem) => {
-                Err(CsvError { line, problem, text: raw.chars().take(SHOWN_CHARS).collect() })
-            }
+            Err(problem) => Err(CsvError {
+                line,
+                problem,
+                text: raw.chars().take(MAX_ERROR_TEXT_CHARS).collect(),
+            }),
         })
     }
 }
 
-/// The first delimiter that sets a number header or a phone number apart.
+/// Returns the first delimiter that isolates a number header or a phone number.
 fn detect_delimiter(text: &str) -> char {
     let lines = text.split(LINE_ENDS).filter(|line| !line.is_empty());
     let found = lines.take(SAMPLE_LINES).find_map(|line| {

@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use super::*;
 
 #[test]
-fn numbers_and_names_are_unique_and_rise() {
+fn numbers_ascend_and_names_are_unique() {
     assert!(ALL.is_sorted_by(|a, b| a.number < b.number));
     let names: BTreeSet<_> = ALL.iter().map(|code| code.name).collect();
     assert_eq!(names.len(), ALL.len());
@@ -14,7 +14,7 @@ fn numbers_and_names_are_unique_and_rise() {
 }
 
 #[test]
-fn every_row_is_whole() {
+fn every_row_is_well_formed() {
     for code in ALL {
         assert!((10_000..=99_999).contains(&code.number), "{}", code.name);
         assert!((-6..=-1).contains(&code.surface), "{}", code.name);
@@ -35,7 +35,7 @@ fn every_row_is_whole() {
 #[test]
 fn areas_agree_with_the_surface() {
     for code in ALL {
-        // RESOLUTIONS, codes: what each statusCode stands for
+        // The meaning of each statusCode (RESOLUTIONS, codes).
         let surfaces: &[i8] = match code.area() {
             Area::Authorization => &[-1],
             Area::RequestForm => &[-2, -4],
@@ -58,8 +58,8 @@ fn a_missing_field_differs_between_the_surfaces() {
     assert_eq!(ALL_TRUNKS_DOWN.surface_on(VoiceSurface::Captcha), -6);
 }
 
-/// The table is append-only: customers' programs compare numbers and names. A row that changes or
-/// goes is a breaking change; only new rows may appear in this snapshot.
+/// Customers' programs compare numbers and names, so changing or removing a row is a breaking
+/// change. This snapshot may only gain rows.
 #[test]
 fn the_table_is_append_only() {
     let rows: Vec<String> = ALL

@@ -1,15 +1,15 @@
-//! Which digits are which number (RESOLUTIONS, Numbers).
+//! Classifies digit strings as phone numbers (RESOLUTIONS, Numbers).
 
-use super::normal::Digits;
+use super::normalise::Digits;
 use super::{Number, NumberClass, NumberError};
 
-/// Digits of a foreign number with its country code: 7 is the shortest in use, 15 the most that
-/// E.164 §6.2.1 allows.
+/// The length of a foreign number with its country code. 7 is the shortest in use, and 15 is the
+/// maximum in E.164 §6.2.1.
 const FOREIGN_DIGITS: std::ops::RangeInclusive<usize> = 7..=15;
 
 pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
     let digits = number.digits.as_str();
-    if number.plus {
+    if number.has_plus {
         return international(digits);
     }
     if let Some(rest) = digits.strip_prefix("00") {
@@ -18,10 +18,11 @@ pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
     if let Some(found) = domestic(digits) {
         return Ok(found);
     }
-    // Bare 86: no mainland number of ten digits or more begins so, hence it is the country code.
+    // A bare 86 is the country code, because no mainland number of ten or more digits starts with
+    // it.
     digits
         .strip_prefix("86")
-        .and_then(behind_country_code)
+        .and_then(after_country_code)
         .filter(|found| {
             found.class() != NumberClass::Short && found.class() != NumberClass::Emergency
         })
@@ -31,10 +32,10 @@ pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
         })
 }
 
-/// Behind a + or 00.
+/// Parses the digits after a + or 00.
 fn international(digits: &str) -> Result<Number, NumberError> {
     if let Some(rest) = digits.strip_prefix("86") {
-        return behind_country_code(rest).ok_or(NumberError::Unknown);
+        return after_country_code(rest).ok_or(NumberError::Unknown);
     }
     let well_formed = FOREIGN_DIGITS.contains(&digits.len()) && !digits.starts_with('0');
     if !well_formed {
@@ -43,25 +44,25 @@ fn international(digits: &str) -> Result<Number, NumberError> {
     Ok(Number { national: format!("00{digits}"), class: NumberClass::Foreign })
 }
 
-/// Behind 86: the national form, or an area code without its 0.
-fn behind_country_code(digits: &str) -> Option<Number> {
-    domestic(digits).or_else(|| in_area(&format!("0{digits}")))
+/// Parses the digits after 86: the national form, or an area code without its 0.
+fn after_country_code(digits: &str) -> Option<Number> {
+    domestic(digits).or_else(|| with_area_code(&format!("0{digits}")))
 }
 
 fn domestic(digits: &str) -> Option<Number> {
-    mobile(digits).or_else(|| in_area(digits)).or_else(|| service(digits))
+    mobile(digits).or_else(|| with_area_code(digits)).or_else(|| service(digits))
 }
 
-/// A landline, or a service number with an area code such as `01095588`.
-fn in_area(digits: &str) -> Option<Number> {
+/// Parses a landline, or a service number with an area code such as `01095588`.
+fn with_area_code(digits: &str) -> Option<Number> {
     landline(digits).or_else(|| {
-        let class = service(after_area(digits)?)?.class;
+        let class = service(strip_area_code(digits)?)?.class;
         (class == NumberClass::Short).then(|| Number { national: digits.to_owned(), class })
     })
 }
 
-/// What follows the area code, if the digits begin with one.
-pub(super) fn after_area(digits: &str) -> Option<&str> {
+/// Returns the digits after the area code, if there is one.
+pub(super) fn strip_area_code(digits: &str) -> Option<&str> {
     match digits.as_bytes() {
         [b'0', b'1', b'0', ..] | [b'0', b'2', _, ..] => digits.get(3..),
         [b'0', b'3'..=b'9', _, _, ..] => digits.get(4..),
@@ -94,7 +95,7 @@ fn service(digits: &str) -> Option<Number> {
         (_, 10) if digits.starts_with("400") => NumberClass::TollFree400,
         (_, 10) if digits.starts_with("800") => NumberClass::TollFree800,
         (_, 5..=8) if digits.starts_with("95") => NumberClass::Short,
-        (_, 5) if ["96", "10", "12"].iter().any(|head| digits.starts_with(head)) => {
+        (_, 5) if ["96", "10", "12"].iter().any(|prefix| digits.starts_with(prefix)) => {
             NumberClass::Short
         }
         (_, 8) if digits.starts_with("1010") => NumberClass::Short,

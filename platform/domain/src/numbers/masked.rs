@@ -1,18 +1,17 @@
-/// Of how many digits of eleven the beginning stays.
-const HEAD: usize = 3;
-/// And the end.
-const TAIL: usize = 4;
-/// A mobile's digits.
-const MOBILE: usize = 11;
+/// The leading digits of an 11-digit number that stay visible.
+const HEAD_DIGITS: usize = 3;
+/// The trailing digits that stay visible.
+const TAIL_DIGITS: usize = 4;
+const MOBILE_DIGITS: usize = 11;
 
-/// A number for those who may not see it: `138****0001`. Shorter and longer ones keep the same
-/// shares, rounded down and at most as much.
-pub fn masked(shown: &str) -> String {
-    let count = shown.chars().count();
-    let share = |of: usize| (count * of / MOBILE).min(of);
-    let (head, tail) = (share(HEAD), share(TAIL));
+/// Masks a number, as in `138****0001`. Other lengths show the same proportions, rounded down, and
+/// never more digits than a mobile does.
+pub fn masked(number: &str) -> String {
+    let count = number.chars().count();
+    let share = |visible: usize| (count * visible / MOBILE_DIGITS).min(visible);
+    let (head, tail) = (share(HEAD_DIGITS), share(TAIL_DIGITS));
     let hidden = |index: usize| index >= head && index < count - tail;
-    shown.chars().enumerate().map(|(index, c)| if hidden(index) { '*' } else { c }).collect()
+    number.chars().enumerate().map(|(index, c)| if hidden(index) { '*' } else { c }).collect()
 }
 
 #[cfg(test)]
@@ -21,7 +20,7 @@ mod tests {
 
     #[test]
     fn the_middle_is_hidden() {
-        for (shown, expected) in [
+        for (number, expected) in [
             ("13800000001", "138****0001"),
             ("057112345678", "057*****5678"),
             ("0085221234567", "008******4567"),
@@ -29,7 +28,7 @@ mod tests {
             ("1", "*"),
             ("", ""),
         ] {
-            assert_eq!(masked(shown), expected, "{shown}");
+            assert_eq!(masked(number), expected, "{number}");
         }
     }
 }

@@ -1,26 +1,26 @@
-//! Telephone numbers: our own grammar for mainland China, and their forms towards trunks.
+//! Phone numbers: a grammar for mainland China, and the formats used on trunks.
 //!
-//! Source: RESOLUTIONS, "Numbers". libphonenumber calls the published interface's own line
-//! 01080001001 invalid and drops its zero, so it is not asked.
+//! Source: RESOLUTIONS, "Numbers". libphonenumber is not used, because it rejects 01080001001, the
+//! published interface's own line, and drops its zero.
 
 mod error;
 mod grammar;
 mod masked;
-mod normal;
+mod normalise;
 mod prefix;
-mod trunk_form;
+mod trunk_format;
 
 pub use error::NumberError;
 pub use masked::masked;
-pub(crate) use normal::{fold, is_invisible, is_scientific};
+pub(crate) use normalise::{fold_to_ascii, is_invisible, is_scientific};
 pub use prefix::{BadPrefix, Prefix};
-pub use trunk_form::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
+pub use trunk_format::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// What kind of number it is; the gate opens destinations by class.
+/// The kind of number. The gate allows destinations by class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NumberClass {
@@ -34,15 +34,15 @@ pub enum NumberClass {
     TollFree800,
     /// A service number: 95xxx(xxx), 96xxx, 1010xxxx, 10xxx, 12xxx, with or without an area code.
     Short,
-    /// 110, 119, 120, 122: never called by a machine.
+    /// 110, 119, 120, 122: never dialled automatically.
     Emergency,
-    /// Outside mainland China (Hong Kong, Macao and Taiwan too: they have country codes of their
-    /// own).
+    /// Outside mainland China. This includes Hong Kong, Macao and Taiwan, which have their own
+    /// country codes.
     Foreign,
 }
 
 impl NumberClass {
-    /// Its stable name in documents and records.
+    /// The stable name used in documents and records.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Mobile => "mobile",
@@ -67,11 +67,12 @@ pub struct Number {
 }
 
 impl Number {
-    /// Reads a destination of a voice notice or captcha: a mobile or landline, or a well-formed
-    /// foreign number (which the gate then refuses unless opened).
+    /// Parses the destination of a voice notice or captcha: a mobile, a landline, or a well-formed
+    /// foreign number (which the gate refuses unless that class is allowed).
     ///
     /// # Errors
-    /// [`NumberError`] for everything else, service and emergency numbers too: fault of the client.
+    /// [`NumberError`] for anything else, including service and emergency numbers. This is a client
+    /// error.
     pub fn parse_voice(text: &str) -> Result<Self, NumberError> {
         let number = Self::parse_dialable(text)?;
         match number.class {
@@ -83,21 +84,22 @@ impl Number {
         }
     }
 
-    /// Reads any number of the grammar: click-to-call's and callOut's destinations, caller IDs, and
-    /// who calls us. Emergency numbers are recognised, so that the gate can refuse them by name.
+    /// Parses any number in the grammar: click-to-call and callOut destinations, caller IDs and
+    /// inbound callers. Emergency numbers are recognised, so that the gate can refuse them as such.
     ///
     /// # Errors
-    /// [`NumberError`] where the text is no number of the grammar: fault of the client.
+    /// [`NumberError`] if the text does not match the grammar. This is a client error.
     pub fn parse_dialable(text: &str) -> Result<Self, NumberError> {
-        grammar::parse(&normal::normalise(text)?)
+        grammar::parse(&normalise::normalise(text)?)
     }
 
-    /// The form in which callbacks and consoles show it, and plain trunks dial it.
+    /// The national form, shown in callbacks and consoles and dialled on plain trunks.
     pub fn national(&self) -> &str {
         &self.national
     }
 
-    /// `+8613800100001`, where the number has such a form: mobiles, landlines and foreign numbers.
+    /// The E.164 form, such as `+8613800100001`. Only mobiles, landlines and foreign numbers have
+    /// one.
     pub fn e164(&self) -> Option<String> {
         match self.class {
             NumberClass::Mobile => Some(format!("+86{}", self.national)),
@@ -110,25 +112,24 @@ impl Number {
         }
     }
 
-    /// The form in which it is stored and compared: E.164 where one exists, else national.
+    /// The form used for storage and comparison: E.164 if there is one, or else national.
     pub fn stored(&self) -> String {
         self.e164().unwrap_or_else(|| self.national.clone())
     }
 
-    /// What kind of number it is.
     pub const fn class(&self) -> NumberClass {
         self.class
     }
 
-    /// Whether it lies outside mainland China.
+    /// Whether the number is outside mainland China.
     pub const fn is_foreign(&self) -> bool {
         matches!(self.class, NumberClass::Foreign)
     }
 }
 
-/// What a callback's `to` says for an entry of a request: the national form, or an invalid entry as
-/// trimmed.
-pub fn echo(entry: &str) -> String {
+/// Returns a callback's `to` for a request entry: the national form, or the trimmed entry if it is
+/// invalid.
+pub fn display_entry(entry: &str) -> String {
     match Number::parse_voice(entry) {
         Ok(number) => number.national,
         Err(_) => entry.trim().to_owned(),

@@ -1,20 +1,20 @@
-//! The beginnings of numbers, by which routes choose trunks. Written as people write numbers; kept
-//! in one form, so that `0086139`, `+86139` and `139` are the same prefix.
+//! Number prefixes, by which routes choose trunks. They are written like numbers and normalised, so
+//! that `0086139`, `+86139` and `139` are the same prefix.
 
 use std::fmt;
 use std::str::FromStr;
 
 use super::Number;
-use super::grammar::after_area;
+use super::grammar::strip_area_code;
 
 /// E.164 §6.2.1.
 const MAX_DIGITS: usize = 15;
 /// Mainland China.
 const COUNTRY_CODE: &str = "86";
 
-/// The beginning of numbers. Prints `+86139` for numbers that have an E.164 form (mobiles, landlines,
-/// foreign numbers), and `400`, `95` for those that have none (toll-free and service numbers): the
-/// two kinds are told apart, because `+8695588…` is a landline of the area 0955.
+/// A number prefix. It prints as `+86139` for numbers that have an E.164 form (mobiles, landlines,
+/// foreign numbers), and as `400` or `95` for those that have none (toll-free and service numbers).
+/// The two kinds are distinct because `+8695588…` is a landline in area 0955.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Prefix {
     kind: Kind,
@@ -23,13 +23,13 @@ pub struct Prefix {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Kind {
-    /// Of the E.164 form, without its +.
+    /// A prefix of the E.164 form, without the +.
     E164,
-    /// Of the national form of a number that has no E.164 form.
+    /// A prefix of the national form, for numbers that have no E.164 form.
     Service,
 }
 
-/// Not a prefix: fault of the configuration.
+/// An invalid prefix. This is a configuration error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "expected a number prefix, such as +86139, 0086139, 139, 010, +852 or 400, found {found:?}{hint}"
@@ -40,14 +40,14 @@ pub struct BadPrefix {
 }
 
 impl Prefix {
-    /// Every prefix of a number, the longest first.
-    pub(crate) fn all_of(number: &Number) -> impl Iterator<Item = Self> {
+    /// Returns every prefix of a number, longest first.
+    pub(crate) fn prefixes_of(number: &Number) -> impl Iterator<Item = Self> {
         let (kind, digits) = match number.e164() {
             Some(e164) => (Kind::E164, e164.trim_start_matches('+').to_owned()),
             // `01095588` takes the route of `95588`.
             None => {
                 let national = number.national();
-                (Kind::Service, after_area(national).unwrap_or(national).to_owned())
+                (Kind::Service, strip_area_code(national).unwrap_or(national).to_owned())
             }
         };
         (1..=digits.len()).rev().map(move |len| Self { kind, digits: digits[..len].to_owned() })
@@ -71,43 +71,46 @@ impl fmt::Display for Prefix {
 impl FromStr for Prefix {
     type Err = BadPrefix;
 
-    /// With `+` or `00` the rest is a country code and what follows it; so it is behind a bare `86`.
-    /// Else it is the beginning of a number as dialled within mainland China. What could be the
-    /// beginning of numbers of different kinds (`0`, `01`, `1`) is refused.
+    /// Text that starts with `+`, `00` or a bare `86` starts with a country code. Anything else is
+    /// the start of a number as dialled within mainland China. Prefixes that match several kinds of
+    /// number (`0`, `01`, `1`) are rejected.
     fn from_str(text: &str) -> Result<Self, BadPrefix> {
-        let bad = |hint| BadPrefix { found: text.chars().take(32).collect(), hint };
-        let written: String = text.chars().filter(|c| !matches!(c, ' ' | '-')).collect();
-        let (abroad, digits) = match (written.strip_prefix('+'), written.strip_prefix("00")) {
-            (Some(rest), _) | (None, Some(rest)) => (true, rest),
-            (None, None) => (false, written.as_str()),
-        };
+        let invalid = |hint| BadPrefix { found: text.chars().take(32).collect(), hint };
+        let compact: String = text.chars().filter(|c| !matches!(c, ' ' | '-')).collect();
+        let (is_international, digits) =
+            match (compact.strip_prefix('+'), compact.strip_prefix("00")) {
+                (Some(rest), _) | (None, Some(rest)) => (true, rest),
+                (None, None) => (false, compact.as_str()),
+            };
         if digits.is_empty() || digits.len() > MAX_DIGITS {
-            return Err(bad(": 1 to 15 digits"));
+            return Err(invalid(": 1 to 15 digits"));
         }
         if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-            return Err(bad(": only digits and a leading + are allowed"));
+            return Err(invalid(": only digits and a leading + are allowed"));
         }
-        if abroad {
+        if is_international {
             return match digits.strip_prefix('0') {
-                Some(_) => Err(bad(": no country code begins with 0")),
+                Some(_) => Err(invalid(": no country code begins with 0")),
                 None => Ok(Self::e164(digits.to_owned())),
             };
         }
         let mainland = |rest: &str| Self::e164(format!("{COUNTRY_CODE}{rest}"));
         match digits.as_bytes() {
             [b'8', b'6', ..] => Ok(Self::e164(digits.to_owned())),
-            // A mobile with the zero of an out-of-area call, or without it.
+            // A mobile, with or without the out-of-area 0.
             [b'0', b'1', b'3'..=b'9', ..] => Ok(mainland(&digits[1..])),
             [b'1', b'3'..=b'9', ..] => Ok(mainland(digits)),
             [b'0', b'1', b'0', ..] | [b'0', b'2'..=b'9', ..] => Ok(mainland(&digits[1..])),
             [b'0'] | [b'0', b'1', ..] | [b'1'] => {
-                Err(bad(": it matches several kinds of numbers, so use a longer prefix"))
+                Err(invalid(": it matches several kinds of numbers, so use a longer prefix"))
             }
-            [b'1', b'1', ..] => Err(bad(": emergency numbers cannot be called")),
+            [b'1', b'1', ..] => Err(invalid(": emergency numbers cannot be called")),
             [b'4' | b'8' | b'9', ..] | [b'1', b'0' | b'2', ..] => {
                 Ok(Self { kind: Kind::Service, digits: digits.to_owned() })
             }
-            _ => Err(bad(": no dialable number has this prefix; landlines need their area code")),
+            _ => {
+                Err(invalid(": no dialable number has this prefix; landlines need their area code"))
+            }
         }
     }
 }
@@ -118,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_spelling_has_one_form() {
+    fn every_spelling_is_normalised() {
         let cases = [
             ("+86139", "+86139"),
             ("0086139", "+86139"),
@@ -148,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_prefix_is_refused_with_the_reason() {
+    fn rejects_invalid_prefixes_with_a_reason() {
         let cases = [
             ("", "1 to 15 digits"),
             ("+", "1 to 15 digits"),
@@ -164,9 +167,9 @@ mod tests {
             ("139*", "only digits and"),
             ("+86+139", "only digits and"),
         ];
-        for (text, said) in cases {
+        for (text, expected_reason) in cases {
             let problem = text.parse::<Prefix>().unwrap_err().to_string();
-            assert!(problem.contains(said), "{text:?} gave {problem:?}");
+            assert!(problem.contains(expected_reason), "{text:?} gave {problem:?}");
         }
     }
 
@@ -188,12 +191,12 @@ mod tests {
             ("09558812345", "0955", true),
             ("09558812345", "95588", false),
         ];
-        for (number, prefix, begins) in cases {
+        for (number, prefix, is_match) in cases {
             let (found, wanted) =
                 (Number::parse_dialable(number).unwrap(), prefix.parse::<Prefix>().unwrap());
             assert_eq!(
-                Prefix::all_of(&found).any(|one| one == wanted),
-                begins,
+                Prefix::prefixes_of(&found).any(|candidate| candidate == wanted),
+                is_match,
                 "{number} {prefix}"
             );
         }

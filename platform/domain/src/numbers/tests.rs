@@ -1,5 +1,5 @@
-//! Every sentence of RESOLUTIONS, "Numbers", as cases.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Test cases for every rule in RESOLUTIONS, "Numbers".
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use proptest::prelude::*;
 
@@ -66,13 +66,13 @@ fn spellings_of_mainland_numbers() {
         let number = Number::parse_voice(spelling).unwrap_or_else(|e| panic!("{spelling}: {e}"));
         assert_eq!(number.national(), national, "{spelling}");
         assert!(!number.is_foreign());
-        assert_eq!(echo(spelling), national);
+        assert_eq!(display_entry(spelling), national);
         assert_eq!(Number::parse_dialable(spelling), Ok(number));
     }
 }
 
 #[test]
-fn refused_and_never_swallowed() {
+fn rejects_malformed_numbers_and_extensions() {
     let extension = NumberError::Extension;
     let unknown = NumberError::Unknown;
     let parentheses = NumberError::Parentheses;
@@ -87,7 +87,7 @@ fn refused_and_never_swallowed() {
         ("1.38E+10", NumberError::Scientific),
         ("1080001021", NumberError::MissingZero),
         ("75580001022", NumberError::MissingZero),
-        // 转, ext and groupings that are not standard
+        // 转, ext and non-standard groupings
         ("010-80001001转123", extension),
         ("01080001001轉123", extension),
         ("010-80001001 ext 12", extension),
@@ -106,12 +106,12 @@ fn refused_and_never_swallowed() {
         ("010)80001001", parentheses),
         ("((010))80001001", parentheses),
         ("(01080001001)", parentheses),
-        // nothing
+        // empty
         ("", NumberError::Empty),
         ("   ", NumberError::Empty),
         ("+", NumberError::Empty),
         ("-", NumberError::Empty),
-        // no number
+        // not a number
         ("12345678901", unknown),
         ("1380010000", unknown),
         ("138001000012", unknown),
@@ -143,12 +143,12 @@ fn refused_and_never_swallowed() {
     for (spelling, expected) in cases {
         assert_eq!(Number::parse_voice(spelling), Err(expected), "{spelling}");
         assert_eq!(Number::parse_dialable(spelling), Err(expected), "{spelling}");
-        assert_eq!(echo(spelling), spelling.trim());
+        assert_eq!(display_entry(spelling), spelling.trim());
     }
 }
 
 #[test]
-fn service_numbers_are_dialable_but_no_destination_of_voice() {
+fn service_numbers_are_dialable_but_not_voice_destinations() {
     let cases = [
         ("4008001234", "4008001234", NumberClass::TollFree400),
         ("400-800-1234", "4008001234", NumberClass::TollFree400),
@@ -173,7 +173,7 @@ fn service_numbers_are_dialable_but_no_destination_of_voice() {
         ("10086", "10086", NumberClass::Short),
         ("12306", "12306", NumberClass::Short),
         ("+8695588", "95588", NumberClass::Short),
-        // a local number without area code, not 86 and a bank
+        // a local number without an area code, not 86 followed by a bank's number
         ("8695588", "", NumberClass::Short),
         ("400800123", "", NumberClass::TollFree400),
     ];
@@ -184,7 +184,7 @@ fn service_numbers_are_dialable_but_no_destination_of_voice() {
                 assert_eq!(number.e164(), None);
                 assert_eq!(number.stored(), national);
                 assert_eq!(Number::parse_voice(spelling), Err(NumberError::ServiceNumber));
-                assert_eq!(echo(spelling), spelling);
+                assert_eq!(display_entry(spelling), spelling);
             }
             Err(_) => assert_eq!(national, "", "{spelling}"),
         }
@@ -193,8 +193,9 @@ fn service_numbers_are_dialable_but_no_destination_of_voice() {
 
 #[test]
 fn a_service_number_has_the_same_routes_in_every_area() {
-    let prefixes =
-        |text: &str| Prefix::all_of(&Number::parse_dialable(text).unwrap()).collect::<Vec<_>>();
+    let prefixes = |text: &str| {
+        Prefix::prefixes_of(&Number::parse_dialable(text).unwrap()).collect::<Vec<_>>()
+    };
     assert_eq!(prefixes("01095588"), prefixes("95588"));
 }
 
@@ -209,7 +210,7 @@ fn emergency_numbers_are_recognised_in_every_spelling() {
             assert_eq!(voice, Err(NumberError::Emergency));
         }
     }
-    // other spellings of them are no numbers at all
+    // other spellings do not parse at all
     for number in ["86110", "0110", "010110", "00110"] {
         assert_eq!(Number::parse_dialable(number), Err(NumberError::Unknown), "{number}");
     }
@@ -230,7 +231,7 @@ fn foreign_numbers_are_well_formed() {
             Ok(number) => {
                 assert_eq!((number.national(), number.is_foreign()), (national, true));
                 assert_eq!(number.e164().unwrap(), format!("+{}", &national[2..]));
-                assert_eq!(echo(spelling), national);
+                assert_eq!(display_entry(spelling), national);
             }
             Err(error) => assert_eq!(national, "", "{spelling}: {error}"),
         }
@@ -254,7 +255,7 @@ fn stored_as_e164_where_one_exists() {
 }
 
 #[test]
-fn forms_towards_a_trunk() {
+fn formats_numbers_for_a_trunk() {
     let prefix = NumberFormat::prefix("9#").unwrap();
     // (number, format, home area, the mobile's area, user part)
     let cases = [
@@ -276,15 +277,15 @@ fn forms_towards_a_trunk() {
     ];
     for (number, format, home, area, expected) in cases {
         let number = Number::parse_dialable(number).unwrap();
-        let shown = for_trunk_with_area(&number, &format, home, area);
-        assert_eq!(shown, expected, "{format:?}");
-        // the reverse on the way in
-        assert_eq!(from_trunk(&shown, &format), Ok(number));
+        let formatted = for_trunk_with_area(&number, &format, home, area);
+        assert_eq!(formatted, expected, "{format:?}");
+        // parsing reverses the formatting
+        assert_eq!(from_trunk(&formatted, &format), Ok(number));
     }
 }
 
 #[test]
-fn from_a_trunk_that_is_not_strict() {
+fn parses_loosely_formatted_trunk_numbers() {
     let prefix = NumberFormat::prefix("86").unwrap();
     for (user_part, format, national) in [
         ("8613800100001", NumberFormat::E164, "13800100001"),
@@ -300,7 +301,7 @@ fn from_a_trunk_that_is_not_strict() {
 }
 
 #[test]
-fn formats_in_documents() {
+fn number_formats_round_trip_as_json() {
     for (document, format) in [
         (r#""national""#, NumberFormat::National),
         (r#""e164""#, NumberFormat::E164),
@@ -309,7 +310,7 @@ fn formats_in_documents() {
         assert_eq!(serde_json::from_str::<NumberFormat>(document).unwrap(), format);
         assert_eq!(serde_json::to_string(&format).unwrap(), document);
     }
-    for (document, because) in [
+    for (document, expected_reason) in [
         (r#""E164""#, "expected national, e164"),
         (r#"{"prefix":""}"#, "1 to 16"),
         (r#"{"prefix":"a"}"#, "1 to 16"),
@@ -319,12 +320,12 @@ fn formats_in_documents() {
         ("7", "national, e164"),
     ] {
         let error = serde_json::from_str::<NumberFormat>(document).unwrap_err();
-        assert!(error.to_string().contains(because), "{document}: {error}");
+        assert!(error.to_string().contains(expected_reason), "{document}: {error}");
     }
 }
 
 #[test]
-fn errors_say_what_was_expected() {
+fn errors_state_what_was_expected() {
     for text in ["", "1x", "1", "(1", "110", "95588", "1a", &"1".repeat(41)] {
         let message = Number::parse_voice(text).unwrap_err().to_string();
         assert!(message.contains("expected"), "{message}");
@@ -335,11 +336,11 @@ proptest! {
     #[test]
     fn nothing_panics(text in "\\PC{0,50}") {
         let _ = Number::parse_dialable(&text);
-        let _ = echo(&text);
+        let _ = display_entry(&text);
     }
 
     #[test]
-    fn whatever_is_read_reads_the_same_again(text in "[+]?(00|86|0086|0)?[-() 0-9０-９]{3,16}") {
+    fn parsed_numbers_round_trip(text in "[+]?(00|86|0086|0)?[-() 0-9０-９]{3,16}") {
         if let Ok(number) = Number::parse_dialable(&text) {
             prop_assert_eq!(&Number::parse_dialable(number.national()), &Ok(number.clone()));
             prop_assert_eq!(&Number::parse_dialable(&number.stored()), &Ok(number.clone()));

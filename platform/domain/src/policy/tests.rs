@@ -1,8 +1,7 @@
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use super::*;
 
-/// What a case of the table varies.
 struct Case {
     name: &'static str,
     to: &'static str,
@@ -167,11 +166,11 @@ fn decisions() {
     for case in cases {
         let to = Number::parse_dialable(case.to).unwrap();
         let from = case.from.map(|from| Number::parse_dialable(from).unwrap());
-        let facts = Facts {
+        let facts = GateInput {
             to: &to,
             from: from.as_ref(),
             caller_ids: &ids,
-            open_classes: &case.open.iter().copied().collect(),
+            allowed_classes: &case.open.iter().copied().collect(),
             routes: &RouteTable::default(),
             trunks_down: &case.down.iter().map(|name| (*name).to_owned()).collect(),
             callee: CalleeFacts::default(),
@@ -179,7 +178,7 @@ fn decisions() {
         let expected = match case.expected {
             Ok((trunks, from)) => Decision::Allow {
                 trunks: trunks.iter().map(|name| (*name).to_owned()).collect(),
-                passed_over: case.down.iter().map(|name| (*name).to_owned()).collect(),
+                skipped_trunks: case.down.iter().map(|name| (*name).to_owned()).collect(),
                 from: Number::parse_dialable(from).unwrap(),
                 route: None,
                 rule: Rule::Passed,
@@ -213,7 +212,7 @@ fn the_longest_prefix_chooses_the_trunks() {
         ("075512345678", "01080001001", &["b"], Ok((Some("+86"), &["a"]))),
         ("+85221234567", "01080001001", &[], Ok((Some("+852"), &["a"]))),
         ("+14155550100", "01080001001", &[], Ok((None, &["a", "b"]))),
-        // Neither is another route's trunk taken instead, nor the caller ID's own.
+        // There is no fallback to another route's trunks, or to the caller ID's own.
         ("01012345678", "01080001001", &[], Err((ROUTE_WITHOUT_TRUNK, Rule::RouteTrunks))),
         ("+85221234567", "4008001234", &[], Err((ROUTE_WITHOUT_TRUNK, Rule::RouteTrunks))),
         ("13900001001", "01080001001", &["b"], Err((ALL_TRUNKS_DOWN, Rule::TrunksDown))),
@@ -222,11 +221,11 @@ fn the_longest_prefix_chooses_the_trunks() {
     for (to, from, down, expected) in cases {
         let (number, caller_id) =
             (Number::parse_dialable(to).unwrap(), Number::parse_dialable(from).unwrap());
-        let facts = Facts {
+        let facts = GateInput {
             to: &number,
             from: Some(&caller_id),
             caller_ids: &ids,
-            open_classes: &open,
+            allowed_classes: &open,
             routes: &routes,
             trunks_down: &down.iter().map(|name| (*name).to_owned()).collect(),
             callee: CalleeFacts::default(),
@@ -234,7 +233,7 @@ fn the_longest_prefix_chooses_the_trunks() {
         let expected = match expected {
             Ok((route, trunks)) => Decision::Allow {
                 trunks: trunks.iter().map(|name| (*name).to_owned()).collect(),
-                passed_over: down.iter().map(|name| (*name).to_owned()).collect(),
+                skipped_trunks: down.iter().map(|name| (*name).to_owned()).collect(),
                 from: caller_id.clone(),
                 route: route.map(|prefix| prefix.parse().unwrap()),
                 rule: Rule::Passed,
@@ -250,11 +249,11 @@ fn an_application_without_a_caller_id() {
     let to = Number::parse_voice("13800100001").unwrap();
     let others = &caller_ids()[..1];
     for caller_ids in [&[], others] {
-        let facts = Facts {
+        let facts = GateInput {
             to: &to,
             from: None,
             caller_ids,
-            open_classes: &voice_destinations(),
+            allowed_classes: &voice_destinations(),
             routes: &RouteTable::default(),
             trunks_down: &BTreeSet::new(),
             callee: CalleeFacts::default(),
@@ -265,7 +264,7 @@ fn an_application_without_a_caller_id() {
 }
 
 #[test]
-fn who_does_not_want_to_be_called_is_not() {
+fn refuses_do_not_call_and_capped_callees() {
     let ids = caller_ids();
     let none = BTreeSet::new();
     let callee = |is_listed, is_capped| CalleeFacts { is_listed, is_capped };
@@ -278,11 +277,11 @@ fn who_does_not_want_to_be_called_is_not() {
         (callee(true, true), "95588", Some((DESTINATION_NOT_ALLOWED, Rule::DestinationClass))),
     ];
     for (callee, to, expected) in cases {
-        let facts = Facts {
+        let facts = GateInput {
             to: &Number::parse_dialable(to).unwrap(),
             from: None,
             caller_ids: &ids,
-            open_classes: &voice_destinations(),
+            allowed_classes: &voice_destinations(),
             routes: &RouteTable::default(),
             trunks_down: &none,
             callee,

@@ -9,16 +9,16 @@
 
 use core::net::SocketAddr;
 
-use super::{Direction, SipMessage, SipTrace, Start};
+use super::{Direction, SipMessage, SipTrace, StartLine};
 
-/// Characters between two lifelines: room for most labels, and two peers fit on a terminal.
-const LANE: usize = 46;
-/// Characters of the column of times.
-const MARGIN: usize = 14;
-/// The longest label; a longer reason phrase is cut.
-const LABEL_CHARS: usize = LANE - 8;
+/// The number of characters between two lifelines. Most labels fit, and two peers fit on a
+/// terminal.
+const LANE_WIDTH: usize = 46;
+/// The width of the time column, in characters.
+const MARGIN_WIDTH: usize = 14;
+/// A longer label is truncated.
+const MAX_LABEL_CHARS: usize = LANE_WIDTH - 8;
 
-/// Draws a trace.
 pub fn draw(trace: &SipTrace) -> String {
     let peers = trace.peers();
     let mut drawing = format!(
@@ -32,13 +32,17 @@ pub fn draw(trace: &SipTrace) -> String {
     drawing.push('\n');
     let Some(first) = trace.messages.first() else { return drawing };
     drawing.push_str(&format!("started {}\n\n", first.at.rfc3339(chrono_tz::UTC)));
-    drawing.push_str(&heads(first.local, &peers));
-    let mut part = None;
-    for (message, is_repetition) in trace.messages.iter().zip(trace.repetitions()) {
-        if part != Some((&message.leg, message.attempt)) {
-            part = Some((&message.leg, message.attempt));
-            let title =
-                format!("{:MARGIN$}-- {} try {}", "", message.leg, u32::from(message.attempt) + 1);
+    drawing.push_str(&header_row(first.local, &peers));
+    let mut section = None;
+    for (message, is_retransmission) in trace.messages.iter().zip(trace.retransmissions()) {
+        if section != Some((&message.leg, message.attempt)) {
+            section = Some((&message.leg, message.attempt));
+            let title = format!(
+                "{:MARGIN_WIDTH$}-- {} try {}",
+                "",
+                message.leg,
+                u32::from(message.attempt) + 1
+            );
             drawing.push_str(&format!("{}\n{title}\n", lifelines(peers.len()).trim_end()));
         }
         let after_ms = message.at.ms_since(first.at);
@@ -47,17 +51,17 @@ pub fn draw(trace: &SipTrace) -> String {
         let time = format!("{sign}{}.{:03} s", after_ms / 1_000, after_ms % 1_000);
         let lane = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
         let mut row = lifelines(peers.len());
-        row.replace_range(..time.len().min(MARGIN), &time[..time.len().min(MARGIN)]);
+        row.replace_range(..time.len().min(MARGIN_WIDTH), &time[..time.len().min(MARGIN_WIDTH)]);
         row.replace_range(column(0) + 1..column(lane + 1), &arrow(message, lane));
-        let again = if is_repetition { "  again" } else { "" };
+        let again = if is_retransmission { "  again" } else { "" };
         drawing.push_str(&format!("{}{again}\n", row.trim_end()));
     }
     drawing
 }
 
-/// Where a lifeline stands: ours is 0.
+/// The column of a lifeline. Lane 0 is this node.
 fn column(lane: usize) -> usize {
-    MARGIN + lane * LANE
+    MARGIN_WIDTH + lane * LANE_WIDTH
 }
 
 fn lifelines(peers: usize) -> String {
@@ -68,28 +72,27 @@ fn lifelines(peers: usize) -> String {
     row
 }
 
-fn heads(local: SocketAddr, peers: &[SocketAddr]) -> String {
-    let mut row = format!("{:MARGIN$}", "time");
-    row.push_str(&format!("{:LANE$}", local.to_string()));
+fn header_row(local: SocketAddr, peers: &[SocketAddr]) -> String {
+    let mut row = format!("{:MARGIN_WIDTH$}", "time");
+    row.push_str(&format!("{:LANE_WIDTH$}", local.to_string()));
     for peer in peers {
-        row.push_str(&format!("{:LANE$}", peer.to_string()));
+        row.push_str(&format!("{:LANE_WIDTH$}", peer.to_string()));
     }
     format!("{}\n", row.trim_end())
 }
 
-/// An arrow with its label, as long as the way from us to the lane is. ASCII only, so that bytes
-/// are columns.
+/// Draws a labelled arrow between this node and a lane. ASCII only, so that one byte is one column.
 fn arrow(message: &SipMessage, lane: usize) -> String {
     let length = column(lane + 1) - column(0) - 1;
-    let what = match message.start() {
-        Start::Request { method } => method.to_owned(),
-        Start::Response { status, phrase } => format!("{status} {phrase}"),
+    let summary = match message.parse_start_line() {
+        StartLine::Request { method } => method.to_owned(),
+        StartLine::Response { status, phrase } => format!("{status} {phrase}"),
     };
     let with_body = if has_sdp(message) { " SDP" } else { "" };
-    let label = format!("{}{with_body} ({})", what.trim_end(), message.cseq());
+    let label = format!("{}{with_body} ({})", summary.trim_end(), message.cseq());
     let label: String = label
         .chars()
-        .take(LABEL_CHARS)
+        .take(MAX_LABEL_CHARS)
         .map(|c| if c.is_ascii_graphic() || c == ' ' { c } else { '?' })
         .collect();
     let dashes = length.saturating_sub(label.len() + 3);

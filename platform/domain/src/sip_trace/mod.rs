@@ -1,5 +1,5 @@
-//! The SIP messages of a conversation, and how they are shown: as a [`ladder`], as a packet capture
-//! ([`pcap`]), and without what a tenant need not know of the trunk ([`tenant`]).
+//! A conversation's SIP messages, and their views: a [`ladder`] diagram, a packet capture
+//! ([`pcap`]), and a copy with the trunk's details redacted ([`tenant`]).
 
 pub mod ladder;
 pub mod pcap;
@@ -18,48 +18,38 @@ use crate::{CallId, ConversationId, Micros};
 /// One SIP message as it went over the wire, credentials removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SipMessage {
-    /// When it was sent or received.
+    /// The time at which it was sent or received.
     pub at: Micros,
-    /// The call that it belongs to.
     pub leg: CallId,
-    /// Which try of the call, from 0: one for each trunk tried.
+    /// The call's attempt number, from 0. There is one attempt for each trunk tried.
     pub attempt: u8,
-    /// Which way it went.
     pub direction: Direction,
-    /// How.
     pub transport: Transport,
-    /// Our address.
     pub local: SocketAddr,
-    /// The peer's.
     pub remote: SocketAddr,
     /// The whole message.
     pub text: Arc<str>,
 }
 
-/// Which way a message went.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Direction {
-    /// From us to the trunk.
+    /// From this node to the trunk.
     Sent,
-    /// From the trunk to us.
+    /// From the trunk to this node.
     Received,
 }
 
-/// By which transport.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Transport {
-    /// Datagrams.
     Udp,
-    /// A stream.
     Tcp,
-    /// A stream inside TLS.
     Tls,
 }
 
 impl Transport {
-    /// As URIs write it.
+    /// The name used in URIs.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Udp => "udp",
@@ -69,53 +59,48 @@ impl Transport {
     }
 }
 
-/// What a start line says.
+/// A parsed SIP start line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Start<'a> {
-    /// A request and its method.
+pub enum StartLine<'a> {
     Request {
-        /// `INVITE`, …
         method: &'a str,
     },
-    /// A response.
     Response {
-        /// 100 to 699; 0 where the line is not to be understood.
+        /// 100 to 699, or 0 if the line cannot be parsed.
         status: u16,
-        /// The peer's own words.
+        /// The reason phrase.
         phrase: &'a str,
     },
 }
 
 impl SipMessage {
-    /// The first line.
     pub fn start_line(&self) -> &str {
         self.text.lines().next().unwrap_or_default()
     }
 
-    /// What the first line says.
-    pub fn start(&self) -> Start<'_> {
+    pub fn parse_start_line(&self) -> StartLine<'_> {
         let line = self.start_line();
         match line.strip_prefix("SIP/2.0 ") {
             Some(rest) => {
                 let (status, phrase) = rest.split_once(' ').unwrap_or((rest, ""));
-                Start::Response { status: status.parse().unwrap_or(0), phrase }
+                StartLine::Response { status: status.parse().unwrap_or(0), phrase }
             }
-            None => Start::Request { method: line.split(' ').next().unwrap_or_default() },
+            None => StartLine::Request { method: line.split(' ').next().unwrap_or_default() },
         }
     }
 
-    /// The value of CSeq, `1 INVITE`.
+    /// The CSeq value, such as `1 INVITE`.
     pub fn cseq(&self) -> &str {
         cseq(&self.text)
     }
 
-    /// The bytes that it takes in memory, about.
-    pub fn bytes(&self) -> usize {
+    /// The approximate size in memory.
+    pub fn memory_bytes(&self) -> usize {
         self.text.len() + size_of::<Self>()
     }
 }
 
-/// The value of a message's CSeq, `1 INVITE`; empty where it has none.
+/// Returns a message's CSeq value, such as `1 INVITE`, or an empty string if it has none.
 pub fn cseq(message: &str) -> &str {
     let headers = message.lines().skip(1).take_while(|line| !line.is_empty());
     let mut fields = headers.filter_map(|line| line.split_once(':'));
@@ -126,18 +111,17 @@ pub fn cseq(message: &str) -> &str {
 /// The messages of one conversation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SipTrace {
-    /// Which.
     pub conversation: ConversationId,
-    /// In the order in which they went.
+    /// In the order sent or received.
     pub messages: Vec<SipMessage>,
-    /// How many were not kept, because there was no room or too many came.
+    /// The number of messages dropped because storage was full or too many arrived.
     pub dropped: u32,
 }
 
 impl SipTrace {
-    /// For each message whether it is a repetition: the same bytes, the same way, to or from the
-    /// same peer.
-    pub fn repetitions(&self) -> Vec<bool> {
+    /// Returns whether each message is a retransmission: the same bytes, direction and peer as an
+    /// earlier one.
+    pub fn retransmissions(&self) -> Vec<bool> {
         let mut seen = HashSet::new();
         let is_new = |message: &SipMessage| {
             seen.insert((message.direction, message.remote, Arc::clone(&message.text)))
@@ -156,8 +140,8 @@ impl SipTrace {
         peers
     }
 
-    /// All messages joined, each under a line that says when and where it went.
-    pub fn joined(&self) -> String {
+    /// Concatenates all messages, each under a line with its time and addresses.
+    pub fn to_text(&self) -> String {
         let mut text = String::new();
         for message in &self.messages {
             let arrow = match message.direction {

@@ -1,22 +1,20 @@
-//! What a tenant sees of a trace. How a call went is theirs: methods, statuses, reasons, numbers,
-//! codecs, times. Who the carrier is and where it can be reached is the operator's business: every
-//! address, host, user of the trunk and product name is left out.
+//! Redacts a trace for a tenant. The tenant sees how the call went: methods, statuses, reasons,
+//! numbers, codecs and times. The carrier's identity and location are for the operator only, so
+//! every address, host, trunk user and product name is removed.
 //!
-//! What is shown is listed; whatever is not becomes `…`, so that a header that nobody has thought of
-//! gives nothing away. Addresses are replaced by ones that are reserved for documentation
-//! (RFC 5737, RFC 3849).
+//! Only allow-listed values are shown. Everything else becomes `…`, so that an unexpected header
+//! leaks nothing. Addresses are replaced with ones reserved for documentation (RFC 5737, RFC 3849).
 
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use super::{SipMessage, SipTrace};
 
-/// Stands for what is left out.
-const HIDDEN: &str = "…";
-/// The port that stands for all.
-const PORT: u16 = 5060;
+const REDACTED: &str = "…";
+/// Replaces every port.
+const PLACEHOLDER_PORT: u16 = 5060;
 
-/// Headers whose values say nothing of hosts, addresses or users.
-const SHOWN: &[&str] = &[
+/// Headers whose values reveal no hosts, addresses or users.
+const SAFE_HEADERS: &[&str] = &[
     "Accept",
     "Allow",
     "Content-Disposition",
@@ -38,161 +36,163 @@ const SHOWN: &[&str] = &[
     "Unsupported",
 ];
 
-/// Headers that name the callee and the line shown: the users are shown, the hosts are not.
-const PARTIES: &[&str] = &["From", "To", "P-Asserted-Identity", "Remote-Party-ID"];
+/// Headers that carry the callee and the caller ID. Users are shown, but hosts are not.
+const PARTY_HEADERS: &[&str] = &["From", "To", "P-Asserted-Identity", "Remote-Party-ID"];
 
-/// Attributes of a session description (RFC 8866 §6) that say how the media was agreed on, and
-/// nothing of where it went.
-const ATTRIBUTES: &[&str] =
+/// SDP attributes (RFC 8866 §6) that describe the negotiated media but not its addresses.
+const SAFE_SDP_ATTRIBUTES: &[&str] =
     &["rtpmap", "fmtp", "ptime", "maxptime", "sendrecv", "sendonly", "recvonly", "inactive"];
 
-/// The trace as a tenant sees it.
-pub fn view(trace: &SipTrace) -> SipTrace {
+/// Returns the trace as a tenant sees it.
+pub fn redact(trace: &SipTrace) -> SipTrace {
     let peers = trace.peers();
     let messages = trace.messages.iter().map(|message| {
         let number = peers.iter().position(|peer| *peer == message.remote).unwrap_or(0);
-        let wide = message.remote.is_ipv6();
+        let is_ipv6 = message.remote.is_ipv6();
         SipMessage {
-            local: stand_in(wide, 0),
-            remote: stand_in(wide, number + 1),
-            text: text(&message.text).into(),
+            local: placeholder_address(is_ipv6, 0),
+            remote: placeholder_address(is_ipv6, number + 1),
+            text: redact_message(&message.text).into(),
             ..message.clone()
         }
     });
     SipTrace { messages: messages.collect(), ..trace.clone() }
 }
 
-/// The address that stands for us (0) or a peer (from 1).
-fn stand_in(wide: bool, number: usize) -> SocketAddr {
+/// The placeholder address for this node (0) or a peer (from 1).
+fn placeholder_address(is_ipv6: bool, number: usize) -> SocketAddr {
     let last = u8::try_from(number % 254).unwrap_or(0) + 1;
-    let ip: IpAddr = if wide {
+    let ip: IpAddr = if is_ipv6 {
         Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, last.into()).into()
     } else {
         Ipv4Addr::new(192, 0, 2, last).into()
     };
-    SocketAddr::new(ip, PORT)
+    SocketAddr::new(ip, PLACEHOLDER_PORT)
 }
 
-fn text(message: &str) -> String {
+fn redact_message(message: &str) -> String {
     let (head, body) = message.split_once("\r\n\r\n").unwrap_or((message, ""));
     let mut lines = head.split("\r\n");
-    let mut shown = start_line(lines.next().unwrap_or_default());
+    let mut redacted = redact_start_line(lines.next().unwrap_or_default());
     let mut is_sdp = false;
     for line in lines {
-        // A folded line goes on with a header whose name is not at hand: hidden.
+        // A folded line continues a header whose name is unknown here, so it is redacted.
         let (name, value) = line.split_once(':').unwrap_or(("", line));
         let (name, value) = (name.trim(), value.trim());
-        let is_one_of = |names: &[&str]| names.iter().any(|one| one.eq_ignore_ascii_case(name));
+        let is_one_of =
+            |names: &[&str]| names.iter().any(|candidate| candidate.eq_ignore_ascii_case(name));
         is_sdp |= name.eq_ignore_ascii_case("Content-Type") && value.starts_with("application/sdp");
         let value = if name.eq_ignore_ascii_case("Date") {
             value.to_owned()
-        } else if is_one_of(SHOWN) {
-            plain_words(value, 0)
-        } else if is_one_of(PARTIES) {
-            party(value)
+        } else if is_one_of(SAFE_HEADERS) {
+            redact_addresses(value, 0)
+        } else if is_one_of(PARTY_HEADERS) {
+            redact_party(value)
         } else if name.eq_ignore_ascii_case("Call-ID") {
-            value.split_once('@').map_or(value.to_owned(), |(id, _)| format!("{id}@{HIDDEN}"))
+            value.split_once('@').map_or(value.to_owned(), |(id, _)| format!("{id}@{REDACTED}"))
         } else if name.eq_ignore_ascii_case("Reason") {
-            reason(value)
+            redact_reason(value)
         } else {
-            HIDDEN.to_owned()
+            REDACTED.to_owned()
         };
-        shown.push_str(&format!("\r\n{name}: {value}"));
+        redacted.push_str(&format!("\r\n{name}: {value}"));
     }
-    shown.push_str("\r\n\r\n");
+    redacted.push_str("\r\n\r\n");
     if is_sdp {
-        body.lines().for_each(|line| shown.push_str(&format!("{}\r\n", description(line))));
+        body.lines().for_each(|line| redacted.push_str(&format!("{}\r\n", redact_sdp_line(line))));
     } else if !body.is_empty() {
-        shown.push_str(HIDDEN);
+        redacted.push_str(REDACTED);
     }
-    shown
+    redacted
 }
 
-/// A response's line as it is but for words that hold an address; of a request's URI only the user.
-fn start_line(line: &str) -> String {
+/// Redacts addresses in a status line, and everything but the user in a request URI.
+fn redact_start_line(line: &str) -> String {
     if line.starts_with("SIP/2.0 ") {
-        return plain_words(line, 2);
+        return redact_addresses(line, 2);
     }
     let mut words = line.splitn(3, ' ');
     let (method, uri) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-    format!("{method} {} SIP/2.0", uri_of(uri))
+    format!("{method} {} SIP/2.0", redact_uri(uri))
 }
 
-/// `sip:user@…`, `tel:number`; anything else is hidden.
-fn uri_of(uri: &str) -> String {
+/// Reduces a URI to `sip:user@…` or `tel:number`. Any other URI is redacted.
+fn redact_uri(uri: &str) -> String {
     let (scheme, rest) = uri.split_once(':').unwrap_or(("", uri));
     match scheme.to_ascii_lowercase().as_str() {
         scheme @ ("sip" | "sips") => match rest.split_once('@') {
-            // A password may stand behind a colon, parameters behind a semicolon.
-            Some((user, _)) => format!("{scheme}:{}@{HIDDEN}", number(user)),
-            None => format!("{scheme}:{HIDDEN}"),
+            // The user may be followed by a colon and password, or a semicolon and parameters.
+            Some((user, _)) => format!("{scheme}:{}@{REDACTED}", redact_user(user)),
+            None => format!("{scheme}:{REDACTED}"),
         },
-        "tel" => format!("tel:{}", number(rest)),
-        _ => HIDDEN.to_owned(),
+        "tel" => format!("tel:{}", redact_user(rest)),
+        _ => REDACTED.to_owned(),
     }
 }
 
-/// What looks like a number; an account's name at the carrier does not.
-fn number(user: &str) -> &str {
+/// Shows a user part only if it looks like a number, which hides account names at the carrier.
+fn redact_user(user: &str) -> &str {
     let end = user.find([';', ':']).unwrap_or(user.len());
     let user = &user[..end];
     let is_number =
         !user.is_empty() && user.chars().all(|c| c.is_ascii_digit() || "+*#-.()".contains(c));
-    if is_number || user.eq_ignore_ascii_case("anonymous") { user } else { HIDDEN }
+    if is_number || user.eq_ignore_ascii_case("anonymous") { user } else { REDACTED }
 }
 
-/// From, To and their like: the URI and the tag.
-fn party(value: &str) -> String {
+/// Reduces a From, To or similar header to its URI and tag.
+fn redact_party(value: &str) -> String {
     let uri = match value.split_once('<') {
         Some((_, rest)) => rest.split('>').next().unwrap_or_default(),
         None => value.split(';').next().unwrap_or_default(),
     };
     let parameters = value.rsplit('>').next().unwrap_or_default();
-    let tag = parameters.split(';').find_map(|one| one.trim().strip_prefix("tag="));
-    // A tag may be made of a host's name.
-    let tag = tag.map(|tag| if holds_address(tag) { HIDDEN } else { tag });
+    let tag = parameters.split(';').find_map(|candidate| candidate.trim().strip_prefix("tag="));
+    // A tag may contain a host name.
+    let tag = tag.map(|tag| if may_contain_address(tag) { REDACTED } else { tag });
     let tag = tag.map(|tag| format!(";tag={tag}")).unwrap_or_default();
-    format!("<{}>{tag}", uri_of(uri.trim()))
+    format!("<{}>{tag}", redact_uri(uri.trim()))
 }
 
-/// `Q.850;cause=16;text="…"` (RFC 3326).
-fn reason(value: &str) -> String {
+/// Redacts a Reason header such as `Q.850;cause=16;text="…"` (RFC 3326).
+fn redact_reason(value: &str) -> String {
     let protocol = value.split(';').next().unwrap_or_default().trim();
-    let protocol = if matches!(protocol, "SIP" | "Q.850") { protocol } else { HIDDEN };
+    let protocol = if matches!(protocol, "SIP" | "Q.850") { protocol } else { REDACTED };
     let parameters = value.split(';').skip(1);
-    let shown = parameters.map(|parameter| plain_words(parameter.trim(), 0));
-    std::iter::once(protocol.to_owned()).chain(shown).collect::<Vec<_>>().join(";")
+    let redacted = parameters.map(|parameter| redact_addresses(parameter.trim(), 0));
+    std::iter::once(protocol.to_owned()).chain(redacted).collect::<Vec<_>>().join(";")
 }
 
-/// The text with words hidden that hold an address or a host's name; the first `sure` ones are
-/// known to hold none.
-fn plain_words(text: &str, sure: usize) -> String {
+/// Redacts each word that may contain an address or host name, except the first `safe_count`.
+fn redact_addresses(text: &str, safe_count: usize) -> String {
     let words = text.split(' ').enumerate();
     let words =
-        words.map(|(at, word)| if at >= sure && holds_address(word) { HIDDEN } else { word });
+        words.map(
+            |(at, word)| {
+                if at >= safe_count && may_contain_address(word) { REDACTED } else { word }
+            },
+        );
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// Whether a word may be or hold an address or a host's name: a dot or colon between other
+/// Whether a word may contain an address or host name, such as a dot or colon between other
 /// characters.
-fn holds_address(word: &str) -> bool {
+fn may_contain_address(word: &str) -> bool {
     let inner = word.trim_matches(['.', ':', ',', ';', '"', '\'', '(', ')', '!', '?']);
     inner.contains(['.', ':', '@', '['])
 }
 
-/// A line of a session description.
-fn description(line: &str) -> String {
-    let shown = match line.split_once('=') {
+fn redact_sdp_line(line: &str) -> String {
+    let is_safe = match line.split_once('=') {
         Some(("v" | "t" | "m" | "b", _)) => true,
         Some(("a", attribute)) => {
             let name = attribute.split(':').next().unwrap_or_default();
-            ATTRIBUTES.contains(&name)
+            SAFE_SDP_ATTRIBUTES.contains(&name)
         }
         _ => false,
     };
-    match (shown, line.split_once('=')) {
+    match (is_safe, line.split_once('=')) {
         (true, _) => line.to_owned(),
-        (false, Some((kind, _))) if kind.len() == 1 => format!("{kind}={HIDDEN}"),
-        (false, _) => HIDDEN.to_owned(),
+        (false, Some((kind, _))) if kind.len() == 1 => format!("{kind}={REDACTED}"),
+        (false, _) => REDACTED.to_owned(),
     }
 }

@@ -1,4 +1,4 @@
-#![expect(clippy::unwrap_used, reason = "tests may panic")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use proptest::prelude::*;
 
@@ -54,12 +54,15 @@ fn trace() -> SipTrace {
 }
 
 #[test]
-fn a_message_is_read() {
+fn parses_start_line_and_cseq() {
     let trace = trace();
-    assert_eq!(trace.messages[0].start(), Start::Request { method: "INVITE" });
-    assert_eq!(trace.messages[2].start(), Start::Response { status: 100, phrase: "Trying" });
+    assert_eq!(trace.messages[0].parse_start_line(), StartLine::Request { method: "INVITE" });
+    assert_eq!(
+        trace.messages[2].parse_start_line(),
+        StartLine::Response { status: 100, phrase: "Trying" }
+    );
     assert_eq!(trace.messages[2].cseq(), "1 INVITE");
-    assert_eq!(trace.repetitions(), [false, true, false, false]);
+    assert_eq!(trace.retransmissions(), [false, true, false, false]);
     assert_eq!(message(0, Direction::Sent, "1.1.1.1:1", "").start_line(), "");
 }
 
@@ -72,18 +75,18 @@ fn a_ladder_is_drawn() {
 
 #[test]
 fn a_tenant_sees_the_call_and_not_the_carrier() {
-    insta::assert_snapshot!(tenant::view(&trace()).joined().replace("\r\n", "\n"));
+    insta::assert_snapshot!(tenant::redact(&trace()).to_text().replace("\r\n", "\n"));
     for secret in ["10.1.2.3", "10.9.9.9", "198.51", "example", "secret", "SBC"] {
-        for text in [tenant::view(&trace()).joined(), ladder::draw(&tenant::view(&trace()))] {
+        for text in [tenant::redact(&trace()).to_text(), ladder::draw(&tenant::redact(&trace()))] {
             assert!(!text.to_lowercase().contains(&secret.to_lowercase()), "{secret}: {text}");
         }
     }
 }
 
 proptest! {
-    /// Whatever header an address or a name of the trunk stands in, in whatever form.
+    /// A trunk's address is redacted in any header and at any position.
     #[test]
-    fn no_header_gives_a_trunk_away(
+    fn no_header_leaks_a_trunk_address(
         name in "[A-Za-z][A-Za-z-]{0,20}",
         before in "[ -~]{0,20}",
         after in "[ -~]{0,20}",
@@ -94,14 +97,14 @@ proptest! {
             "SIP/2.0 {status} Odd {host}\r\n{name}: {before}{host}{after}\r\nFrom: <sip:1@{host}>\r\n\
              Content-Type: application/sdp\r\n\r\nv=0\r\nc=IN IP4 {host}\r\na={name}:{host}\r\n"
         );
-        let shown = tenant::view(&SipTrace {
+        let redacted = tenant::redact(&SipTrace {
             messages: vec![message(0, Direction::Received, "10.66.77.88:5060", &text)],
             ..trace()
         });
-        // What a peer writes into a line of codecs is not looked into.
+        // Codec attribute lines are not inspected.
         prop_assume!(!["rtpmap", "fmtp", "ptime", "maxptime"].contains(&name.as_str()));
         prop_assume!(!["date", "call-id"].contains(&name.to_lowercase().as_str()));
-        prop_assert!(!shown.joined().contains(host), "{}", shown.joined());
+        prop_assert!(!redacted.to_text().contains(host), "{}", redacted.to_text());
     }
 }
 
@@ -132,12 +135,16 @@ fn a_capture_can_be_read_back() {
             version => panic!("IP version {version}"),
         };
         if header == 20 {
-            assert_eq!(ones_sum(&packet[..20]), 0xffff, "the header's checksum");
+            assert_eq!(ones_complement_sum(&packet[..20]), 0xffff, "the header's checksum");
             assert_eq!(usize::from(u16::from_be_bytes([packet[2], packet[3]])), length);
         }
         let datagram = &packet[header..];
         let pseudo_header = [addresses, &[0, 17], &datagram[4..6]].concat();
-        assert_eq!(ones_sum(&[&pseudo_header, datagram].concat()), 0xffff, "UDP's checksum");
+        assert_eq!(
+            ones_complement_sum(&[&pseudo_header, datagram].concat()),
+            0xffff,
+            "UDP's checksum"
+        );
         let (from, to) = match message.direction {
             Direction::Sent => (message.local.port(), message.remote.port()),
             Direction::Received => (message.remote.port(), message.local.port()),
@@ -150,7 +157,7 @@ fn a_capture_can_be_read_back() {
     assert!(rest.is_empty());
 }
 
-fn ones_sum(bytes: &[u8]) -> u16 {
+fn ones_complement_sum(bytes: &[u8]) -> u16 {
     let words = bytes
         .chunks(2)
         .map(|pair| u32::from(pair[0]) << 8 | u32::from(pair.get(1).copied().unwrap_or(0)));

@@ -1,14 +1,14 @@
-//! Writes the numbers of free text as words, so that every engine reads them as our grammar does.
-//! What the grammar cannot read is left to the engine.
+//! Spells out the numbers in free text, so that every TTS engine reads them as this grammar does.
+//! Anything the grammar cannot read is left to the engine.
 
-use super::value::{Clock, Time};
-use super::{Kind, Lang, Settings, en, say, written, zh};
-use crate::numbers::fold;
+use super::value::{Time, TimeOfDay};
+use super::{Kind, Lang, Settings, en, say, tokens_to_text, zh};
+use crate::numbers::fold_to_ascii;
 
 /// A number before one of these is a quantity.
 const UNITS: &str = "元块角分万亿个件次位名人张笔台份条只天周月年岁秒点米克斤吨度折倍期层楼%";
-/// 2 is 两 before these.
-const COUNTED: &str = "块万亿千百个件次位名人张笔台份条只天周年岁秒点米克斤吨倍小公";
+/// 2 is read as 两 before these.
+const LIANG_UNITS: &str = "块万亿千百个件次位名人张笔台份条只天周年岁秒点米克斤吨倍小公";
 /// A number after one of these words is a code.
 const CODE_WORDS: [&str; 24] = [
     "号",
@@ -36,39 +36,41 @@ const CODE_WORDS: [&str; 24] = [
     "id",
     "#",
 ];
-/// After one of these, what follows a number is not its unit: 验证码1234只在…, 致电95588人工服务.
-const SURE_CODE_WORDS: [&str; 9] =
+/// After one of these words, the text that follows a number is not its unit: 验证码1234只在…,
+/// 致电95588人工服务.
+const STRONG_CODE_WORDS: [&str; 9] =
     ["验证码", "密码", "号码", "取件码", "尾号", "手机号", "热线", "分机", "致电"];
-/// A whole number of this many digits, without a unit, is a code or a phone number.
-const CODE_DIGITS: usize = 7;
+/// A whole number with at least this many digits and no unit is a code or a phone number.
+const MIN_CODE_DIGITS: usize = 7;
 
-/// The text with its amounts, dates, times, codes and other numbers in words.
+/// Spells out the amounts, dates, times, codes and other numbers in a text.
 pub fn expand(text: &str, lang: Lang, settings: &Settings) -> String {
-    let text = narrow(text);
-    let mut reader = Reader { said: String::new(), lang, settings };
+    let text = fold_full_width(text);
+    let mut reader = Reader { output: String::new(), lang, settings };
     let mut rest = text.as_str();
     while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
-        reader.said.push_str(&rest[..start]);
+        reader.output.push_str(&rest[..start]);
         rest = &rest[start..];
         let (words, length) = reader.read(rest).unwrap_or_else(|| {
-            let length = span(rest, |c| c.is_ascii_alphanumeric() || ".,:".contains(c));
+            let length = prefix_len(rest, |c| c.is_ascii_alphanumeric() || ".,:".contains(c));
             (rest[..length].to_owned(), length)
         });
         rest = &rest[length..];
         reader.push(&words, rest);
-        if let Some(next) = rest.strip_prefix(['-', '~']).filter(|next| digits(next) > 0) {
-            reader.push(reader.word("到", "to"), next);
+        if let Some(next) = rest.strip_prefix(['-', '~']).filter(|next| digits_len(next) > 0) {
+            reader.push(reader.localise("到", "to"), next);
             rest = next;
         }
     }
-    reader.said + rest
+    reader.output + rest
 }
 
-/// Folds full-width digits and signs. Other Chinese punctuation stays, because it sets the pauses.
-fn narrow(text: &str) -> String {
+/// Folds full-width digits and signs to ASCII. Other Chinese punctuation stays, because it sets the
+/// pauses.
+fn fold_full_width(text: &str) -> String {
     let chars: Vec<char> = text.chars().collect();
-    let is_digit = |at: usize| chars.get(at).is_some_and(|c| fold(*c).is_ascii_digit());
-    let narrowed = chars.iter().enumerate().map(|(at, &c)| match fold(c) {
+    let is_digit = |at: usize| chars.get(at).is_some_and(|c| fold_to_ascii(*c).is_ascii_digit());
+    let narrowed = chars.iter().enumerate().map(|(at, &c)| match fold_to_ascii(c) {
         '￥' => '¥',
         narrow if narrow.is_ascii_alphanumeric() || narrow == '%' => narrow,
         narrow @ (':' | '.' | '-' | '~') if at > 0 && is_digit(at - 1) && is_digit(at + 1) => {
@@ -79,19 +81,19 @@ fn narrow(text: &str) -> String {
     narrowed.collect()
 }
 
-/// The length in bytes of the prefix whose characters all fit.
-fn span(text: &str, fits: impl Fn(char) -> bool) -> usize {
+/// The length in bytes of the longest prefix whose characters all satisfy `fits`.
+fn prefix_len(text: &str, fits: impl Fn(char) -> bool) -> usize {
     text.find(|c| !fits(c)).unwrap_or(text.len())
 }
 
-fn digits(text: &str) -> usize {
-    span(text, |c| c.is_ascii_digit())
+fn digits_len(text: &str) -> usize {
+    prefix_len(text, |c| c.is_ascii_digit())
 }
 
-/// The leading groups of digits that single separators join, and their length.
-fn groups(text: &str, separator: char) -> (Vec<&str>, usize) {
-    let mut end = digits(text);
-    while let Some(length @ 1..) = text[end..].strip_prefix(separator).map(digits) {
+/// Returns the leading digit groups joined by single separators, and their total length.
+fn digit_groups(text: &str, separator: char) -> (Vec<&str>, usize) {
+    let mut end = digits_len(text);
+    while let Some(length @ 1..) = text[end..].strip_prefix(separator).map(digits_len) {
         end += 1 + length;
     }
     (text[..end].split(separator).collect(), end)
@@ -102,46 +104,48 @@ fn has_unit(after: &str) -> bool {
     after.starts_with(|c| UNITS.contains(c)) || after.starts_with("yuan")
 }
 
-/// The words for the start of a text, and how many bytes they stand for.
+/// The spelled-out start of a text, and the number of bytes that it replaces.
 type Reading = Option<(String, usize)>;
 
 struct Reader<'a> {
-    said: String,
+    output: String,
     lang: Lang,
     settings: &'a Settings,
 }
 
 impl Reader<'_> {
-    fn word(&self, zh: &'static str, en: &'static str) -> &'static str {
+    fn localise(&self, zh: &'static str, en: &'static str) -> &'static str {
         if self.lang == Lang::Zh { zh } else { en }
     }
 
     fn push(&mut self, words: &str, after: &str) {
         let is_word = |c: char| c.is_ascii_alphanumeric();
-        if self.said.ends_with(is_word) && words.starts_with(is_word) {
-            self.said.push(' ');
+        if self.output.ends_with(is_word) && words.starts_with(is_word) {
+            self.output.push(' ');
         }
-        self.said.push_str(words);
+        self.output.push_str(words);
         if words.ends_with(is_word) && after.starts_with(is_word) {
-            self.said.push(' ');
+            self.output.push(' ');
         }
     }
 
-    /// Takes a sign back from the end of what was said.
-    fn take_back(&mut self, signs: &[&str]) -> bool {
-        let kept = signs.iter().find_map(|sign| self.said.trim_end().strip_suffix(sign));
-        kept.map(str::len).map(|length| self.said.truncate(length)).is_some()
+    /// Removes one of `signs` from the end of the output. Returns whether one was found.
+    fn strip_suffix(&mut self, signs: &[&str]) -> bool {
+        let stripped = signs.iter().find_map(|sign| self.output.trim_end().strip_suffix(sign));
+        stripped.map(str::len).map(|length| self.output.truncate(length)).is_some()
     }
 
     fn say(&self, kind: Kind, value: &str) -> Option<String> {
-        say(kind, value, self.lang, self.settings).ok().map(|tokens| written(&tokens, self.lang))
+        say(kind, value, self.lang, self.settings)
+            .ok()
+            .map(|tokens| tokens_to_text(&tokens, self.lang))
     }
 
-    /// `text` starts with a digit.
+    /// Reads the number at the start of `text`, which must start with a digit.
     fn read(&mut self, text: &str) -> Reading {
-        let after = &text[digits(text)..];
+        let after = &text[digits_len(text)..];
         let is_ordinal = ["st", "nd", "rd", "th"].iter().any(|suffix| after.starts_with(suffix));
-        if is_ordinal || self.said.ends_with(['$', '€', '£']) {
+        if is_ordinal || self.output.ends_with(['$', '€', '£']) {
             return None;
         }
         let reading = self.date(text).or_else(|| self.clock(text)).or_else(|| self.code(text));
@@ -150,7 +154,7 @@ impl Reader<'_> {
 
     fn date(&self, text: &str) -> Reading {
         ['-', '/', '.'].into_iter().find_map(|separator| {
-            let (parts, length) = groups(text, separator);
+            let (parts, length) = digit_groups(text, separator);
             let [year, month, day, ..] = parts[..] else { return None };
             let length = length.min(year.len() + month.len() + day.len() + 2);
             Some((self.say(Kind::Time, &format!("{year}-{month:0>2}-{day:0>2}"))?, length))
@@ -158,93 +162,100 @@ impl Reader<'_> {
     }
 
     fn clock(&self, text: &str) -> Reading {
-        let (parts, mut length) = groups(text, ':');
+        let (parts, mut length) = digit_groups(text, ':');
         let (hour, minute, second) = match parts[..] {
             [hour, minute] => (hour, minute, "00"),
             [hour, minute, second] => (hour, minute, second),
             _ => return None,
         };
-        let sixty = |part: &str| part.parse().ok().filter(|value| part.len() == 2 && *value < 60);
+        let parse_under_60 =
+            |part: &str| part.parse().ok().filter(|value| part.len() == 2 && *value < 60);
         let mut hour = hour.parse::<u32>().ok().filter(|hour| *hour < 24)?;
         let after = text[length..].trim_start();
         for (half, from) in [("a.m.", 0), ("p.m.", 12), ("am", 0), ("pm", 12)] {
-            let is_half = after.get(..half.len()).is_some_and(|it| it.eq_ignore_ascii_case(half));
+            let is_half =
+                after.get(..half.len()).is_some_and(|suffix| suffix.eq_ignore_ascii_case(half));
             if is_half && !after[half.len()..].starts_with(|c: char| c.is_ascii_alphabetic()) {
                 (hour, length) = (hour % 12 + from, text.len() - after.len() + half.len());
             }
         }
-        let clock = Clock { hour, minute: sixty(minute)?, second: sixty(second)? };
+        let clock =
+            TimeOfDay { hour, minute: parse_under_60(minute)?, second: parse_under_60(second)? };
         let time = Time { day: None, clock: Some(clock) };
         let tokens = if self.lang == Lang::Zh { zh::time(&time) } else { en::time(&time) };
-        Some((written(&tokens, self.lang), length))
+        Some((tokens_to_text(&tokens, self.lang), length))
     }
 
-    /// Digits that are read one by one: codes, phone numbers, rooms and years.
+    /// Reads digits one by one: codes, phone numbers, room numbers and years.
     fn code(&self, text: &str) -> Reading {
-        let (parts, length) = groups(text, '-');
+        let (parts, length) = digit_groups(text, '-');
         let (first, after) = (parts[0], &text[length..]);
         if after.starts_with('年') && parts.iter().all(|part| part.len() == 4) {
             let year = say(Kind::Digits, first, self.lang, &Settings::default()).ok()?;
-            return Some((written(&year, self.lang), first.len()));
+            return Some((tokens_to_text(&year, self.lang), first.len()));
         }
-        let goes_on = groups(&text[length - 1..], '.').0.len() > 1 || grouped(text) > length;
-        let before = self.said.trim_end_matches([' ', ':', '：', '是', '为']).to_lowercase();
+        let number_continues =
+            digit_groups(&text[length - 1..], '.').0.len() > 1 || integer_len(text) > length;
+        let before = self.output.trim_end_matches([' ', ':', '：', '是', '为']).to_lowercase();
         let before = before.strip_suffix(" is").unwrap_or(&before);
         let is_money = ["¥", "rmb", "cny"].iter().any(|sign| before.ends_with(sign));
         let is_latin = |c: char| c.is_ascii_alphabetic();
-        let is_named = CODE_WORDS.iter().any(|word| {
+        let follows_code_word = CODE_WORDS.iter().any(|word| {
             let rest = before.strip_suffix(word);
             rest.is_some_and(|rest| !(word.is_ascii() && rest.ends_with(is_latin)))
         });
-        let word = &after[..span(after, |c| c.is_ascii_alphanumeric())];
+        let word = &after[..prefix_len(after, |c| c.is_ascii_alphanumeric())];
         let is_day = first.len() == 2 && after.starts_with(['日', '号', '时']);
-        let is_code = self.said.ends_with(is_latin)
+        let is_code = self.output.ends_with(is_latin)
             || word.contains(|c: char| c.is_ascii_digit())
             || (first.len() > 1 && first.starts_with('0') && !is_day)
-            || (length >= 3 && (is_named || after.starts_with(['室', '房'])))
+            || (length >= 3 && (follows_code_word || after.starts_with(['室', '房'])))
             || parts.len() > 2
-            || parts.iter().any(|part| part.len() >= CODE_DIGITS);
+            || parts.iter().any(|part| part.len() >= MIN_CODE_DIGITS);
         // 电话 and 拨打 also come before counts of calls, which are shorter than phone numbers.
         let is_phone = (first.len() == 11 && first.starts_with('1'))
             || (length >= 7 && first.starts_with('0'))
             || (length >= 5 && ["电话", "拨打"].iter().any(|word| before.ends_with(word)));
-        let is_sure = is_phone || SURE_CODE_WORDS.iter().any(|word| before.ends_with(word));
+        let is_certain_code =
+            is_phone || STRONG_CODE_WORDS.iter().any(|word| before.ends_with(word));
         let is_counted =
-            has_unit(after) && (!is_sure || after.starts_with(['元', '个', '次', '条']));
-        if !is_code || goes_on || is_money || is_counted {
+            has_unit(after) && (!is_certain_code || after.starts_with(['元', '个', '次', '条']));
+        if !is_code || number_continues || is_money || is_counted {
             return None;
         }
         let parts = parts.iter().map(|part| self.say(Kind::Digits, part));
-        Some((parts.collect::<Option<Vec<_>>>()?.join(self.word("，", ", ")), length))
+        Some((parts.collect::<Option<Vec<_>>>()?.join(self.localise("，", ", ")), length))
     }
 
-    /// An amount, a percentage or a cardinal number.
+    /// Reads an amount, a percentage or a cardinal number.
     fn quantity(&mut self, text: &str) -> Reading {
-        let whole = grouped(text);
-        let decimals = text[whole..].strip_prefix('.').map_or(0, digits);
+        let whole = integer_len(text);
+        let decimals = text[whole..].strip_prefix('.').map_or(0, digits_len);
         let mut length = whole + decimals + usize::from(decimals > 0);
         let (mut value, after) = (text[..length].replace(',', ""), &text[length..]);
         self.say(Kind::Number, &value)?;
-        let has_sign = self.take_back(&["¥", "RMB", "CNY"]);
+        let has_currency = self.strip_suffix(&["¥", "RMB", "CNY"]);
         let unit = ["元", "yuan"].iter().find_map(|unit| after.trim_start().strip_prefix(unit));
-        // In A-101 the dash is no minus sign.
-        let dash = self.said.strip_suffix('-');
-        let is_free = dash.is_some_and(|rest| !rest.ends_with(|c: char| c.is_ascii_alphanumeric()));
-        let is_signed = has_sign || unit.is_some() || after.starts_with(['%', '度', '℃']);
-        if is_free && is_signed && self.take_back(&["-"]) {
+        // In A-101 the dash is not a minus sign.
+        let dash = self.output.strip_suffix('-');
+        let is_dash_detached =
+            dash.is_some_and(|rest| !rest.ends_with(|c: char| c.is_ascii_alphanumeric()));
+        let is_signed = has_currency || unit.is_some() || after.starts_with(['%', '度', '℃']);
+        if is_dash_detached && is_signed && self.strip_suffix(&["-"]) {
             value.insert(0, '-');
         }
         let number = self.say(Kind::Number, &value)?;
-        let is_two = value == "2" && self.lang == Lang::Zh && !self.said.ends_with('第');
-        let counts = after.starts_with(|c| COUNTED.contains(c)) || after.starts_with("分钟");
-        let number = if is_two && counts { "两".to_owned() } else { number };
-        if let Some(scale) = after.chars().next().filter(|c| has_sign && "万亿".contains(*c)) {
+        let is_two = value == "2" && self.lang == Lang::Zh && !self.output.ends_with('第');
+        let is_count = after.starts_with(|c| LIANG_UNITS.contains(c)) || after.starts_with("分钟");
+        let number = if is_two && is_count { "两".to_owned() } else { number };
+        if let Some(scale) = after.chars().next().filter(|c| has_currency && "万亿".contains(*c))
+        {
             let yuan = if after[scale.len_utf8()..].starts_with('元') { "" } else { "元" };
             return Some((format!("{number}{scale}{yuan}"), length + scale.len_utf8()));
         }
-        if has_sign || unit.is_some() {
+        if has_currency || unit.is_some() {
             length = unit.map_or(length, |rest| text.len() - rest.len());
-            let plain = || format!("{number}{}", self.word("元", " yuan"));
+            let plain = || format!("{number}{}", self.localise("元", " yuan"));
             return Some((self.say(Kind::Money, &value).unwrap_or_else(plain), length));
         }
         Some(match (after.starts_with('%'), self.lang) {
@@ -256,8 +267,8 @@ impl Reader<'_> {
 }
 
 /// The length of the leading whole number, with its thousands separators.
-fn grouped(text: &str) -> usize {
-    let (parts, length) = groups(text, ',');
+fn integer_len(text: &str) -> usize {
+    let (parts, length) = digit_groups(text, ',');
     let is_grouped = parts[0].len() <= 3 && parts[1..].iter().all(|part| part.len() == 3);
     if is_grouped { length } else { parts[0].len() }
 }
@@ -318,9 +329,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn chinese_text_keeps_no_digit(text in "[0-9０-９.,:：/~¥%元万年号室Aa -]{0,16}") {
-            let said = expand(&text, Lang::Zh, &Settings::default());
-            prop_assert!(!said.contains(|c: char| c.is_ascii_digit()), "{said}");
+        fn chinese_output_has_no_digits(text in "[0-9０-９.,:：/~¥%元万年号室Aa -]{0,16}") {
+            let output = expand(&text, Lang::Zh, &Settings::default());
+            prop_assert!(!output.contains(|c: char| c.is_ascii_digit()), "{output}");
         }
     }
 }

@@ -1,19 +1,18 @@
-//! Every word that the grammar can use: what a pack must hold.
+//! Every word that the grammar can use, and so that a prompt pack must contain.
 
 use super::Lang;
-use super::names::{DAYS, FEN, HUNDREDS, INNER_TEENS, JIAO, LETTERS, MONTHS, N, THOUSANDS};
+use super::names::{DAYS, FEN, HUNDREDS, INNER_TEENS, JIAO, LETTERS, MONTHS, NUMBERS, THOUSANDS};
 
-/// A token that a pack must hold, with the words that its recording says.
+/// A token that a pack must contain, with the text of its recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Word {
-    /// The token's name.
     pub token: &'static str,
-    /// What a speaker reads when recording it.
+    /// The text that a speaker reads when recording the token.
     pub text: String,
 }
 
-/// Every word that the grammar can use in a language, in a fixed order: the script for whoever
-/// records a pack.
+/// Returns every word that the grammar can use in a language, in a fixed order. This is the script
+/// for recording a pack.
 pub fn lexicon(lang: Lang) -> Vec<Word> {
     match lang {
         Lang::Zh => chinese(),
@@ -21,7 +20,7 @@ pub fn lexicon(lang: Lang) -> Vec<Word> {
     }
 }
 
-/// The tokens that a pack of this language must hold, so that every value can be read out.
+/// Returns the tokens that a pack in this language needs to read out every value.
 pub fn required_tokens(lang: Lang) -> Vec<&'static str> {
     lexicon(lang).into_iter().map(|word| word.token).collect()
 }
@@ -54,15 +53,15 @@ fn chinese() -> Vec<Word> {
         }
     };
     let mut words = Vec::new();
-    row(&mut words, &N, below_hundred);
-    row(&mut words, &INNER_TEENS, |i| format!("一{}", below_hundred(10 + i)));
+    push_series(&mut words, &NUMBERS, below_hundred);
+    push_series(&mut words, &INNER_TEENS, |i| format!("一{}", below_hundred(10 + i)));
     for (tokens, unit) in [(&HUNDREDS, "百"), (&THOUSANDS, "千"), (&JIAO, "角"), (&FEN, "分")] {
-        row(&mut words, tokens, |i| format!("{}{unit}", ZH_DIGITS[i + 1]));
+        push_series(&mut words, tokens, |i| format!("{}{unit}", ZH_DIGITS[i + 1]));
     }
-    row(&mut words, &MONTHS, |i| format!("{}月", below_hundred(i + 1)));
-    row(&mut words, &DAYS, |i| format!("{}日", below_hundred(i + 1)));
-    single(&mut words, &ZH_SINGLE);
-    letters(&mut words);
+    push_series(&mut words, &MONTHS, |i| format!("{}月", below_hundred(i + 1)));
+    push_series(&mut words, &DAYS, |i| format!("{}日", below_hundred(i + 1)));
+    push_pairs(&mut words, &ZH_SINGLE);
+    push_letters(&mut words);
     words
 }
 
@@ -165,30 +164,30 @@ const EN_SINGLE: [(&str, &str); 19] = [
 
 fn english() -> Vec<Word> {
     let mut words = Vec::new();
-    row(&mut words, &N, |number| match (number / 10, number % 10) {
+    push_series(&mut words, &NUMBERS, |number| match (number / 10, number % 10) {
         (0 | 1, _) => EN_BELOW_TWENTY[number].to_owned(),
         (tens, 0) => EN_TENS[tens].to_owned(),
         (tens, ones) => format!("{} {}", EN_TENS[tens], EN_BELOW_TWENTY[ones]),
     });
-    row(&mut words, &MONTHS, |i| EN_MONTHS[i].to_owned());
-    row(&mut words, &DAYS, |i| EN_DAYS[i].to_owned());
-    single(&mut words, &EN_SINGLE);
-    letters(&mut words);
+    push_series(&mut words, &MONTHS, |i| EN_MONTHS[i].to_owned());
+    push_series(&mut words, &DAYS, |i| EN_DAYS[i].to_owned());
+    push_pairs(&mut words, &EN_SINGLE);
+    push_letters(&mut words);
     words
 }
 
-/// The letters are the same 26 in both languages, and read as in English.
-fn letters(words: &mut Vec<Word>) {
+/// Adds the 26 letters, which are read as in English in both languages.
+fn push_letters(words: &mut Vec<Word>) {
     let word = |(&token, letter): (&&'static str, char)| Word { token, text: letter.to_string() };
     words.extend(LETTERS.iter().zip('A'..='Z').map(word));
 }
 
-fn row(words: &mut Vec<Word>, tokens: &[&'static str], text: impl Fn(usize) -> String) {
+fn push_series(words: &mut Vec<Word>, tokens: &[&'static str], text: impl Fn(usize) -> String) {
     let word = |(i, &token)| Word { token, text: text(i) };
     words.extend(tokens.iter().enumerate().map(word));
 }
 
-fn single(words: &mut Vec<Word>, pairs: &[(&'static str, &str)]) {
+fn push_pairs(words: &mut Vec<Word>, pairs: &[(&'static str, &str)]) {
     let word = |&(token, text): &(&'static str, &str)| Word { token, text: text.to_owned() };
     words.extend(pairs.iter().map(word));
 }

@@ -1,13 +1,13 @@
-//! The speech grammar: what is said, word for word, when a notice reads out a value.
+//! The speech grammar: the exact words spoken when a notice reads out a value.
 //!
-//! A value (`"2.14"` as money) becomes a list of [`Token`]s. A token names one recording of a prompt
-//! pack and the pause that follows it; it carries no audio. Whoever holds a pack turns the list into
-//! sound. Nothing here reads a clock, a file or a setting of its own.
+//! A value (`"2.14"` as money) becomes a list of [`Token`]s. A token names one recording in a
+//! prompt pack and the pause that follows it, but carries no audio. The caller renders the list
+//! with a pack. This module reads no clock, file or global setting.
 //!
 //! # Tokens
 //!
-//! Token names are lower-case ASCII, and they are the packs' file names. A pack of a language must
-//! hold every token that [`lexicon`] lists for it:
+//! Token names are lower-case ASCII, and are also the file names in a pack. A pack must contain
+//! every token that [`lexicon`] lists for its language:
 //!
 //! | tokens | zh | en |
 //! |---|---|---|
@@ -27,12 +27,13 @@
 //!
 //! # Sources
 //!
-//! Which values there are: docs/spec/RESOLUTIONS.md, row `contents`. Chinese cardinals follow the
-//! school rule of four-digit sections; English ones CLDR's `%spellout-cardinal-verbose`, without its
-//! commas and hyphens. The tests hold both against CLDR's own rules.
+//! The value types are defined in docs/spec/RESOLUTIONS.md, row `contents`. Chinese cardinals
+//! follow the standard rule of four-digit sections. English ones follow CLDR's
+//! `%spellout-cardinal-verbose`, without its commas and hyphens. The tests compare both with CLDR's
+//! rules.
 
 #[cfg(test)]
-mod agreement;
+mod cldr_tests;
 mod en;
 mod error;
 mod expand;
@@ -49,7 +50,7 @@ pub use error::SpeechError;
 pub use expand::expand;
 pub use lexicon::{Word, lexicon, required_tokens};
 pub use pronunciations::Pronunciations;
-pub use token::{Gap, Token, written};
+pub use token::{Gap, Token, tokens_to_text};
 
 use serde::{Deserialize, Serialize};
 
@@ -64,10 +65,10 @@ pub enum Lang {
 }
 
 impl Lang {
-    /// All languages, in the order in which they are listed to people.
+    /// All languages, in display order.
     pub const ALL: [Lang; 2] = [Lang::Zh, Lang::En];
 
-    /// The code of requests and of pack manifests: `zh` or `en`.
+    /// The code used in requests and pack manifests: `zh` or `en`.
     pub const fn code(self) -> &'static str {
         match self {
             Lang::Zh => "zh",
@@ -75,7 +76,7 @@ impl Lang {
         }
     }
 
-    /// The language of a code; none for any other string.
+    /// Parses a language code. Returns `None` for any other string.
     pub fn from_code(code: &str) -> Option<Lang> {
         Lang::ALL.into_iter().find(|lang| lang.code() == code)
     }
@@ -87,11 +88,12 @@ impl std::fmt::Display for Lang {
     }
 }
 
-/// How a tenant likes its values read; everything else is fixed by the grammar.
+/// A tenant's reading preferences. Everything else is fixed by the grammar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
-    /// In `digits` in Chinese, say 幺 for 1 instead of 一 (clearer on the telephone: 一 and 七 rhyme).
+    /// Reads 1 as 幺 instead of 一 in Chinese `digits`. This is clearer on the phone, because 一
+    /// and 七 rhyme.
     pub yao_for_one: bool,
 }
 
@@ -114,7 +116,7 @@ pub enum Kind {
 ///
 /// # Errors
 ///
-/// As the function of that kind: [`say_number`], [`say_money`], [`say_time`], [`say_digits`].
+/// See [`say_number`], [`say_money`], [`say_time`] and [`say_digits`].
 pub fn say(
     kind: Kind,
     value: &str,
@@ -131,7 +133,7 @@ pub fn say(
 
 /// Reads a cardinal number within ±10^16: `112`, `-5`, `0.50`.
 ///
-/// Decimals are read one by one as they are given, but a fraction of zeros only is not read at all.
+/// Decimals are read one by one as given, but an all-zero fraction is omitted.
 ///
 /// # Errors
 ///
@@ -158,10 +160,9 @@ pub fn say_money(value: &str, lang: Lang) -> Result<Vec<Token>, SpeechError> {
     })
 }
 
-/// Reads `YYYY-MM-DD`, `YYYY-MM-DD HH:mm[:ss]` (also with a `T` between) or `HH:mm`.
+/// Reads `YYYY-MM-DD`, `YYYY-MM-DD HH:mm[:ss]` (also with a `T` separator) or `HH:mm`.
 ///
-/// Seconds of zero are not read. The clock is the 24-hour one in Chinese and the 12-hour one in
-/// English.
+/// Zero seconds are omitted. Chinese uses the 24-hour clock and English the 12-hour clock.
 ///
 /// # Errors
 ///
@@ -174,10 +175,9 @@ pub fn say_time(value: &str, lang: Lang) -> Result<Vec<Token>, SpeechError> {
     })
 }
 
-/// Reads digits and letters one by one: a code, a flight, the end of a card number.
+/// Reads digits and letters one by one, as for a code, a flight number or the end of a card number.
 ///
-/// In Chinese 字母 is said before each letter, because on the telephone Q sounds like 九 and B like
-/// 八.
+/// In Chinese, 字母 precedes each letter, because on the phone Q sounds like 九 and B like 八.
 ///
 /// # Errors
 ///

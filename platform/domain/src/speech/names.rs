@@ -1,7 +1,7 @@
-//! The names of the tokens that come in rows, so that a token can be a plain static string.
+//! The names of numbered tokens, listed so that a token can be a static string.
 
 /// Whole numbers 0 to 99.
-pub(super) const N: [&str; 100] = [
+pub(super) const NUMBERS: [&str; 100] = [
     "n0", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9", "n10", "n11", "n12", "n13", "n14",
     "n15", "n16", "n17", "n18", "n19", "n20", "n21", "n22", "n23", "n24", "n25", "n26", "n27",
     "n28", "n29", "n30", "n31", "n32", "n33", "n34", "n35", "n36", "n37", "n38", "n39", "n40",
@@ -12,38 +12,38 @@ pub(super) const N: [&str; 100] = [
     "n93", "n94", "n95", "n96", "n97", "n98", "n99",
 ];
 
-/// 10 to 19 inside a longer Chinese number, by value less 10.
+/// 10 to 19 inside a longer Chinese number, indexed by value minus 10.
 pub(super) const INNER_TEENS: [&str; 10] =
     ["i10", "i11", "i12", "i13", "i14", "i15", "i16", "i17", "i18", "i19"];
 
-/// Chinese hundreds, by digit less 1.
+/// Chinese hundreds, indexed by digit minus 1.
 pub(super) const HUNDREDS: [&str; 9] = ["h1", "h2", "h3", "h4", "h5", "h6", "h7", "h8", "h9"];
 
-/// Chinese thousands, by digit less 1.
+/// Chinese thousands, indexed by digit minus 1.
 pub(super) const THOUSANDS: [&str; 9] = ["k1", "k2", "k3", "k4", "k5", "k6", "k7", "k8", "k9"];
 
-/// Tenths of a yuan in Chinese, by digit less 1.
+/// Tenths of a yuan in Chinese, indexed by digit minus 1.
 pub(super) const JIAO: [&str; 9] =
     ["jiao1", "jiao2", "jiao3", "jiao4", "jiao5", "jiao6", "jiao7", "jiao8", "jiao9"];
 
-/// Hundredths of a yuan in Chinese, by digit less 1.
+/// Hundredths of a yuan in Chinese, indexed by digit minus 1.
 pub(super) const FEN: [&str; 9] =
     ["fen1", "fen2", "fen3", "fen4", "fen5", "fen6", "fen7", "fen8", "fen9"];
 
-/// Months, by month less 1.
+/// Months, indexed by month minus 1.
 pub(super) const MONTHS: [&str; 12] = [
     "month1", "month2", "month3", "month4", "month5", "month6", "month7", "month8", "month9",
     "month10", "month11", "month12",
 ];
 
-/// Days of the month, by day less 1.
+/// Days of the month, indexed by day minus 1.
 pub(super) const DAYS: [&str; 31] = [
     "day1", "day2", "day3", "day4", "day5", "day6", "day7", "day8", "day9", "day10", "day11",
     "day12", "day13", "day14", "day15", "day16", "day17", "day18", "day19", "day20", "day21",
     "day22", "day23", "day24", "day25", "day26", "day27", "day28", "day29", "day30", "day31",
 ];
 
-/// Letters, by place in the alphabet.
+/// Letters, in alphabetical order.
 pub(super) const LETTERS: [&str; 26] = [
     "letter-a", "letter-b", "letter-c", "letter-d", "letter-e", "letter-f", "letter-g", "letter-h",
     "letter-i", "letter-j", "letter-k", "letter-l", "letter-m", "letter-n", "letter-o", "letter-p",

@@ -1,11 +1,11 @@
-//! A second opinion for the tests: CLDR's spell-out rules and the interpreter that they need.
+//! A test oracle: CLDR's spell-out rules and an interpreter for them.
 //!
-//! The rules are those of CLDR 48 in `cldr-spellout.json` (only the rule sets used here, unchanged;
-//! its licence is in the file). The rule language is described in UTS #35, part 3,
-//! "Rule-Based Number Formatting". Of it: base values with radix, the substitutions `←←`, `→→` and
+//! The rules in `cldr-spellout.json` are from CLDR 48 (only the rule sets used here, unchanged; the
+//! licence is in the file). The rule language is described in UTS #35, part 3, "Rule-Based Number
+//! Formatting". The interpreter supports base values with radix, the substitutions `←←`, `→→` and
 //! `==` with or without a rule set's name, optional text in brackets, and the leading apostrophe.
 
-#![expect(clippy::unwrap_used, reason = "used by tests only, on a file that is part of them")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ pub(super) struct Spellout {
 }
 
 impl Spellout {
-    pub(super) fn of(lang: &str) -> Self {
+    pub(super) fn load(lang: &str) -> Self {
         let file: serde_json::Value =
             serde_json::from_str(include_str!("cldr-spellout.json")).unwrap();
         let mut sets = RuleSets::new();
@@ -37,16 +37,16 @@ impl Spellout {
         Spellout { sets }
     }
 
-    /// The number in words, as rule set `set` says it.
-    pub(super) fn say(&self, set: &str, number: u64) -> String {
+    /// Spells out a number with rule set `set`.
+    pub(super) fn spell(&self, set: &str, number: u64) -> String {
         let rules = &self.sets[set];
         let rule = rules.iter().rfind(|rule| rule.base <= number).unwrap();
-        let mut said = String::new();
-        self.apply(set, rule, &rule.text, number, &mut said);
-        said
+        let mut output = String::new();
+        self.apply(set, rule, &rule.text, number, &mut output);
+        output
     }
 
-    fn apply(&self, set: &str, rule: &Rule, text: &str, number: u64, said: &mut String) {
+    fn apply(&self, set: &str, rule: &Rule, text: &str, number: u64, output: &mut String) {
         let mut rest = text;
         while let Some(first) = rest.chars().next() {
             let after = &rest[first.len_utf8()..];
@@ -54,7 +54,7 @@ impl Spellout {
                 '[' => {
                     let end = after.find(']').unwrap();
                     if !number.is_multiple_of(rule.divisor) {
-                        self.apply(set, rule, &after[..end], number, said);
+                        self.apply(set, rule, &after[..end], number, output);
                     }
                     rest = &after[end + 1..];
                 }
@@ -66,11 +66,11 @@ impl Spellout {
                         '→' => number % rule.divisor,
                         _ => number,
                     };
-                    said.push_str(&self.say(if named.is_empty() { set } else { named }, value));
+                    output.push_str(&self.spell(if named.is_empty() { set } else { named }, value));
                     rest = &after[end + first.len_utf8()..];
                 }
                 other => {
-                    said.push(other);
+                    output.push(other);
                     rest = after;
                 }
             }
@@ -79,7 +79,8 @@ impl Spellout {
 }
 
 impl Rule {
-    /// None for the rules of negative, fractional and special numbers, which the tests do not ask.
+    /// Returns `None` for the rules for negative, fractional and special numbers, which the tests
+    /// do not use.
     fn parse(head: &str, text: &str) -> Option<Rule> {
         let (base, radix) = head.split_once('/').unwrap_or((head, "10"));
         let (base, radix): (u64, u64) = (base.parse().ok()?, radix.parse().ok()?);

@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
-/// Substitutions, by the first character of the text that they replace.
+/// Substitutions, keyed by the first character of the text that they replace.
 #[derive(Debug, Clone, Default)]
 pub struct Pronunciations(HashMap<char, Vec<(String, String)>>);
 
 impl Pronunciations {
-    /// Has `text` read as `say_as`.
+    /// Adds a rule to read `text` as `say_as`.
     pub fn add(&mut self, text: &str, say_as: &str) {
         if let Some(first) = text.chars().next() {
             self.0.entry(first).or_default().push((text.to_owned(), say_as.to_owned()));
@@ -17,24 +17,26 @@ impl Pronunciations {
     /// Replaces the longest match at each position, in one pass. A match never starts or ends
     /// inside a Latin word or a number.
     pub fn apply(&self, text: &str) -> String {
-        let splits = |at: usize| {
+        let splits_word = |at: usize| {
             let is_word = |c: char| c.is_ascii_alphanumeric();
             text[..at].ends_with(is_word) && text[at..].starts_with(is_word)
         };
-        let (mut said, mut at) = (String::with_capacity(text.len()), 0);
+        let (mut output, mut at) = (String::with_capacity(text.len()), 0);
         while let Some(first) = text[at..].chars().next() {
             let matches = self.0.get(&first).into_iter().flatten().filter(|(from, _)| {
-                text[at..].starts_with(from.as_str()) && !splits(at) && !splits(at + from.len())
+                text[at..].starts_with(from.as_str())
+                    && !splits_word(at)
+                    && !splits_word(at + from.len())
             });
             if let Some((from, say_as)) = matches.max_by_key(|(from, _)| from.len()) {
-                said.push_str(say_as);
+                output.push_str(say_as);
                 at += from.len();
             } else {
-                said.push(first);
+                output.push(first);
                 at += first.len_utf8();
             }
         }
-        said
+        output
     }
 }
 

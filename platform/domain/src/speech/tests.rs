@@ -1,4 +1,4 @@
-#![expect(clippy::unwrap_used, reason = "a test may stop at the first surprise")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::collections::HashSet;
 
@@ -9,9 +9,9 @@ use super::*;
 const PLAIN: Settings = Settings { yao_for_one: false };
 const YAO: Settings = Settings { yao_for_one: true };
 
-fn in_words(kind: Kind, value: &str, lang: Lang) -> String {
+fn spell_out(kind: Kind, value: &str, lang: Lang) -> String {
     match say(kind, value, lang, &PLAIN) {
-        Ok(tokens) => written(&tokens, lang),
+        Ok(tokens) => tokens_to_text(&tokens, lang),
         Err(error) => format!("{error:?}"),
     }
 }
@@ -131,15 +131,15 @@ const READINGS: &[(Kind, &str, &str, &str)] = &[
 ];
 
 #[test]
-fn reads_values_as_people_say_them() {
+fn reads_values_naturally() {
     for &(kind, value, zh, en) in READINGS {
-        assert_eq!(in_words(kind, value, Lang::Zh), zh, "{kind:?} {value}");
-        assert_eq!(in_words(kind, value, Lang::En), en, "{kind:?} {value}");
+        assert_eq!(spell_out(kind, value, Lang::Zh), zh, "{kind:?} {value}");
+        assert_eq!(spell_out(kind, value, Lang::En), en, "{kind:?} {value}");
     }
 }
 
 #[test]
-fn refuses_what_it_cannot_read() {
+fn rejects_invalid_values() {
     use SpeechError::*;
     let decimals = TooManyDecimals { limit: 16 };
     let digits = TooManyDigits { limit: 100 };
@@ -197,16 +197,16 @@ fn refuses_what_it_cannot_read() {
 #[test]
 fn one_is_yao_only_in_chinese_codes() {
     let zh = say_digits("1A10", Lang::Zh, &YAO).unwrap();
-    assert_eq!(written(&zh, Lang::Zh), "幺字母A幺零");
+    assert_eq!(tokens_to_text(&zh, Lang::Zh), "幺字母A幺零");
     let en = say_digits("11", Lang::En, &YAO).unwrap();
-    assert_eq!(written(&en, Lang::En), "one one");
+    assert_eq!(tokens_to_text(&en, Lang::En), "one one");
 }
 
 #[test]
-fn pauses_follow_the_sense() {
+fn pauses_follow_the_structure_of_the_value() {
     use Gap::{Digit, Join, Part};
-    type Said = &'static [(&'static str, Gap)];
-    let cases: [(Kind, &str, Lang, Said); 6] = [
+    type ExpectedTokens = &'static [(&'static str, Gap)];
+    let cases: [(Kind, &str, Lang, ExpectedTokens); 6] = [
         (Kind::Number, "112", Lang::Zh, &[("h1", Join), ("i12", Join)]),
         (
             Kind::Number,
@@ -231,8 +231,8 @@ fn pauses_follow_the_sense() {
     ];
     for (kind, value, lang, expected) in cases {
         let tokens = say(kind, value, lang, &PLAIN).unwrap();
-        let said: Vec<_> = tokens.iter().map(|t| (t.name(), t.gap())).collect();
-        assert_eq!(said, expected, "{kind:?} {value} {lang}");
+        let spoken: Vec<_> = tokens.iter().map(|t| (t.name(), t.gap())).collect();
+        assert_eq!(spoken, expected, "{kind:?} {value} {lang}");
     }
 }
 
@@ -250,38 +250,38 @@ fn lexicon_is_unambiguous_and_fit_for_file_names() {
     }
 }
 
-/// Every word of the lexicon is needed: a studio records nothing in vain.
+/// No word is recorded unnecessarily.
 #[test]
-fn every_word_of_the_lexicon_is_said_by_some_value() {
+fn every_lexicon_word_is_used_by_some_value() {
     for lang in Lang::ALL {
-        let mut said: HashSet<&str> = HashSet::new();
-        let mut note = |kind, value: &str, settings| {
-            said.extend(say(kind, value, lang, settings).unwrap().iter().map(|t| t.name()));
+        let mut spoken: HashSet<&str> = HashSet::new();
+        let mut collect_tokens = |kind, value: &str, settings| {
+            spoken.extend(say(kind, value, lang, settings).unwrap().iter().map(|t| t.name()));
         };
         for n in 0..100 {
-            note(Kind::Number, &n.to_string(), &PLAIN);
-            note(Kind::Number, &(n * 100 + 10 + n % 10).to_string(), &PLAIN);
-            note(Kind::Money, &format!("2.{n:02}"), &PLAIN);
+            collect_tokens(Kind::Number, &n.to_string(), &PLAIN);
+            collect_tokens(Kind::Number, &(n * 100 + 10 + n % 10).to_string(), &PLAIN);
+            collect_tokens(Kind::Money, &format!("2.{n:02}"), &PLAIN);
         }
-        note(Kind::Number, "-1001001001001001.5", &PLAIN);
+        collect_tokens(Kind::Number, "-1001001001001001.5", &PLAIN);
         for day in 1..=31 {
-            note(Kind::Time, &format!("2005-{:02}-01", (day - 1) % 12 + 1), &PLAIN);
-            note(Kind::Time, &format!("1905-01-{day:02}"), &PLAIN);
+            collect_tokens(Kind::Time, &format!("2005-{:02}-01", (day - 1) % 12 + 1), &PLAIN);
+            collect_tokens(Kind::Time, &format!("1905-01-{day:02}"), &PLAIN);
         }
         for clock in ["02:00:00", "12:00:00", "00:00:00", "13:05:01", "14:00:09"] {
-            note(Kind::Time, &format!("2000-01-01 {clock}"), &PLAIN);
+            collect_tokens(Kind::Time, &format!("2000-01-01 {clock}"), &PLAIN);
         }
         let alphabet: String = ('a'..='z').chain(['1']).collect();
-        note(Kind::Digits, &alphabet, &YAO);
+        collect_tokens(Kind::Digits, &alphabet, &YAO);
         for token in required_tokens(lang) {
-            assert!(said.contains(token), "{lang}: {token} is never said");
+            assert!(spoken.contains(token), "{lang}: {token} is never said");
         }
     }
 }
 
 proptest! {
     #[test]
-    fn never_panics_and_says_only_known_words(value in "\\PC*|[-+]?[0-9.:T -]{0,24}|[0-9a-zA-Z]*") {
+    fn never_panics_and_emits_only_known_tokens(value in "\\PC*|[-+]?[0-9.:T -]{0,24}|[0-9a-zA-Z]*") {
         for lang in Lang::ALL {
             let known: HashSet<&str> = required_tokens(lang).into_iter().collect();
             for kind in [Kind::Number, Kind::Money, Kind::Time, Kind::Digits] {
@@ -294,9 +294,9 @@ proptest! {
     }
 
     #[test]
-    fn different_numbers_are_read_differently(a in 0..=value::LARGEST, b in 0..=value::LARGEST) {
+    fn different_numbers_are_read_differently(a in 0..=value::MAX_MAGNITUDE, b in 0..=value::MAX_MAGNITUDE) {
         for lang in Lang::ALL {
-            let read = |n: u64| in_words(Kind::Number, &n.to_string(), lang);
+            let read = |n: u64| spell_out(Kind::Number, &n.to_string(), lang);
             prop_assert_eq!(a == b, read(a) == read(b));
         }
     }

@@ -1,16 +1,16 @@
-//! What a reading is made of: named recordings and the pauses between them.
+//! The tokens of a reading: named recordings and the pauses between them.
 
 use super::Lang;
 use super::lexicon::lexicon;
 
-/// The pause that follows a token, if another one follows; a pack says how long each lasts.
+/// The pause between a token and the next. A pack defines the length of each kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Gap {
-    /// Inside a number or word group: hardly any.
+    /// A minimal pause, inside a number or word group.
     Join,
     /// Between the parts of a value: after 万, 元 or a month.
     Part,
-    /// Between things read one by one, so that they can be written down.
+    /// Between characters read one by one, long enough to write them down.
     Digit,
 }
 
@@ -47,14 +47,14 @@ impl Token {
         self.name
     }
 
-    /// The pause before the next token; without meaning on the last one.
+    /// The pause before the next token. Ignored on the last token.
     pub fn gap(self) -> Gap {
         self.gap
     }
 }
 
-/// A reading in writing, for previews and logs: 两元一角四分, "two yuan and fourteen fen".
-pub fn written(tokens: &[Token], lang: Lang) -> String {
+/// Renders tokens as text for previews and logs: 两元一角四分, "two yuan and fourteen fen".
+pub fn tokens_to_text(tokens: &[Token], lang: Lang) -> String {
     let words = lexicon(lang);
     let texts: Vec<&str> = tokens
         .iter()

@@ -5,18 +5,18 @@ use chrono::{Datelike, NaiveDate};
 use super::SpeechError;
 
 /// 10^16, the largest magnitude that is read (docs/spec/RESOLUTIONS.md, row `contents`).
-pub(super) const LARGEST: u64 = 10_000_000_000_000_000;
-const MOST_DECIMALS: usize = 16;
-const MOST_DIGITS: usize = 100;
+pub(super) const MAX_MAGNITUDE: u64 = 10_000_000_000_000_000;
+const MAX_DECIMALS: usize = 16;
+const MAX_DIGITS: usize = 100;
 
-/// A decimal number as given, without a meaningless sign or fraction.
+/// A decimal number as given, except that a zero has no sign and an all-zero fraction is dropped.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Decimal {
-    /// False for a zero.
+    /// False for zero.
     pub(super) negative: bool,
-    /// At most [`LARGEST`].
+    /// At most [`MAX_MAGNITUDE`].
     pub(super) integer: u64,
-    /// The decimals as given, `50` for `0.50`; none if all of them are zero.
+    /// The decimal digits as given, such as `50` for `0.50`. Empty if all are zero.
     pub(super) decimals: Vec<u8>,
 }
 
@@ -35,8 +35,8 @@ impl Decimal {
         }
 
         let decimals = decimals.unwrap_or_default();
-        if decimals.len() > MOST_DECIMALS {
-            return Err(SpeechError::TooManyDecimals { limit: MOST_DECIMALS });
+        if decimals.len() > MAX_DECIMALS {
+            return Err(SpeechError::TooManyDecimals { limit: MAX_DECIMALS });
         }
         let decimals: Vec<u8> = decimals.iter().map(|digit| digit - b'0').collect();
         let decimals = if decimals.iter().all(|&digit| digit == 0) { Vec::new() } else { decimals };
@@ -44,10 +44,10 @@ impl Decimal {
         let integer = integer.iter().try_fold(0_u64, |sum, digit| {
             // Stopping at the limit keeps the sum far from overflow, however many digits follow.
             let sum = sum * 10 + u64::from(digit - b'0');
-            (sum <= LARGEST).then_some(sum)
+            (sum <= MAX_MAGNITUDE).then_some(sum)
         });
         match integer {
-            Some(LARGEST) if !decimals.is_empty() => Err(SpeechError::NumberTooLarge),
+            Some(MAX_MAGNITUDE) if !decimals.is_empty() => Err(SpeechError::NumberTooLarge),
             None => Err(SpeechError::NumberTooLarge),
             Some(integer) => Ok(Decimal {
                 negative: sign == b'-' && (integer > 0 || !decimals.is_empty()),
@@ -61,26 +61,26 @@ impl Decimal {
 /// An amount of CNY.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Amount {
-    /// False for a zero.
+    /// False for zero.
     pub(super) negative: bool,
-    /// At most [`LARGEST`].
+    /// At most [`MAX_MAGNITUDE`].
     pub(super) yuan: u64,
-    /// Hundredths of a yuan, below 100: the digit before is the 角, the last one the 分.
+    /// Hundredths of a yuan, below 100. The tens digit is the 角, and the ones digit is the 分.
     pub(super) fen: u64,
 }
 
 impl Amount {
     pub(super) fn parse(value: &str) -> Result<Self, SpeechError> {
-        // The written decimals count, so that "2.140" is refused like "2.141".
-        let written = value.trim().split_once('.').map_or(0, |(_, rest)| rest.len());
-        if written > 2 {
+        // Count the decimals as written, so that "2.140" is rejected like "2.141".
+        let decimal_places = value.trim().split_once('.').map_or(0, |(_, rest)| rest.len());
+        if decimal_places > 2 {
             return Err(SpeechError::NotMoney);
         }
         let number = Decimal::parse(value).map_err(|error| match error {
             SpeechError::NumberTooLarge => error,
             _ => SpeechError::NotMoney,
         })?;
-        let digit = |place: usize| u64::from(number.decimals.get(place).copied().unwrap_or(0));
+        let digit = |index: usize| u64::from(number.decimals.get(index).copied().unwrap_or(0));
         Ok(Amount {
             negative: number.negative,
             yuan: number.integer,
@@ -89,9 +89,8 @@ impl Amount {
     }
 }
 
-/// A calendar day.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Day {
+pub(super) struct Date {
     /// 1 to 9999.
     pub(super) year: u32,
     /// 1 to 12.
@@ -100,9 +99,8 @@ pub(super) struct Day {
     pub(super) day: u32,
 }
 
-/// A time of day.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Clock {
+pub(super) struct TimeOfDay {
     /// 0 to 23.
     pub(super) hour: u32,
     /// 0 to 59.
@@ -111,11 +109,11 @@ pub(super) struct Clock {
     pub(super) second: u32,
 }
 
-/// The value of a `time` item: at least one of the two is there.
+/// The value of a `time` item. At least one field is set.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Time {
-    pub(super) day: Option<Day>,
-    pub(super) clock: Option<Clock>,
+    pub(super) day: Option<Date>,
+    pub(super) clock: Option<TimeOfDay>,
 }
 
 impl Time {
@@ -126,7 +124,7 @@ impl Time {
             None if value.contains(':') => (None, Some(value)),
             None => (Some(value), None),
         };
-        // Seconds belong to a date only: `HH:mm:ss` alone is not one of the forms.
+        // Seconds are allowed only with a date: `HH:mm:ss` alone is not a supported format.
         let seconds_allowed = day.is_some();
         Ok(Time {
             day: day.map(parse_day).transpose()?,
@@ -135,16 +133,16 @@ impl Time {
     }
 }
 
-fn parse_day(text: &str) -> Result<Day, SpeechError> {
+fn parse_day(text: &str) -> Result<Date, SpeechError> {
     let [year, month, day] = fields(text, '-', [4, 2, 2]).ok_or(SpeechError::NotATime)?;
     let exists = i32::try_from(year)
         .ok()
         .and_then(|year| NaiveDate::from_ymd_opt(year, month, day))
         .is_some_and(|date| date.year() >= 1);
-    if exists { Ok(Day { year, month, day }) } else { Err(SpeechError::NoSuchDate) }
+    if exists { Ok(Date { year, month, day }) } else { Err(SpeechError::NoSuchDate) }
 }
 
-fn parse_clock(text: &str, seconds_allowed: bool) -> Result<Clock, SpeechError> {
+fn parse_clock(text: &str, seconds_allowed: bool) -> Result<TimeOfDay, SpeechError> {
     let with_seconds = || {
         let [hour, minute, second] = fields(text, ':', [2, 2, 2]).filter(|_| seconds_allowed)?;
         Some((hour, minute, second))
@@ -156,7 +154,7 @@ fn parse_clock(text: &str, seconds_allowed: bool) -> Result<Clock, SpeechError> 
     if hour > 23 || minute > 59 || second > 59 {
         return Err(SpeechError::NoSuchTimeOfDay);
     }
-    Ok(Clock { hour, minute, second })
+    Ok(TimeOfDay { hour, minute, second })
 }
 
 /// Splits into exactly N numbers of exactly the given widths.
@@ -175,24 +173,24 @@ fn fields<const N: usize>(text: &str, separator: char, widths: [usize; N]) -> Op
 
 /// One character of a code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Sign {
+pub(super) enum CodeChar {
     /// 0 to 9.
     Digit(usize),
-    /// The place in the alphabet, 0 to 25; upper and lower case are the same letter.
+    /// The index in the alphabet, 0 to 25, ignoring case.
     Letter(usize),
 }
 
-pub(super) fn parse_code(value: &str) -> Result<Vec<Sign>, SpeechError> {
+pub(super) fn parse_code(value: &str) -> Result<Vec<CodeChar>, SpeechError> {
     let value = value.trim();
     if value.is_empty() || !value.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
         return Err(SpeechError::NotDigits);
     }
-    if value.len() > MOST_DIGITS {
-        return Err(SpeechError::TooManyDigits { limit: MOST_DIGITS });
+    if value.len() > MAX_DIGITS {
+        return Err(SpeechError::TooManyDigits { limit: MAX_DIGITS });
     }
-    let sign = |byte: u8| match byte {
-        b'0'..=b'9' => Sign::Digit(usize::from(byte - b'0')),
-        letter => Sign::Letter(usize::from(letter.to_ascii_lowercase() - b'a')),
+    let to_code_char = |byte: u8| match byte {
+        b'0'..=b'9' => CodeChar::Digit(usize::from(byte - b'0')),
+        letter => CodeChar::Letter(usize::from(letter.to_ascii_lowercase() - b'a')),
     };
-    Ok(value.bytes().map(sign).collect())
+    Ok(value.bytes().map(to_code_char).collect())
 }

@@ -1,162 +1,164 @@
-//! Chinese readings, by the school rule: sections of four digits, one 零 for any run of zeros inside.
+//! Chinese readings, by the standard rule: sections of four digits, with one 零 for each inner run
+//! of zeros.
 
-use super::names::{DAYS, FEN, HUNDREDS, INNER_TEENS, JIAO, LETTERS, MONTHS, N, THOUSANDS};
+use super::names::{DAYS, FEN, HUNDREDS, INNER_TEENS, JIAO, LETTERS, MONTHS, NUMBERS, THOUSANDS};
 use super::token::{Gap, Token};
-use super::value::{Amount, Clock, Day, Decimal, Sign, Time};
+use super::value::{Amount, CodeChar, Date, Decimal, Time, TimeOfDay};
 
 const WAN: u64 = 10_000;
 const YI: u64 = 100_000_000;
 
 pub(super) fn number(number: &Decimal) -> Vec<Token> {
-    let mut said = Vec::new();
+    let mut tokens = Vec::new();
     if number.negative {
-        said.push(Token::join("minus"));
+        tokens.push(Token::join("minus"));
     }
-    cardinal(&mut said, number.integer);
+    cardinal(&mut tokens, number.integer);
     if !number.decimals.is_empty() {
-        said.push(Token::join("point"));
-        said.extend(number.decimals.iter().map(|&d| Token::join(N[usize::from(d)])));
+        tokens.push(Token::join("point"));
+        tokens.extend(number.decimals.iter().map(|&d| Token::join(NUMBERS[usize::from(d)])));
     }
-    said
+    tokens
 }
 
 pub(super) fn money(amount: &Amount) -> Vec<Token> {
-    let mut said = Vec::new();
+    let mut tokens = Vec::new();
     if amount.negative {
-        said.push(Token::join("minus"));
+        tokens.push(Token::join("minus"));
     }
     if amount.yuan > 0 || amount.fen == 0 {
         match amount.yuan {
-            2 => said.push(Token::join("liang")),
-            yuan => cardinal(&mut said, yuan),
+            2 => tokens.push(Token::join("liang")),
+            yuan => cardinal(&mut tokens, yuan),
         }
-        close_with(&mut said, Token::part("yuan"));
+        push_unit(&mut tokens, Token::part("yuan"));
     }
-    let (jiao, fen) = (place(amount.fen, 10), place(amount.fen, 1));
+    let (jiao, fen) = (digit_at(amount.fen, 10), digit_at(amount.fen, 1));
     if jiao > 0 {
-        said.push(Token::join(JIAO[jiao - 1]));
+        tokens.push(Token::join(JIAO[jiao - 1]));
     } else if fen > 0 && amount.yuan > 0 {
-        said.push(Token::join(N[0]));
+        tokens.push(Token::join(NUMBERS[0]));
     }
     if fen > 0 {
-        said.push(Token::join(FEN[fen - 1]));
+        tokens.push(Token::join(FEN[fen - 1]));
     }
-    said
+    tokens
 }
 
 pub(super) fn time(time: &Time) -> Vec<Token> {
-    let mut said = Vec::new();
+    let mut tokens = Vec::new();
     if let Some(day) = &time.day {
-        date(&mut said, day);
+        date(&mut tokens, day);
     }
     if let Some(clock) = &time.clock {
-        time_of_day(&mut said, clock);
+        time_of_day(&mut tokens, clock);
     }
-    said
+    tokens
 }
 
-pub(super) fn digits(code: Vec<Sign>, yao_for_one: bool) -> Vec<Token> {
-    let mut said = Vec::new();
-    for sign in code {
-        match sign {
-            Sign::Digit(1) if yao_for_one => said.push(Token::digit("yao")),
-            Sign::Digit(digit) => said.push(Token::digit(N[digit])),
-            Sign::Letter(letter) => {
-                said.push(Token::join("letter"));
-                said.push(Token::digit(LETTERS[letter]));
+pub(super) fn digits(code: Vec<CodeChar>, yao_for_one: bool) -> Vec<Token> {
+    let mut tokens = Vec::new();
+    for symbol in code {
+        match symbol {
+            CodeChar::Digit(1) if yao_for_one => tokens.push(Token::digit("yao")),
+            CodeChar::Digit(digit) => tokens.push(Token::digit(NUMBERS[digit])),
+            CodeChar::Letter(letter) => {
+                tokens.push(Token::join("letter"));
+                tokens.push(Token::digit(LETTERS[letter]));
             }
         }
     }
-    said
+    tokens
 }
 
 /// Years are read digit by digit: 二零一三年.
-fn date(said: &mut Vec<Token>, day: &Day) {
+fn date(tokens: &mut Vec<Token>, day: &Date) {
     for power in [1000, 100, 10, 1] {
-        said.push(Token::join(N[place(day.year.into(), power)]));
+        tokens.push(Token::join(NUMBERS[digit_at(day.year.into(), power)]));
     }
-    said.push(Token::part("year"));
-    said.push(Token::part(MONTHS[day.month as usize - 1]));
-    said.push(Token::part(DAYS[day.day as usize - 1]));
+    tokens.push(Token::part("year"));
+    tokens.push(Token::part(MONTHS[day.month as usize - 1]));
+    tokens.push(Token::part(DAYS[day.day as usize - 1]));
 }
 
-/// 两点整, 八点零五分, 十四点三十分零九秒.
-fn time_of_day(said: &mut Vec<Token>, clock: &Clock) {
-    said.push(Token::join(match clock.hour {
+/// Appends a time of day: 两点整, 八点零五分, 十四点三十分零九秒.
+fn time_of_day(tokens: &mut Vec<Token>, clock: &TimeOfDay) {
+    tokens.push(Token::join(match clock.hour {
         2 => "liang",
-        hour => N[hour as usize],
+        hour => NUMBERS[hour as usize],
     }));
     if clock.minute == 0 && clock.second == 0 {
-        said.push(Token::join("hour"));
-        said.push(Token::join("sharp"));
+        tokens.push(Token::join("hour"));
+        tokens.push(Token::join("sharp"));
         return;
     }
-    said.push(Token::part("hour"));
-    two_places(said, clock.minute);
-    said.push(Token::part("minute"));
+    tokens.push(Token::part("hour"));
+    two_digits(tokens, clock.minute);
+    tokens.push(Token::part("minute"));
     if clock.second > 0 {
-        two_places(said, clock.second);
-        said.push(Token::join("second"));
+        two_digits(tokens, clock.second);
+        tokens.push(Token::join("second"));
     }
 }
 
-/// 五 of minutes or seconds is 零五, and none is 零.
-fn two_places(said: &mut Vec<Token>, number: u32) {
+/// Appends minutes or seconds. 5 is read 零五, and 0 is read 零.
+fn two_digits(tokens: &mut Vec<Token>, number: u32) {
     if (1..10).contains(&number) {
-        said.push(Token::join(N[0]));
+        tokens.push(Token::join(NUMBERS[0]));
     }
-    said.push(Token::join(N[number as usize]));
+    tokens.push(Token::join(NUMBERS[number as usize]));
 }
 
-/// A whole number of at most 10^16.
-fn cardinal(said: &mut Vec<Token>, number: u64) {
+/// Appends a whole number of at most 10^16.
+fn cardinal(tokens: &mut Vec<Token>, number: u64) {
     if number == 0 {
-        said.push(Token::join(N[0]));
+        tokens.push(Token::join(NUMBERS[0]));
     } else {
-        with_yi(said, number);
+        with_yi(tokens, number);
     }
 }
 
-fn with_yi(said: &mut Vec<Token>, number: u64) {
+fn with_yi(tokens: &mut Vec<Token>, number: u64) {
     if number < YI {
-        return below_yi(said, number, true);
+        return below_yi(tokens, number, true);
     }
     // 10^16 is 一亿亿, hence the recursion.
-    with_yi(said, number / YI);
-    close_with(said, Token::part("yi"));
+    with_yi(tokens, number / YI);
+    push_unit(tokens, Token::part("yi"));
     if !number.is_multiple_of(YI) {
-        below_yi(said, number % YI, false);
+        below_yi(tokens, number % YI, false);
     }
 }
 
-fn below_yi(said: &mut Vec<Token>, number: u64, opens: bool) {
+fn below_yi(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
     let (high, low) = (number / WAN, number % WAN);
     if high > 0 {
-        section(said, high, opens);
-        close_with(said, Token::part("wan"));
-    } else if !opens && low >= 1000 {
-        // The empty 万 section is heard as 零, which a low section below 1000 says by itself.
-        said.push(Token::join(N[0]));
+        section(tokens, high, is_leading);
+        push_unit(tokens, Token::part("wan"));
+    } else if !is_leading && low >= 1000 {
+        // An empty 万 section is read as 零. A low section below 1000 adds that 零 itself.
+        tokens.push(Token::join(NUMBERS[0]));
     }
     if low > 0 {
-        section(said, low, opens && high == 0);
+        section(tokens, low, is_leading && high == 0);
     }
 }
 
-/// 1 to 9999. `opens`: nothing was said before, so 12 is 十二 and no 零 leads.
-fn section(said: &mut Vec<Token>, number: u64, opens: bool) {
-    let mut begun = !opens;
-    let mut zeros = false;
+/// Appends a section, 1 to 9999. If `is_leading`, nothing precedes it, so 12 is 十二 and there is
+/// no leading 零.
+fn section(tokens: &mut Vec<Token>, number: u64, is_leading: bool) {
+    let mut has_started = !is_leading;
+    let mut has_zeros = false;
     for (power, row) in [(1000, &THOUSANDS), (100, &HUNDREDS)] {
-        match place(number, power) {
-            0 => zeros = true,
+        match digit_at(number, power) {
+            0 => has_zeros = true,
             digit => {
-                if begun && zeros {
-                    said.push(Token::join(N[0]));
+                if has_started && has_zeros {
+                    tokens.push(Token::join(NUMBERS[0]));
                 }
-                said.push(Token::join(row[digit - 1]));
-                begun = true;
-                zeros = false;
+                tokens.push(Token::join(row[digit - 1]));
+                has_started = true;
+                has_zeros = false;
             }
         }
     }
@@ -164,25 +166,25 @@ fn section(said: &mut Vec<Token>, number: u64, opens: bool) {
     if rest == 0 {
         return;
     }
-    if begun && (zeros || rest < 10) {
-        said.push(Token::join(N[0]));
+    if has_started && (has_zeros || rest < 10) {
+        tokens.push(Token::join(NUMBERS[0]));
     }
-    said.push(Token::join(match rest {
-        10..20 if begun => INNER_TEENS[rest - 10],
-        _ => N[rest],
+    tokens.push(Token::join(match rest {
+        10..20 if has_started => INNER_TEENS[rest - 10],
+        _ => NUMBERS[rest],
     }));
 }
 
-/// Adds a closing word (亿, 元) that belongs closely to what it follows.
-fn close_with(said: &mut Vec<Token>, word: Token) {
-    if let Some(last) = said.last_mut() {
+/// Appends a unit word (亿, 元), joined closely to the preceding token.
+fn push_unit(tokens: &mut Vec<Token>, word: Token) {
+    if let Some(last) = tokens.last_mut() {
         *last = last.followed_by(Gap::Join);
     }
-    said.push(word);
+    tokens.push(word);
 }
 
 /// The decimal digit at a power of ten.
-fn place(number: u64, power: u64) -> usize {
+fn digit_at(number: u64, power: u64) -> usize {
     (number / power % 10) as usize
 }
 

@@ -6,24 +6,23 @@ mod protocol;
 use serde::{Deserialize, Serialize};
 
 pub use self::playback::{Cue, Playback};
-pub use self::protocol::{Encoder, Received, Start, Track};
+pub use self::protocol::{Encoder, ServerMessage, StartInfo, Track};
 use crate::campaign::Variables;
 
-/// Streams that one conversation may have open.
+/// The maximum number of open streams per conversation.
 pub const MAX_STREAMS: usize = 4;
 /// The largest WebSocket message that a server may send.
 pub const MAX_MESSAGE_BYTES: usize = 1 << 20;
-/// The default time to connect.
-pub const CONNECT_S: u32 = 5;
-/// The default limit on a two-way stream.
-pub const MAX_S: u32 = 1_800;
+pub const DEFAULT_CONNECT_TIMEOUT_S: u32 = 5;
+/// The default time limit of a two-way stream.
+pub const DEFAULT_MAX_DURATION_S: u32 = 1_800;
 
-/// What to connect to.
+/// The parameters of a stream connection.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamSpec {
     /// `ws://` or `wss://`.
     pub url: String,
-    /// Whether the call goes on, and the server only listens to both directions.
+    /// Whether the server only listens to both directions while the call continues.
     pub listen_only: bool,
     /// Sent in `customParameters`.
     pub parameters: Variables,

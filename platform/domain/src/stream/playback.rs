@@ -1,4 +1,4 @@
-//! The audio that a server has sent and the caller has not heard yet.
+//! The queue of audio received from a server and not yet played to the caller.
 
 use std::collections::VecDeque;
 
@@ -8,7 +8,7 @@ const MAX_CUES: usize = 1_024;
 /// A position in the audio.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Cue {
-    /// The server wants this name back.
+    /// A name to send back to the server.
     Mark(String),
     /// The stream ends here.
     End,
@@ -18,11 +18,11 @@ pub enum Cue {
 #[derive(Debug, Default)]
 pub struct Playback {
     samples: VecDeque<u8>,
-    /// With the number of samples that precede each, since the start.
+    /// Each cue with its position, in samples from the start of the stream.
     cues: VecDeque<(u64, Cue)>,
     played: u64,
-    /// Less than a frame was held back once.
-    has_waited: bool,
+    /// The last `fill` held back a partial frame.
+    is_partial_deferred: bool,
 }
 
 impl Playback {
@@ -38,11 +38,11 @@ impl Playback {
         Ok(())
     }
 
-    /// Queues a cue behind the audio so far.
+    /// Queues a cue after the audio queued so far.
     ///
     /// # Errors
     /// Too many marks are pending.
-    pub fn cue(&mut self, cue: Cue) -> Result<(), String> {
+    pub fn push_cue(&mut self, cue: Cue) -> Result<(), String> {
         if self.cues.len() >= MAX_CUES && cue != Cue::End {
             return Err(format!("mark: more than {MAX_CUES} marks are pending"));
         }
@@ -58,10 +58,10 @@ impl Playback {
 
     /// Fills the start of a frame, and returns the number of samples.
     pub fn fill(&mut self, frame: &mut [u8]) -> usize {
-        // The rest of a partial frame is usually on its way, and padding it would click.
+        // The rest of a partial frame usually arrives soon, and padding it would cause a click.
         let is_partial = (1..frame.len()).contains(&self.samples.len());
-        self.has_waited = is_partial && !self.has_waited;
-        if self.has_waited {
+        self.is_partial_deferred = is_partial && !self.is_partial_deferred;
+        if self.is_partial_deferred {
             return 0;
         }
         let count = self.samples.len().min(frame.len());
@@ -75,7 +75,7 @@ impl Playback {
         self.cues.front().is_some_and(|(position, _)| *position <= self.played)
     }
 
-    /// The next cue whose preceding audio has been played.
+    /// Removes and returns the next cue whose preceding audio has been played.
     pub fn next_due(&mut self) -> Option<Cue> {
         self.is_due().then(|| self.cues.pop_front())?.map(|(_, cue)| cue)
     }

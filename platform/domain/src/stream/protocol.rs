@@ -15,15 +15,15 @@ const FRAME_MS: u64 = 20;
 /// A direction of the call's audio.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Track {
-    /// What the party says.
+    /// Audio from the party.
     Inbound,
-    /// What the party hears.
+    /// Audio to the party.
     Outbound,
 }
 
-/// What the `start` message says of the call.
+/// The call details in the `start` message.
 #[derive(Debug, Clone)]
-pub struct Start {
+pub struct StartInfo {
     /// The stream's ID.
     pub stream: String,
     /// The account's ID.
@@ -36,18 +36,18 @@ pub struct Start {
     pub parameters: Variables,
 }
 
-/// Writes and numbers the messages to a server.
+/// Encodes and numbers the messages sent to a server.
 #[derive(Debug)]
 pub struct Encoder {
-    start: Start,
+    start: StartInfo,
     sequence: u64,
-    /// By [`Track`].
+    /// The number of frames sent, indexed by [`Track`].
     chunks: [u64; 2],
 }
 
 impl Encoder {
     /// Returns the encoder, and the `connected` and `start` messages.
-    pub fn open(start: Start) -> (Self, [String; 2]) {
+    pub fn open(start: StartInfo) -> (Self, [String; 2]) {
         let connected = json!({ "event": "connected", "protocol": "Call", "version": "1.0.0" });
         let body = json!({
             "streamSid": start.stream,
@@ -62,7 +62,7 @@ impl Encoder {
         (encoder, [connected.to_string(), started])
     }
 
-    /// A frame of 20 ms. Tracks are continuous, so the timestamp follows from the count.
+    /// Encodes a 20 ms frame. Tracks are continuous, so the timestamp follows from the frame count.
     pub fn media(&mut self, track: Track, frame: &[u8]) -> String {
         let chunk = &mut self.chunks[track as usize];
         let timestamp = *chunk * FRAME_MS;
@@ -76,17 +76,17 @@ impl Encoder {
         self.message("media", &body)
     }
 
-    /// A key that the party pressed.
+    /// Encodes a DTMF digit from the party.
     pub fn dtmf(&mut self, digit: char) -> String {
         self.message("dtmf", &json!({ "track": "inbound_track", "digit": digit }))
     }
 
-    /// The audio before this mark has been played or cleared.
+    /// Reports that the audio before this mark has been played or cleared.
     pub fn mark(&mut self, name: &str) -> String {
         self.message("mark", &json!({ "name": name }))
     }
 
-    /// The last message.
+    /// Encodes the final message.
     pub fn stop(&mut self) -> String {
         let body = json!({ "accountSid": self.start.account, "callSid": self.start.call });
         self.message("stop", &body)
@@ -102,16 +102,16 @@ impl Encoder {
 
 /// A message from a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Received {
+pub enum ServerMessage {
     /// µ-law audio to play.
     Media(Vec<u8>),
     /// A name to return once the audio before it has been played.
     Mark(String),
     /// Drop the queued audio.
     Clear,
-    /// Our addition to the protocol: end the stream after the queued audio, and route the call.
+    /// An extension to the protocol: end the stream after the queued audio, and route the call.
     Handover(Reply),
-    /// Frameworks send events of their own, which are ignored.
+    /// An unknown event, which is ignored. Frameworks send events of their own.
     Other,
     /// A malformed message, which is skipped. Names the field and the cause.
     Invalid(String),
@@ -129,14 +129,14 @@ struct Envelope {
     handover: Value,
 }
 
-impl Received {
-    /// Reads a message.
+impl ServerMessage {
+    /// Parses a message.
     ///
     /// # Errors
-    /// The stream cannot go on: a mark is too long, or a handover is invalid. A server that has
-    /// handed over sends no more audio, so skipping that message would leave the caller in silence.
+    /// A mark is too long, or a handover is invalid. Both end the stream. A server that has handed
+    /// over sends no more audio, so skipping that message would leave the caller in silence.
     pub fn parse(text: &[u8]) -> Result<Self, String> {
-        let invalid = |why: &str| Self::Invalid(why.to_owned());
+        let invalid = |reason: &str| Self::Invalid(reason.to_owned());
         let Ok(Envelope { event, media, mark, handover }) = serde_json::from_slice(text) else {
             return Ok(invalid("expected a JSON object in UTF-8"));
         };
@@ -154,9 +154,8 @@ impl Received {
             Some("clear") => Self::Clear,
             Some("handover") => Self::Handover(match &handover {
                 Value::Null => Reply::default(),
-                Value::Object(fields) => {
-                    Reply::from_fields(Params(fields)).map_err(|why| format!("handover.{why}"))?
-                }
+                Value::Object(fields) => Reply::from_fields(Params(fields))
+                    .map_err(|reason| format!("handover.{reason}"))?,
                 _ => return Err("handover: expected an object".to_owned()),
             }),
             _ => Self::Other,

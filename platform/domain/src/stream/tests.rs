@@ -6,8 +6,8 @@ use yunling_fuzz::{Limits, Target};
 use super::*;
 use crate::centre::Destination;
 
-fn parse(message: &Value) -> Result<Received, String> {
-    Received::parse(message.to_string().as_bytes())
+fn parse(message: &Value) -> Result<ServerMessage, String> {
+    ServerMessage::parse(message.to_string().as_bytes())
 }
 
 fn due(playback: &mut Playback) -> Vec<Cue> {
@@ -19,8 +19,8 @@ fn mark(name: &str) -> Cue {
 }
 
 #[test]
-fn messages_have_twilios_form() {
-    let (mut encoder, opening) = Encoder::open(Start {
+fn messages_match_the_twilio_format() {
+    let (mut encoder, opening) = Encoder::open(StartInfo {
         stream: "MZ1".to_owned(),
         account: "AC1".to_owned(),
         call: "CA1".to_owned(),
@@ -57,7 +57,8 @@ fn messages_have_twilios_form() {
 #[test]
 fn a_handover_names_a_destination_and_data() {
     let body = json!({ "to": { "queue": "support" }, "keep": { "order": 42 } });
-    let Ok(Received::Handover(reply)) = parse(&json!({ "event": "handover", "handover": body }))
+    let Ok(ServerMessage::Handover(reply)) =
+        parse(&json!({ "event": "handover", "handover": body }))
     else {
         panic!("not a handover");
     };
@@ -80,24 +81,25 @@ fn bad_messages_name_the_field_and_unknown_ones_are_ignored() {
             "handover.to: expected an object",
         ),
     ];
-    for (message, why) in cases {
+    for (message, reason) in cases {
         let is_fatal = message["event"] == "handover";
-        let expected = if is_fatal { Err(why.into()) } else { Ok(Received::Invalid(why.into())) };
+        let expected =
+            if is_fatal { Err(reason.into()) } else { Ok(ServerMessage::Invalid(reason.into())) };
         assert_eq!(parse(&message), expected);
     }
     for message in [json!({ "event": "ping" }), json!({ "label": "rtvi-ai", "type": "bot-ready" })]
     {
-        assert_eq!(parse(&message), Ok(Received::Other));
+        assert_eq!(parse(&message), Ok(ServerMessage::Other));
     }
 }
 
 #[test]
 fn a_mark_is_due_after_its_audio_or_a_clear() {
     let (mut playback, mut frame) = (Playback::default(), [0; 160]);
-    playback.cue(mark("at once")).unwrap();
+    playback.push_cue(mark("at once")).unwrap();
     for name in ["first", "second"] {
         playback.push(&[1; 320]).unwrap();
-        playback.cue(mark(name)).unwrap();
+        playback.push_cue(mark(name)).unwrap();
     }
     assert_eq!(due(&mut playback), [mark("at once")]);
     assert_eq!((playback.fill(&mut frame), due(&mut playback)), (160, vec![]));
@@ -107,7 +109,7 @@ fn a_mark_is_due_after_its_audio_or_a_clear() {
 }
 
 #[test]
-fn a_partial_frame_waits_once_for_its_rest() {
+fn a_partial_frame_is_deferred_once() {
     let (mut playback, mut frame) = (Playback::default(), [0; 160]);
     playback.push(&[1; 100]).unwrap();
     assert_eq!(playback.fill(&mut frame), 0);
@@ -120,8 +122,8 @@ fn audio_and_marks_are_bounded() {
     let mut playback = Playback::default();
     playback.push(&vec![1; 120 * 8_000]).unwrap();
     assert_eq!(playback.push(&[1]).unwrap_err(), "media: more than 120 s of audio are queued");
-    assert_eq!((0..2_000).take_while(|_| playback.cue(mark("m")).is_ok()).count(), 1_024);
-    playback.cue(Cue::End).unwrap();
+    assert_eq!((0..2_000).take_while(|_| playback.push_cue(mark("m")).is_ok()).count(), 1_024);
+    playback.push_cue(Cue::End).unwrap();
 }
 
 #[test]
@@ -134,26 +136,26 @@ fn fuzzing_any_message_is_read_or_refused() {
     ];
     let target = Target {
         name: "stream_message",
-        run_by: "test -p yunling-domain --lib fuzzing",
+        cargo_args: "test -p yunling-domain --lib fuzzing",
         seeds: seeds.iter().map(|seed| seed.as_bytes().to_vec()).collect(),
-        words: &["\\u0000", "\\ud800", "1e400", "null", "[]", "{}", "\"\"", "==", "\"next\":"],
-        longest: 8_192,
+        dictionary: &["\\u0000", "\\ud800", "1e400", "null", "[]", "{}", "\"\"", "==", "\"next\":"],
+        max_len: 8_192,
         limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 512 },
     };
-    target.run(|input| match Received::parse(input) {
-        Ok(Received::Media(audio)) => {
+    target.run(|input| match ServerMessage::parse(input) {
+        Ok(ServerMessage::Media(audio)) => {
             assert!(audio.len() < input.len());
             Ok(0)
         }
-        Ok(Received::Mark(name)) => {
+        Ok(ServerMessage::Mark(name)) => {
             assert!(name.len() <= 256);
             Ok(1)
         }
-        Ok(Received::Handover(reply)) => Ok(2 + reply.keep.len()),
-        Ok(Received::Clear | Received::Other) => Ok(usize::MAX),
-        Ok(Received::Invalid(why)) | Err(why) => {
-            assert!((1..1_024).contains(&why.len()), "{why}");
-            Err(why.len())
+        Ok(ServerMessage::Handover(reply)) => Ok(2 + reply.keep.len()),
+        Ok(ServerMessage::Clear | ServerMessage::Other) => Ok(usize::MAX),
+        Ok(ServerMessage::Invalid(reason)) | Err(reason) => {
+            assert!((1..1_024).contains(&reason.len()), "{reason}");
+            Err(reason.len())
         }
     });
 }

@@ -1,47 +1,47 @@
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use super::*;
 
-const REGISTERS: Expected = Expected { registers: true };
-const PLAIN: Expected = Expected { registers: false };
+const REGISTERS: TrunkExpectations = TrunkExpectations { registers: true };
+const NO_REGISTRATION: TrunkExpectations = TrunkExpectations { registers: false };
 
-/// A step: at which second, what is learned (nothing: time passes), and how the trunk stands then.
-type Step = (i64, Option<TrunkFact>, TrunkState, Option<&'static str>);
+/// (second, the fact observed or `None` for a tick, expected state, expected reason)
+type Step = (i64, Option<TrunkObservation>, TrunkState, Option<&'static str>);
 
 fn at(s: i64) -> Micros {
     Micros(0).plus_ms(s * 1_000)
 }
 
-fn registered(expires_s: u32) -> Option<TrunkFact> {
-    Some(TrunkFact::Registered { expires_s })
+fn registered(expires_s: u32) -> Option<TrunkObservation> {
+    Some(TrunkObservation::Registered { expires_s })
 }
 
-fn unregistered(sip_code: Option<u16>) -> Option<TrunkFact> {
-    Some(TrunkFact::NotRegistered { sip_code, text: "because".to_owned() })
+fn unregistered(sip_code: Option<u16>) -> Option<TrunkObservation> {
+    Some(TrunkObservation::NotRegistered { sip_code, text: "because".to_owned() })
 }
 
-fn alive() -> Option<TrunkFact> {
-    Some(TrunkFact::ProbeAnswered { round_trip_ms: 3.0 })
+fn alive() -> Option<TrunkObservation> {
+    Some(TrunkObservation::ProbeAnswered { round_trip_ms: 3.0 })
 }
 
-fn silent(times: u32, sip_code: Option<u16>) -> Option<TrunkFact> {
-    Some(TrunkFact::ProbeSilent { sip_code, text: "no answer".to_owned(), times })
+fn silent(times: u32, sip_code: Option<u16>) -> Option<TrunkObservation> {
+    Some(TrunkObservation::ProbeSilent { sip_code, text: "no answer".to_owned(), count: times })
 }
 
-fn follow(name: &str, expected: Expected, steps: &[Step]) {
+fn run_steps(name: &str, expected: TrunkExpectations, steps: &[Step]) {
     let mut health = TrunkHealth::new(expected, at(0));
-    for (index, (s, fact, state, why)) in steps.iter().enumerate() {
-        let before = health.standing().state;
-        let news = match fact {
-            Some(fact) => health.learn(at(*s), fact.clone()),
+    for (index, (s, fact, state, reason)) in steps.iter().enumerate() {
+        let before = health.status().state;
+        let changed = match fact {
+            Some(fact) => health.observe(at(*s), fact.clone()),
             None => health.tick(at(*s)),
         };
-        let standing = health.standing();
-        let found = (standing.state, standing.why.as_ref().map(DownWhy::name));
-        assert_eq!(found, (*state, *why), "{name}: step {index} at {s} s");
-        assert_eq!(news, before != *state, "{name}: step {index} is news or not");
-        if news {
-            assert_eq!(standing.since, at(*s), "{name}: step {index} begins then");
+        let status = health.status();
+        let found = (status.state, status.reason.as_ref().map(DownReason::name));
+        assert_eq!(found, (*state, *reason), "{name}: step {index} at {s} s");
+        assert_eq!(changed, before != *state, "{name}: step {index} is news or not");
+        if changed {
+            assert_eq!(status.since, at(*s), "{name}: step {index} begins then");
         }
     }
 }
@@ -49,19 +49,19 @@ fn follow(name: &str, expected: Expected, steps: &[Step]) {
 #[test]
 fn registrations() {
     use TrunkState::{Down, Unknown, Up};
-    let out = Some("not_registered");
-    follow(
+    let down_reason = Some("not_registered");
+    run_steps(
         "taken, refreshed, refused, taken again",
         REGISTERS,
         &[
             (0, None, Unknown, None),
             (1, registered(60), Up, None),
             (50, registered(60), Up, None),
-            (100, unregistered(Some(403)), Down, out),
+            (100, unregistered(Some(403)), Down, down_reason),
             (130, registered(60), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "a registrar that falls silent is trusted until the registration runs out",
         REGISTERS,
         &[
@@ -69,22 +69,22 @@ fn registrations() {
             (50, unregistered(None), Up, None),
             (55, unregistered(Some(503)), Up, None),
             (59, None, Up, None),
-            (60, None, Down, out),
+            (60, None, Down, down_reason),
         ],
     );
-    follow(
+    run_steps(
         "a sign of life does not help who is not registered",
         REGISTERS,
         &[
-            (0, unregistered(Some(401)), Down, out),
-            (1, alive(), Down, out),
-            (2, Some(TrunkFact::CallHeard), Down, out),
+            (0, unregistered(Some(401)), Down, down_reason),
+            (1, alive(), Down, down_reason),
+            (2, Some(TrunkObservation::CallResponded), Down, down_reason),
             (3, registered(60), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "where none is wanted it does not count",
-        PLAIN,
+        NO_REGISTRATION,
         &[(0, unregistered(Some(403)), Unknown, None), (1, alive(), Up, None)],
     );
 }
@@ -92,122 +92,133 @@ fn registrations() {
 #[test]
 fn probes() {
     use TrunkState::{Down, Unknown, Up};
-    let out = Some("options_silent");
-    follow(
+    let down_reason = Some("options_silent");
+    run_steps(
         "silence of one that has answered lasts until it answers again",
-        PLAIN,
+        NO_REGISTRATION,
         &[
             (0, alive(), Up, None),
             (30, silent(1, None), Up, None),
-            (35, silent(2, None), Down, out),
-            (1_000, silent(9, None), Down, out),
+            (35, silent(2, None), Down, down_reason),
+            (1_000, silent(9, None), Down, down_reason),
             (1_001, alive(), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "one that never answered may ignore OPTIONS: a call decides",
-        PLAIN,
+        NO_REGISTRATION,
         &[
             (0, silent(1, None), Unknown, None),
-            (5, silent(2, None), Down, out),
-            (30, silent(3, None), Down, out),
+            (5, silent(2, None), Down, down_reason),
+            (30, silent(3, None), Down, down_reason),
             (35, None, Unknown, None),
             (36, silent(4, None), Unknown, None),
-            (40, Some(TrunkFact::CallSilent), Down, out),
+            (40, Some(TrunkObservation::CallSilent), Down, down_reason),
             (70, None, Unknown, None),
-            (71, Some(TrunkFact::CallHeard), Up, None),
+            (71, Some(TrunkObservation::CallResponded), Up, None),
             (75, silent(12, None), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "503 is spoken, and meant",
-        PLAIN,
+        NO_REGISTRATION,
         &[
             (0, silent(1, Some(503)), Unknown, None),
-            (5, silent(2, Some(503)), Down, out),
-            (500, None, Down, out),
+            (5, silent(2, Some(503)), Down, down_reason),
+            (500, None, Down, down_reason),
             (501, alive(), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "a call that is heard speaks against silent probes, the next silent one for them",
-        PLAIN,
+        NO_REGISTRATION,
         &[
             (0, alive(), Up, None),
-            (30, silent(2, None), Down, out),
-            (31, Some(TrunkFact::CallHeard), Up, None),
+            (30, silent(2, None), Down, down_reason),
+            (31, Some(TrunkObservation::CallResponded), Up, None),
             (40, silent(3, None), Up, None),
-            (41, Some(TrunkFact::CallSilent), Down, out),
+            (41, Some(TrunkObservation::CallSilent), Down, down_reason),
         ],
     );
-    follow(
+    run_steps(
         "registered and silent",
         REGISTERS,
-        &[(0, registered(600), Up, None), (1, alive(), Up, None), (9, silent(2, None), Down, out)],
+        &[
+            (0, registered(600), Up, None),
+            (1, alive(), Up, None),
+            (9, silent(2, None), Down, down_reason),
+        ],
     );
 }
 
 #[test]
 fn calls() {
     use TrunkState::{Down, Unknown, Up};
-    let (out, quiet) = (Some("calls_silent"), || Some(TrunkFact::CallSilent));
-    follow(
+    let (down_reason, silent_call) = (Some("calls_silent"), || Some(TrunkObservation::CallSilent));
+    run_steps(
         "left out after five, then one more is risked",
-        PLAIN,
+        NO_REGISTRATION,
         &[
-            (0, quiet(), Unknown, None),
-            (1, quiet(), Unknown, None),
-            (2, quiet(), Unknown, None),
-            (3, quiet(), Unknown, None),
-            (4, quiet(), Down, out),
-            (5, quiet(), Down, out),
-            (33, None, Down, out),
+            (0, silent_call(), Unknown, None),
+            (1, silent_call(), Unknown, None),
+            (2, silent_call(), Unknown, None),
+            (3, silent_call(), Unknown, None),
+            (4, silent_call(), Down, down_reason),
+            (5, silent_call(), Down, down_reason),
+            (33, None, Down, down_reason),
             (34, None, Unknown, None),
-            (35, quiet(), Down, out),
+            (35, silent_call(), Down, down_reason),
             (65, None, Unknown, None),
-            (66, Some(TrunkFact::CallHeard), Up, None),
-            (67, quiet(), Up, None),
+            (66, Some(TrunkObservation::CallResponded), Up, None),
+            (67, silent_call(), Up, None),
         ],
     );
-    let mut health = TrunkHealth::new(PLAIN, at(0));
-    for _ in 0..SILENT_CALLS {
-        health.learn(at(1), TrunkFact::CallSilent);
+    let mut health = TrunkHealth::new(NO_REGISTRATION, at(0));
+    for _ in 0..SILENT_CALLS_THRESHOLD {
+        health.observe(at(1), TrunkObservation::CallSilent);
     }
-    assert!(health.learn(at(2), alive().unwrap()), "an answered OPTIONS ends it at once");
-    assert!(health.learn(at(3), TrunkFact::CallSilent), "and one more silent call begins it again");
+    assert!(health.observe(at(2), alive().unwrap()), "an answered OPTIONS ends it at once");
+    assert!(
+        health.observe(at(3), TrunkObservation::CallSilent),
+        "and one more silent call begins it again"
+    );
 }
 
 #[test]
-fn a_trunk_that_wants_no_calls_is_left_alone_for_a_while() {
+fn a_refusing_trunk_is_down_until_retry_after() {
     use TrunkState::{Down, Up};
-    let out = Some("calls_refused");
+    let down_reason = Some("calls_refused");
     let refused = |retry_after_s| {
-        Some(TrunkFact::CallRefused { retry_after_s, text: "Trunk Is Full".to_owned() })
+        Some(TrunkObservation::CallRefused { retry_after_s, text: "Trunk Is Full".to_owned() })
     };
-    follow(
+    run_steps(
         "as long as it said, whatever is heard of it meanwhile",
-        PLAIN,
+        NO_REGISTRATION,
         &[
-            (0, refused(60), Down, out),
-            (10, alive(), Down, out),
-            (11, Some(TrunkFact::CallHeard), Down, out),
-            (12, refused(20), Down, out),
-            (59, None, Down, out),
+            (0, refused(60), Down, down_reason),
+            (10, alive(), Down, down_reason),
+            (11, Some(TrunkObservation::CallResponded), Down, down_reason),
+            (12, refused(20), Down, down_reason),
+            (59, None, Down, down_reason),
             (60, None, Up, None),
             (61, refused(0), Up, None),
         ],
     );
-    follow(
+    run_steps(
         "five minutes at most",
-        PLAIN,
-        &[(0, refused(86_400), Down, out), (299, None, Down, out), (300, None, Up, None)],
+        NO_REGISTRATION,
+        &[
+            (0, refused(86_400), Down, down_reason),
+            (299, None, Down, down_reason),
+            (300, None, Up, None),
+        ],
     );
 }
 
 #[test]
-fn until_when_a_trunk_is_left_out_is_told_where_it_is_known() {
-    let calls = std::iter::repeat_n(TrunkFact::CallSilent, 5).collect::<Vec<_>>();
-    let refused = TrunkFact::CallRefused { retry_after_s: 9, text: String::new() };
+fn status_reports_the_end_of_the_down_period_if_known() {
+    let calls = std::iter::repeat_n(TrunkObservation::CallSilent, 5).collect::<Vec<_>>();
+    let refused = TrunkObservation::CallRefused { retry_after_s: 9, text: String::new() };
     let rows = [
         (calls, Some(at(30))),
         (vec![silent(2, None).unwrap()], Some(at(30))),
@@ -216,39 +227,43 @@ fn until_when_a_trunk_is_left_out_is_told_where_it_is_known() {
         (vec![alive().unwrap()], None),
     ];
     for (facts, until) in rows {
-        let mut health = TrunkHealth::new(PLAIN, at(0));
+        let mut health = TrunkHealth::new(NO_REGISTRATION, at(0));
         for fact in facts.clone() {
-            health.learn(at(0), fact);
+            health.observe(at(0), fact);
         }
-        assert_eq!(health.standing().until, until, "{facts:?}");
+        assert_eq!(health.status().until, until, "{facts:?}");
     }
 }
 
 #[test]
-fn who_must_register_takes_no_call_before_it_has() {
+fn a_registering_trunk_takes_no_calls_until_registered() {
     let mut health = TrunkHealth::new(REGISTERS, at(0));
-    assert!(!health.takes_calls());
-    assert_eq!(health.standing().state, TrunkState::Unknown, "but it is not known to be down");
+    assert!(!health.accepts_calls());
+    assert_eq!(health.status().state, TrunkState::Unknown, "but it is not known to be down");
     assert_eq!(health.registration().unwrap().state(at(0)), "pending");
-    health.learn(at(1), registered(60).unwrap());
-    assert!(health.takes_calls());
+    health.observe(at(1), registered(60).unwrap());
+    assert!(health.accepts_calls());
     assert_eq!(health.registration().unwrap().state(at(1)), "registered");
     assert_eq!(health.registration().unwrap().expires_at, Some(at(61)));
-    health.learn(at(2), unregistered(Some(403)).unwrap());
-    assert!(!health.takes_calls());
+    health.observe(at(2), unregistered(Some(403)).unwrap());
+    assert!(!health.accepts_calls());
     let registration = health.registration().unwrap();
     assert_eq!((registration.state(at(2)), registration.last_code), ("not_registered", Some(403)));
-    assert!(TrunkHealth::new(PLAIN, at(0)).takes_calls());
+    assert!(TrunkHealth::new(NO_REGISTRATION, at(0)).accepts_calls());
 }
 
 #[test]
-fn what_the_end_of_a_call_says() {
-    let of = |termination: Termination| TrunkFact::of_call_end(&termination);
+fn call_endings_map_to_trunk_facts() {
+    let fact_for = |termination: Termination| TrunkObservation::from_call_end(&termination);
     for kind in [EndKind::NoReply, EndKind::Unreachable] {
-        assert_eq!(of(Termination::new(kind)), Some(TrunkFact::CallSilent), "{kind:?}");
+        assert_eq!(
+            fact_for(Termination::new(kind)),
+            Some(TrunkObservation::CallSilent),
+            "{kind:?}"
+        );
     }
-    assert_eq!(of(Termination::rejected(503)), Some(TrunkFact::CallHeard));
+    assert_eq!(fact_for(Termination::rejected(503)), Some(TrunkObservation::CallResponded));
     for kind in [EndKind::Cancelled, EndKind::LocalBye, EndKind::EngineFault] {
-        assert_eq!(of(Termination::new(kind)), None, "{kind:?}");
+        assert_eq!(fact_for(Termination::new(kind)), None, "{kind:?}");
     }
 }

@@ -13,8 +13,8 @@ use yunling_store::credentials::{self, Credential};
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::once::{OnceAnswer, keyed};
-use super::query::{page, shown};
+use super::idempotent::{IdempotentResponse, request_key};
+use super::query::{format_time, page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -22,49 +22,49 @@ use crate::api::tags::Tags;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "Scope")]
 enum KeyScope {
-    /// Send notices and captchas.
+    /// Send voice notifications and verification codes.
     #[oai(rename = "notices:send")]
     SendNotices,
-    /// Make click-to-call calls, steer them, and mint browser tokens that may do the same.
+    /// Place and control click-to-call calls, and create browser tokens that can do the same.
     #[oai(rename = "calls:dial")]
     Dial,
     /// Read requests and call records.
     #[oai(rename = "calls:read")]
     ReadCalls,
-    /// See the numbers of calls that were made with masked ones.
+    /// See the real numbers of masked calls.
     #[oai(rename = "numbers:read")]
     ReadNumbers,
-    /// Read recordings of calls and listen to them.
+    /// Read and play call recordings.
     #[oai(rename = "recordings:read")]
     ReadRecordings,
-    /// Read callbacks and how their delivery went.
+    /// Read callbacks and their delivery status.
     #[oai(rename = "deliveries:read")]
     ReadDeliveries,
-    /// Send callbacks again.
+    /// Resend callbacks.
     #[oai(rename = "deliveries:resend")]
     ResendDeliveries,
-    /// Read media libraries and listen to them.
+    /// Read and play the files in media libraries.
     #[oai(rename = "media:read")]
     ReadMedia,
-    /// Put recordings into media libraries and take them out.
+    /// Upload and delete the files in media libraries.
     #[oai(rename = "media:write")]
     WriteMedia,
-    /// Mint and revoke API keys.
+    /// Create and revoke API keys.
     #[oai(rename = "keys:manage")]
     ManageKeys,
     /// Read applications, caller IDs, agents, queues, routing and limits.
     #[oai(rename = "settings:read")]
     ReadSettings,
-    /// Change them.
+    /// Change applications, caller IDs, agents, queues, routing and limits.
     #[oai(rename = "settings:write")]
     WriteSettings,
-    /// Invite users, change what they may do, and take them out.
+    /// Invite users, change their permissions and remove them.
     #[oai(rename = "users:manage")]
     ManageUsers,
-    /// Read who changed what, and the requests that the account's programs made.
+    /// Read the audit log and the API request log.
     #[oai(rename = "audit:read")]
     ReadAudit,
-    /// Make and change sub-accounts, and act in them.
+    /// Create and change sub-accounts, and act in them.
     #[oai(rename = "accounts:manage")]
     ManageAccounts,
 }
@@ -143,14 +143,14 @@ struct ApiKeyList {
 }
 
 #[derive(ApiResponse)]
-enum MintedAnswer {
+enum CreateKeyResponse {
     /// The key was created.
     #[oai(status = 201)]
-    Minted(Json<MintedApiKey>),
+    Created(Json<MintedApiKey>),
 }
 
 #[derive(ApiResponse)]
-enum RevokedAnswer {
+enum RevokeKeyResponse {
     /// The key was revoked.
     #[oai(status = 204)]
     Revoked,
@@ -164,13 +164,12 @@ impl From<Credential> for ApiKey {
             label: key.label,
             scopes: scopes.filter_map(|scope| scope.as_str().map(str::to_owned)).collect(),
             allowed_addresses: Some(key.allowed_addresses).filter(|ranges| !ranges.is_empty()),
-            created_at: shown(key.created_at),
-            revoked_at: key.revoked_at.map(shown),
+            created_at: format_time(key.created_at),
+            revoked_at: key.revoked_at.map(format_time),
         }
     }
 }
 
-/// The operations.
 pub(super) struct ApiKeysApi;
 
 #[OpenApi]
@@ -196,15 +195,15 @@ impl ApiKeysApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewApiKey>,
-    ) -> Result<OnceAnswer<MintedAnswer>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<CreateKeyResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let scopes: BTreeSet<Scope> = body.0.scopes.iter().copied().map(Scope::from).collect();
         let addresses = body.0.allowed_addresses.as_deref().unwrap_or_default();
         let minted =
             accounts::mint_api_key(&app, &caller.0, &body.0.label, &scopes, addresses, key).await?;
-        Ok(OnceAnswer::of(minted, |minted| {
+        Ok(IdempotentResponse::new(minted, |minted| {
             let key = minted.key.expose().to_owned();
-            MintedAnswer::Minted(Json(MintedApiKey { id: minted.id, key }))
+            CreateKeyResponse::Created(Json(MintedApiKey { id: minted.id, key }))
         }))
     }
 
@@ -253,9 +252,9 @@ impl ApiKeysApi {
         /// The key's `id`.
         #[oai(name = "keyId")]
         key_id: Path<String>,
-    ) -> Result<RevokedAnswer, Problem> {
+    ) -> Result<RevokeKeyResponse, Problem> {
         accounts::revoke_api_key(&app, &caller.0, &key_id.0).await?;
-        Ok(RevokedAnswer::Revoked)
+        Ok(RevokeKeyResponse::Revoked)
     }
 }
 

@@ -1,4 +1,4 @@
-//! Config as code over the network: what `yunling apply` sends.
+//! Configuration as code: the endpoint that `yunling apply` calls.
 
 use poem::web::Data;
 use poem_openapi::param::Query;
@@ -8,7 +8,7 @@ use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
 use yunling_app::config::documents::DocumentFile;
 use yunling_app::provisioning::apply;
-use yunling_app::provisioning::apply::{Minted, Options, Plan};
+use yunling_app::provisioning::apply::{GeneratedSecret, Plan, PlanOptions};
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
@@ -17,8 +17,8 @@ use super::body::JsonBody;
 use super::caller::OperatorCaller;
 use crate::api::tags::Tags;
 
-/// Documents carry their media files: several of the largest (32 MiB each, in base64) fit.
-const APPLY_BYTES: usize = 128 * 1024 * 1024;
+/// Documents include their media files. This fits several of the largest (32 MiB each, in base64).
+const MAX_APPLY_BYTES: usize = 128 * 1024 * 1024;
 
 /// The documents to apply.
 #[derive(Object)]
@@ -66,8 +66,8 @@ struct MintedSecret {
     secret: String,
 }
 
-impl From<Minted> for MintedSecret {
-    fn from(minted: Minted) -> Self {
+impl From<GeneratedSecret> for MintedSecret {
+    fn from(minted: GeneratedSecret) -> Self {
         Self {
             kind: minted.kind.to_string(),
             account: minted.account,
@@ -79,7 +79,7 @@ impl From<Minted> for MintedSecret {
 }
 
 impl ApplyAnswer {
-    fn of(text: String, plan: &Plan) -> Result<Self, AppError> {
+    fn new(text: String, plan: &Plan) -> Result<Self, AppError> {
         let value = serde_json::to_value(plan).map_err(|error| {
             tracing::error!(%error, "failed to serialise a plan");
             AppError::new(INTERNAL)
@@ -88,7 +88,6 @@ impl ApplyAnswer {
     }
 }
 
-/// The operations.
 pub(super) struct ApplyApi;
 
 #[OpenApi]
@@ -110,29 +109,29 @@ impl ApplyApi {
         app: Data<&App>,
         /// Returns the planned changes without applying them.
         plan: Query<Option<bool>>,
-        body: JsonBody<ApplyRequest, APPLY_BYTES>,
+        body: JsonBody<ApplyRequest, MAX_APPLY_BYTES>,
     ) -> Result<Json<ApplyAnswer>, Problem> {
         let ApplyRequest { files, options } = body.0;
-        let options = Options { force: options.force, prune: options.prune };
-        let files = read(files)?;
+        let options = PlanOptions { force: options.force, prune: options.prune };
+        let files = parse_files(files)?;
         if plan.0 == Some(true) {
             let plan = apply::plan(&app, &files, options).await.map_err(AppError::from)?;
-            return Ok(Json(ApplyAnswer::of(plan.to_string(), &plan)?));
+            return Ok(Json(ApplyAnswer::new(plan.to_string(), &plan)?));
         }
         let report = Box::pin(apply::apply(&app, &operator.0, &files, options))
             .await
             .map_err(AppError::from)?;
-        let answer = ApplyAnswer::of(report.to_string(), &report.plan)?;
-        let minted: Vec<_> = report.minted.into_iter().map(MintedSecret::from).collect();
-        Ok(Json(ApplyAnswer { minted: (!minted.is_empty()).then_some(minted), ..answer }))
+        let response = ApplyAnswer::new(report.to_string(), &report.plan)?;
+        let minted: Vec<_> = report.generated.into_iter().map(MintedSecret::from).collect();
+        Ok(Json(ApplyAnswer { minted: (!minted.is_empty()).then_some(minted), ..response }))
     }
 }
 
-fn read(files: Vec<Any<Value>>) -> Result<Vec<DocumentFile>, AppError> {
-    let read = |(index, Any(wire))| {
+fn parse_files(files: Vec<Any<Value>>) -> Result<Vec<DocumentFile>, AppError> {
+    let parse = |(index, Any(wire))| {
         DocumentFile::from_wire(wire).map_err(|error| {
             AppError::field(BAD_PARAMETER, format!("files[{index}]"), error.to_string())
         })
     };
-    files.into_iter().enumerate().map(read).collect()
+    files.into_iter().enumerate().map(parse).collect()
 }

@@ -1,5 +1,6 @@
-//! Audio files as bodies: any media type, for what a file is shows in it. A place for it is taken
-//! before its first byte is read, so that uploads hold a bounded part of the memory.
+//! Audio files as request bodies. Any media type is accepted, because the format is detected from
+//! the content. A permit is taken before the first byte is read, which bounds the memory of
+//! uploads.
 
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use poem::{Request, RequestBody, Result};
 use poem_openapi::payload::{Binary, Payload as _};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::media::import::Place;
+use yunling_app::media::import::UploadPermit;
 use yunling_app::requests::multipart;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BODY_TOO_LARGE, INTERNAL};
@@ -15,11 +16,11 @@ use yunling_domain::error_code::{BODY_TOO_LARGE, INTERNAL};
 use super::Problem;
 use crate::api::body;
 
-/// A file of at most `media.max_upload_mib`, and its place.
+/// A file of at most `media.max_upload_mib`, with its upload permit.
 pub(super) struct AudioBody {
     pub(super) bytes: Arc<[u8]>,
-    /// Given back when the upload is over.
-    pub(super) _place: Place,
+    /// Released when the upload ends.
+    pub(super) _permit: UploadPermit,
 }
 
 impl<'a> ApiExtractor<'a> for AudioBody {
@@ -43,19 +44,19 @@ impl<'a> ApiExtractor<'a> for AudioBody {
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
         let app = request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))?;
-        let most = app.settings().media.max_upload_bytes();
-        let place = app.import_room().enter().map_err(Problem)?;
-        let bytes = body::read(body.take()?, most).await.map_err(|refusal| {
-            Problem(match refusal.code {
+        let max_bytes = app.settings().media.max_upload_bytes();
+        let permit = app.import_capacity().try_acquire().map_err(Problem)?;
+        let bytes = body::read(body.take()?, max_bytes).await.map_err(|error| {
+            Problem(match error.code {
                 BODY_TOO_LARGE => AppError::field(
                     BODY_TOO_LARGE,
                     "body",
-                    format!("expected a file of at most {most} bytes (media.max_upload_mib)"),
+                    format!("expected a file of at most {max_bytes} bytes (media.max_upload_mib)"),
                 ),
-                _ => refusal,
+                _ => error,
             })
         })?;
-        let file = multipart::file(&bytes).map_err(Problem)?;
-        Ok(Self { bytes: file.into(), _place: place })
+        let file = multipart::extract_file(&bytes).map_err(Problem)?;
+        Ok(Self { bytes: file.into(), _permit: permit })
     }
 }

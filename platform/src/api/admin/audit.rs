@@ -1,4 +1,4 @@
-//! Who changed what.
+//! The audit log.
 
 use poem::web::Data;
 use poem_openapi::param::Query;
@@ -10,11 +10,11 @@ use yunling_app::auth::ReadAudit;
 use yunling_app::{App, system};
 use yunling_domain::AccountId;
 use yunling_store::Page;
-use yunling_store::audit::{AuditFilter, Logged};
+use yunling_store::audit::{AuditFilter, StoredAuditEntry};
 
 use super::Problem;
 use super::caller::{Caller, OperatorCaller};
-use super::query::{page, range, shown};
+use super::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 
 /// An audit log entry.
@@ -49,27 +49,27 @@ struct AuditPage {
 }
 
 impl AuditEntry {
-    fn of(logged: Logged) -> Self {
-        let entry = logged.entry;
+    fn new(row: StoredAuditEntry) -> Self {
+        let entry = row.entry;
         Self {
-            id: logged.id.to_string(),
-            at: shown(entry.at),
+            id: row.id.to_string(),
+            at: format_time(entry.at),
             account_sid: None,
-            who: entry.who,
+            who: entry.actor,
             action: entry.action,
             object: entry.object,
             detail: Any(entry.detail),
         }
     }
 
-    fn with_account(logged: Logged) -> Self {
-        let account = logged.entry.account.to_string();
-        Self { account_sid: Some(account).filter(|sid| !sid.is_empty()), ..Self::of(logged) }
+    fn with_account(row: StoredAuditEntry) -> Self {
+        let account = row.entry.account.to_string();
+        Self { account_sid: Some(account).filter(|sid| !sid.is_empty()), ..Self::new(row) }
     }
 }
 
 impl AuditPage {
-    fn of(found: Page<Logged>, entry: fn(Logged) -> AuditEntry) -> Self {
+    fn new(found: Page<StoredAuditEntry>, entry: fn(StoredAuditEntry) -> AuditEntry) -> Self {
         Self {
             entries: found.rows.into_iter().map(entry).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -77,7 +77,6 @@ impl AuditPage {
     }
 }
 
-/// The operations.
 pub(super) struct AuditApi;
 
 #[OpenApi]
@@ -107,11 +106,11 @@ impl AuditApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
-        let at = range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { who: who.0, action: action.0, object: object.0, at };
+        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = system::list_audit(&app, &caller.0, &filter, &page).await?;
-        Ok(Json(AuditPage::of(found, AuditEntry::of)))
+        Ok(Json(AuditPage::new(found, AuditEntry::new)))
     }
 
     /// List audit log entries as the operator
@@ -147,12 +146,13 @@ impl AuditApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
-        let at = range(since.0.as_deref(), until.0.as_deref())?;
-        let filter = AuditFilter { who: who.0, action: action.0, object: object.0, at };
+        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
         let page = page(limit.0, cursor.0.as_deref())?;
         let account = account_sid.0.map(AccountId::new);
         let found =
-            system::audit::of_all(&app, &operator.0, account.as_ref(), &filter, &page).await?;
-        Ok(Json(AuditPage::of(found, AuditEntry::with_account)))
+            system::audit::list_platform_audit(&app, &operator.0, account.as_ref(), &filter, &page)
+                .await?;
+        Ok(Json(AuditPage::new(found, AuditEntry::with_account)))
     }
 }

@@ -1,4 +1,4 @@
-//! Batches: how far they are, and stopping them.
+//! Batch progress and control.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -7,7 +7,7 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::batches;
-use yunling_app::batches::change::Change;
+use yunling_app::batches::change::BatchAction;
 use yunling_app::batches::get::BatchView;
 use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
@@ -16,7 +16,7 @@ use super::Problem;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::list_preview::ListPreview;
-use super::query::{page, shown};
+use super::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A batch voice notification.
@@ -84,8 +84,8 @@ impl From<BatchView> for Batch {
             application: batch.application.to_string(),
             state: batch.state.as_str().to_owned(),
             pause_reason: batch.pause_reason.clone(),
-            created_at: shown(batch.created_at),
-            finished_at: batch.finished_at.map(shown),
+            created_at: format_time(batch.created_at),
+            finished_at: batch.finished_at.map(format_time),
             total: batch.total,
             duplicates: batch.duplicates,
             counts: BatchCounts {
@@ -99,8 +99,8 @@ impl From<BatchView> for Batch {
                 cancelled: progress.count(BatchOutcome::Cancelled),
             },
             rate_per_s: (pace.per_s * 100.0).round() / 100.0,
-            estimated_end_at: pace.done_at.map(shown),
-            closed_until: closed_until.map(shown),
+            estimated_end_at: pace.done_at.map(format_time),
+            closed_until: closed_until.map(format_time),
         }
     }
 }
@@ -116,7 +116,6 @@ struct BatchPage {
     next_cursor: Option<String>,
 }
 
-/// The operations.
 pub(super) struct BatchesApi;
 
 #[OpenApi]
@@ -189,7 +188,7 @@ impl BatchesApi {
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        changed(&app, &caller, batch_id.0, Change::Pause).await
+        change_batch(&app, &caller, batch_id.0, BatchAction::Pause).await
     }
 
     /// Resume a batch
@@ -210,7 +209,7 @@ impl BatchesApi {
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        changed(&app, &caller, batch_id.0, Change::Resume).await
+        change_batch(&app, &caller, batch_id.0, BatchAction::Resume).await
     }
 
     /// Cancel a batch
@@ -232,7 +231,7 @@ impl BatchesApi {
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        changed(&app, &caller, batch_id.0, Change::Cancel).await
+        change_batch(&app, &caller, batch_id.0, BatchAction::Cancel).await
     }
 
     /// Read a file of numbers for a batch
@@ -252,7 +251,7 @@ impl BatchesApi {
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
-        let (file, _place) = body.read(&app, caller.0.account()).await?;
+        let (file, _permit) = body.read(&app, caller.0.account()).await?;
         let (preview, to) = batches::preview_list(&app, file).await?;
         let mut preview = ListPreview::from(preview);
         preview.to = Some(to);
@@ -260,11 +259,11 @@ impl BatchesApi {
     }
 }
 
-async fn changed(
+async fn change_batch(
     app: &App,
     caller: &Caller<SendNotices>,
     id: String,
-    change: Change,
+    change: BatchAction,
 ) -> Result<Json<Batch>, Problem> {
     Ok(Json(batches::change(app, &caller.0, &RequestId::new(id), change).await?.into()))
 }

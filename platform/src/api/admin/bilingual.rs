@@ -1,7 +1,7 @@
-//! Words for people.
+//! Human-readable text in both languages.
 
 use poem_openapi::Object;
-use yunling_domain::words::Words;
+use yunling_domain::i18n::LocalisedText;
 
 /// A text in Chinese and English.
 #[derive(Debug, Object)]
@@ -10,8 +10,8 @@ pub(super) struct Bilingual {
     en: String,
 }
 
-impl From<Words> for Bilingual {
-    fn from(words: Words) -> Self {
-        Self { zh: words.zh, en: words.en }
+impl From<LocalisedText> for Bilingual {
+    fn from(text: LocalisedText) -> Self {
+        Self { zh: text.zh, en: text.en }
     }
 }

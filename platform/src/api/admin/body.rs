@@ -1,4 +1,4 @@
-//! The JSON bodies of the admin API, read within a limit and refused as problems.
+//! JSON request bodies of the admin API, with a size limit. Errors are reported as problems.
 
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
@@ -9,11 +9,11 @@ use yunling_app::AppError;
 use yunling_app::requests::json_body;
 use yunling_domain::error_code::BAD_PARAMETER;
 
-use super::{Problem, misfit};
+use super::{Problem, schema_mismatch};
 use crate::api::body;
 
 /// A body of at most `LIMIT` bytes.
-pub(super) struct JsonBody<T, const LIMIT: usize = { body::REQUEST_BYTES }>(pub(super) T);
+pub(super) struct JsonBody<T, const LIMIT: usize = { body::MAX_REQUEST_BYTES }>(pub(super) T);
 
 impl<'a, T: ParseFromJSON, const LIMIT: usize> ApiExtractor<'a> for JsonBody<T, LIMIT> {
     const TYPES: &'static [ApiExtractorType] = &[ApiExtractorType::RequestObject];
@@ -35,23 +35,25 @@ impl<'a, T: ParseFromJSON, const LIMIT: usize> ApiExtractor<'a> for JsonBody<T, 
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
         let bytes = body::read_json(body.take()?, LIMIT).await.map_err(Problem)?;
-        parse(&bytes).map(Self).map_err(|refusal| Problem(refusal).into())
+        parse(&bytes).map(Self).map_err(|error| Problem(error).into())
     }
 }
 
 /// An empty body means `{}`.
 pub(super) fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, AppError> {
     let bytes = if bytes.is_empty() { b"{}" } else { bytes };
-    let read = || json_body::parse::<Value>(bytes);
-    let error = match T::parse_from_json(Some(read()?)) {
+    let parse_value = || json_body::parse::<Value>(bytes);
+    let error = match T::parse_from_json(Some(parse_value()?)) {
         Ok(body) => return Ok(body),
         Err(error) => error.into_message(),
     };
-    // Read again: a copy would be made for every body that is right.
-    Err(match misfit::find::<T>(&read()?) {
-        Some(misfit) if !misfit.field.is_empty() => {
-            AppError::field(BAD_PARAMETER, misfit.field, format!("expected {}", misfit.expected))
-        }
+    // Parse again, to avoid cloning every valid body.
+    Err(match schema_mismatch::find::<T>(&parse_value()?) {
+        Some(mismatch) if !mismatch.field.is_empty() => AppError::field(
+            BAD_PARAMETER,
+            mismatch.field,
+            format!("expected {}", mismatch.expected),
+        ),
         _ => AppError::new(BAD_PARAMETER).with_detail(error),
     })
 }

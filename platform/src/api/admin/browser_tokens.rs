@@ -6,15 +6,15 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::accounts::browser_token;
-use yunling_app::accounts::browser_token::Wish;
+use yunling_app::accounts::browser_token::BrowserTokenRequest;
 use yunling_app::auth::Dial;
 use yunling_domain::ApplicationId;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::once::{OnceAnswer, keyed};
-use super::query::shown;
+use super::idempotent::{IdempotentResponse, request_key};
+use super::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -49,13 +49,12 @@ struct Token {
 }
 
 #[derive(ApiResponse)]
-enum Minted {
+enum CreateTokenResponse {
     /// The token. It is returned only once.
     #[oai(status = 201)]
     Created(Json<Token>),
 }
 
-/// The operations.
 pub(super) struct BrowserTokensApi;
 
 #[OpenApi]
@@ -84,24 +83,24 @@ impl BrowserTokensApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewToken>,
-    ) -> Result<OnceAnswer<Minted>, Problem> {
-        let key = keyed(&idempotency_key, &application_sid.0, &body.0)?;
+    ) -> Result<IdempotentResponse<CreateTokenResponse>, Problem> {
+        let key = request_key(&idempotency_key, &application_sid.0, &body.0)?;
         let NewToken { subject, caller: from, user_data, ttl_s, agent_no } = body.0;
-        let given = |text: Option<String>| text.filter(|text| !text.is_empty());
-        let wish = Wish {
-            subject: given(subject),
-            caller: given(from),
-            agent_no: given(agent_no),
-            user_data: given(user_data),
+        let non_empty = |text: Option<String>| text.filter(|text| !text.is_empty());
+        let request = BrowserTokenRequest {
+            subject: non_empty(subject),
+            caller: non_empty(from),
+            agent_no: non_empty(agent_no),
+            user_data: non_empty(user_data),
             ttl_s,
         };
         let application = ApplicationId::new(application_sid.0);
-        let minted = browser_token::mint(&app, &caller.0, &application, &wish, key).await?;
-        Ok(OnceAnswer::of(minted, |minted| {
-            Minted::Created(Json(Token {
+        let minted = browser_token::mint(&app, &caller.0, &application, &request, key).await?;
+        Ok(IdempotentResponse::new(minted, |minted| {
+            CreateTokenResponse::Created(Json(Token {
                 token: minted.token,
                 subject: minted.subject,
-                expires_at: shown(minted.expires_at),
+                expires_at: format_time(minted.expires_at),
             }))
         }))
     }

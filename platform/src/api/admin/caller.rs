@@ -1,6 +1,6 @@
-//! Who asks of the admin API. What an operation needs stands in its signature: `Caller<ReadCalls>`
-//! exists only where the credential has that scope, `OperatorCaller` only for whoever runs the
-//! platform, `UserCaller` only for somebody who has signed in.
+//! Authentication for the admin API. An operation's signature states what it requires:
+//! `Caller<ReadCalls>` a credential with that scope, `OperatorCaller` the platform operator, and
+//! `UserCaller` a signed-in user.
 
 use std::net::IpAddr;
 
@@ -15,7 +15,7 @@ use yunling_app::auth::{
     AuthFailure, Granted, Operator, Principal, ScopeKind, SignedIn, authenticate_basic,
 };
 use yunling_app::config::directory::CredentialKind;
-use yunling_app::secrets::Plain;
+use yunling_app::secrets::PlainSecret;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{INTERNAL, SCOPE_MISSING, UNAUTHORIZED};
 
@@ -27,36 +27,36 @@ use crate::http::client_address;
 
 const API_KEY: &str = "apiKey";
 const OPERATOR: &str = "operatorToken";
-/// Names the account to act in, for those who may act in several.
+/// Selects the account, for callers with access to several.
 const ACCOUNT_HEADER: &str = "Yunling-Account";
-/// As audit rows name whoever shows the operator's token.
+/// The actor name of the operator token in the audit log.
 const OPERATOR_NAME: &str = "operator token";
 
-/// Base64 whose padding may be missing, as on the published surface.
+/// Base64 with optional padding, as on the published API.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 
-/// A caller that may do what `S` stands for, in its own account or the one that it names.
+/// A caller with scope `S` in its own account or the one that it selects.
 pub(super) struct Caller<S: ScopeKind>(pub(super) Granted<S>);
 
-/// The platform's operator.
+/// The platform operator.
 pub(super) struct OperatorCaller(pub(super) Operator);
 
-/// A user who has signed in, whatever they may do.
+/// A signed-in user, with any role.
 pub(super) struct UserCaller(pub(super) SignedIn);
 
-/// What the `Authorization` header shows.
-enum Shown {
+/// The identity that the `Authorization` header proves.
+enum Authenticated {
     Tenant(Principal),
     Operator(Operator),
     User(SignedIn),
 }
 
-async fn shown(request: &Request) -> Result<Shown, AppError> {
-    if let Some(user) = user_token::shown(request).await {
-        return user.map(Shown::User);
+async fn authenticate(request: &Request) -> Result<Authenticated, AppError> {
+    if let Some(user) = user_token::authenticate(request).await {
+        return user.map(Authenticated::User);
     }
     let (Some(app), Some(operator)) = (request.data::<App>(), request.data::<OperatorToken>())
     else {
@@ -72,14 +72,15 @@ async fn shown(request: &Request) -> Result<Shown, AppError> {
     let (scheme, rest) = header.split_once(char::is_whitespace).unwrap_or((header, ""));
     let rest = rest.trim();
     if scheme.eq_ignore_ascii_case("bearer") {
-        if operator.is(rest) || OperatorToken::is_of_another_node(app, rest) {
-            return Ok(Shown::Operator(Operator::proven(OPERATOR_NAME)));
+        if operator.matches(rest) || OperatorToken::belongs_to_other_node(app, rest) {
+            return Ok(Authenticated::Operator(Operator::authenticated(OPERATOR_NAME)));
         }
-        of_api_key(app, &Plain::new(rest), client_address(request)).map(Shown::Tenant)
+        authenticate_api_key(app, &PlainSecret::new(rest), client_address(request))
+            .map(Authenticated::Tenant)
     } else {
         let user = basic_user(rest).ok_or(AuthFailure::Malformed)?;
         let address = client_address(request);
-        Ok(Shown::Tenant(authenticate_basic(app, Some(header), &user, address)?))
+        Ok(Authenticated::Tenant(authenticate_basic(app, Some(header), &user, address)?))
     }
 }
 
@@ -89,36 +90,41 @@ fn unauthorized(detail: &str) -> AppError {
     ))
 }
 
-/// The proof that whoever asks may do what `S` stands for, in the account that they name or that is
-/// theirs.
-async fn granted<S: ScopeKind>(request: &Request) -> Result<Granted<S>, AppError> {
-    let named = request.headers().get(ACCOUNT_HEADER).map(|value| value.to_str().unwrap_or("?"));
-    let shown = shown(request).await?;
+/// Checks that the caller has scope `S` in the selected account, or otherwise in its own.
+async fn authorize<S: ScopeKind>(request: &Request) -> Result<Granted<S>, AppError> {
+    let selected_account =
+        request.headers().get(ACCOUNT_HEADER).map(|value| value.to_str().unwrap_or("?"));
+    let authenticated = authenticate(request).await?;
     let directory = request.data::<App>().ok_or_else(|| AppError::new(INTERNAL))?.directory();
-    match shown {
-        Shown::Tenant(principal) => principal.grant_in(&directory, named),
-        Shown::Operator(operator) => operator.grant(&directory, named),
-        Shown::User(user) => user.grant(&directory, named),
+    match authenticated {
+        Authenticated::Tenant(principal) => principal.grant_in(&directory, selected_account),
+        Authenticated::Operator(operator) => operator.grant(&directory, selected_account),
+        Authenticated::User(user) => user.grant(&directory, selected_account),
     }
 }
 
-fn of_api_key(app: &App, key: &Plain, address: Option<IpAddr>) -> Result<Principal, AppError> {
+fn authenticate_api_key(
+    app: &App,
+    key: &PlainSecret,
+    address: Option<IpAddr>,
+) -> Result<Principal, AppError> {
     let directory = app.directory();
     let unknown = || unauthorized("the API key is not valid");
     let credential = app
         .keyring()
-        .hashes_of(key)
+        .all_hashes(key)
         .find_map(|hash| directory.credential(&hash))
         .ok_or_else(unknown)?;
     match credential.kind {
         CredentialKind::ApiKey(_) => {
-            Principal::showing(&directory, credential, address).map_err(AppError::from)
+            Principal::from_credential(&directory, credential, address).map_err(AppError::from)
         }
         CredentialKind::Token => Err(unknown()),
     }
 }
 
-/// The user of Basic credentials. Here no path names the account, so it must be its own.
+/// Returns the user name of Basic credentials. Admin paths have no account, so the user name
+/// supplies it.
 fn basic_user(encoded: &str) -> Option<String> {
     let text = String::from_utf8(BASE64.decode(encoded).ok()?).ok()?;
     Some(text.split_once(':')?.0.trim().to_owned())
@@ -162,8 +168,8 @@ impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
         _: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        let granted = granted(request).await;
-        granted.map(Self).map_err(|refusal| Problem(refusal).into())
+        let granted = authorize(request).await;
+        granted.map(Self).map_err(|error| Problem(error).into())
     }
 }
 
@@ -189,15 +195,15 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
         _: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        let operator = match shown(request).await {
-            Ok(Shown::Operator(operator)) => Ok(operator),
-            Ok(Shown::User(user)) => user
+        let operator = match authenticate(request).await {
+            Ok(Authenticated::Operator(operator)) => Ok(operator),
+            Ok(Authenticated::User(user)) => user
                 .operator()
                 .ok_or("requires a platform operator: account roles lack the scope platform:apply"),
-            Ok(Shown::Tenant(_)) => Err(
+            Ok(Authenticated::Tenant(_)) => Err(
                 "requires the operator token: account credentials lack the scope platform:apply",
             ),
-            Err(refusal) => return Err(Problem(refusal).into()),
+            Err(error) => return Err(Problem(error).into()),
         };
         let missing = |detail| Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into();
         operator.map(Self).map_err(missing)
@@ -222,13 +228,13 @@ impl<'a> ApiExtractor<'a> for UserCaller {
         _: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        match shown(request).await {
-            Ok(Shown::User(user)) => Ok(Self(user)),
-            Ok(Shown::Tenant(_) | Shown::Operator(_)) => {
+        match authenticate(request).await {
+            Ok(Authenticated::User(user)) => Ok(Self(user)),
+            Ok(Authenticated::Tenant(_) | Authenticated::Operator(_)) => {
                 let detail = "requires a signed-in user's access token";
                 Err(Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into())
             }
-            Err(refusal) => Err(Problem(refusal).into()),
+            Err(error) => Err(Problem(error).into()),
         }
     }
 }

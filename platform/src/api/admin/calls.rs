@@ -1,4 +1,4 @@
-//! Call records and the timelines of conversations.
+//! Call records and conversation timelines.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -20,7 +20,7 @@ use yunling_store::calls::{CallFilter, Cdr};
 use super::Problem;
 use super::caller::Caller;
 use super::cdr_conditions::CallType;
-use super::query::{page, range, shown};
+use super::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 use crate::api::voice::live_state;
 
@@ -108,10 +108,10 @@ impl From<Cdr> for Call {
             to: record.to_number,
             from: Some(record.from_number).filter(|from| !from.is_empty()),
             trunk: record.trunk,
-            started_at: Some(shown(record.started_at)),
-            ring_at: record.ring_at.map(shown),
-            answered_at: record.answered_at.map(shown),
-            ended_at: Some(shown(record.ended_at)),
+            started_at: Some(format_time(record.started_at)),
+            ring_at: record.ring_at.map(format_time),
+            answered_at: record.answered_at.map(format_time),
+            ended_at: Some(format_time(record.ended_at)),
             duration_s: Some(record.duration_s),
             result: Some(record.result),
             reason: record.reason,
@@ -121,7 +121,7 @@ impl From<Cdr> for Call {
             q850: record.q850,
             input_key: record.input_key,
             rule: record.rule,
-            figures: record.figures.map(Any),
+            figures: record.media_stats.map(Any),
             mos: record.mos.map(Mos::value),
             role: record.role,
             agent_no: record.agent,
@@ -144,9 +144,9 @@ impl From<Attempt> for Call {
             to: queued.to_number,
             from: queued.from_number,
             trunk: attempt.trunk,
-            started_at: attempt.invited_at.map(shown),
-            ring_at: attempt.ring_at.map(shown),
-            answered_at: attempt.answered_at.map(shown),
+            started_at: attempt.invited_at.map(format_time),
+            ring_at: attempt.ring_at.map(format_time),
+            answered_at: attempt.answered_at.map(format_time),
             ended_at: None,
             duration_s: None,
             result: None,
@@ -202,7 +202,7 @@ struct TimelineEvent {
 }
 
 impl TimelineEvent {
-    fn of(event: &ConversationEvent) -> Result<Self, AppError> {
+    fn from_event(event: &ConversationEvent) -> Result<Self, AppError> {
         let mut detail = serde_json::to_value(&event.body).map_err(|error| {
             tracing::error!(%error, "a stored timeline event is not valid JSON");
             AppError::new(INTERNAL)
@@ -212,14 +212,13 @@ impl TimelineEvent {
         }
         Ok(Self {
             seq: event.seq,
-            at: shown(event.at),
+            at: format_time(event.at),
             kind: event.kind().to_owned(),
             detail: Any(detail),
         })
     }
 }
 
-/// The operations.
 pub(super) struct CallsApi;
 
 #[OpenApi]
@@ -270,8 +269,8 @@ impl CallsApi {
             return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
         }
         let filter = CallFilter {
-            to_number: number("to", to.0)?,
-            from_number: number("from", from.0)?,
+            to_number: parse_number("to", to.0)?,
+            from_number: parse_number("from", from.0)?,
             application: application.0.map(ApplicationId::new),
             request_id: request_id.0.map(RequestId::new),
             result: result.0,
@@ -280,7 +279,7 @@ impl CallsApi {
             agent: agent.0,
             queue: queue.0,
             customers_only: false,
-            started: range(since.0.as_deref(), until.0.as_deref())?,
+            started: time_range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = cdrs::list_calls(&app, &caller.0, &filter, &page).await?;
@@ -332,16 +331,16 @@ impl CallsApi {
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let story = cdrs::get_call::story(&app, &caller.0, &id).await?;
-        let events = story.iter().map(TimelineEvent::of).collect::<Result<_, _>>()?;
-        let is_kept = conversations::get_sip::is_kept(&app, &caller.0, &id).await?;
-        let sip = is_kept.then(|| super::conversations::sip_path(&id));
+        let event_log = cdrs::get_call::event_log(&app, &caller.0, &id).await?;
+        let events = event_log.iter().map(TimelineEvent::from_event).collect::<Result<_, _>>()?;
+        let has_sip_trace = conversations::get_sip::has_stored_trace(&app, &caller.0, &id).await?;
+        let sip = has_sip_trace.then(|| super::conversations::sip_path(&id));
         Ok(Json(Conversation { conversation_id: id.to_string(), events, sip }))
     }
 }
 
-/// A number in its stored form.
-fn number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+/// Parses a phone number into its stored form.
+fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
     let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
     text.map(parse)
         .transpose()

@@ -1,5 +1,4 @@
-//! Conditions on call detail records: the same of a list, of an export, and of a range that is pushed
-//! again.
+//! CDR filters, shared by searches, exports and range resends.
 
 use poem_openapi::{Enum, Object};
 use serde_json::json;
@@ -12,7 +11,7 @@ use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::cdrs::CdrFilter;
 
-use super::query::{range, shown};
+use super::query::{format_time, time_range};
 
 /// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
 /// too many records.
@@ -89,13 +88,13 @@ pub(super) enum Outcome {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "lowercase")]
 pub(super) enum CallType {
-    /// A notice to one number.
+    /// A voice notification to one number.
     Notice,
-    /// A captcha.
+    /// A voice verification code.
     Captcha,
     /// A batch voice notification.
     Batch,
-    /// Two phones that are connected.
+    /// A click-to-call conversation.
     Click,
     /// A campaign.
     Campaign,
@@ -113,13 +112,13 @@ pub(super) enum CallType {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "CallCause", rename_all = "kebab-case")]
 pub(super) enum Cause {
-    /// It was answered.
+    /// The call was answered.
     Completed,
-    /// The network says that nobody answered.
+    /// The network reported no answer.
     NoAnswer,
-    /// Our ring timer ran out.
+    /// The ring timeout expired.
     TimeOut,
-    /// Anything else.
+    /// Any other failure.
     Failed,
 }
 
@@ -151,11 +150,11 @@ impl Cause {
 }
 
 impl Conditions {
-    /// The filter that they mean.
+    /// Validates the conditions and converts them to a store filter.
     ///
     /// # Errors
-    /// `BAD_NUMBER`, `BAD_PARAMETER` for the first that is wrong.
-    pub(super) fn filter(self) -> Result<CdrFilter, AppError> {
+    /// `BAD_NUMBER` or `BAD_PARAMETER` for the first invalid field.
+    pub(super) fn into_filter(self) -> Result<CdrFilter, AppError> {
         if self.result.is_some_and(|result| result > 1) {
             return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1"));
         }
@@ -166,13 +165,13 @@ impl Conditions {
             .map_err(|error| AppError::field(BAD_PARAMETER, "byeType", error))?;
         Ok(CdrFilter {
             outcome: self.outcome.map(CallOutcome::from),
-            user_data: search_text("userData", self.user_data)?,
-            to_suffix: suffix("toSuffix", self.to_suffix)?,
-            from_suffix: suffix("fromSuffix", self.from_suffix)?,
+            user_data: validate_search_text("userData", self.user_data)?,
+            to_suffix: validate_suffix("toSuffix", self.to_suffix)?,
+            from_suffix: validate_suffix("fromSuffix", self.from_suffix)?,
             poor_quality: self.quality == Some(Quality::Poor),
-            to_number: number("to", self.to)?,
+            to_number: parse_number("to", self.to)?,
             masked_numbers: false,
-            from_number: number("from", self.from)?,
+            from_number: parse_number("from", self.from)?,
             agent: self.agent,
             queue: self.queue,
             trunk: self.trunk,
@@ -182,14 +181,14 @@ impl Conditions {
             kind: self.call_type.map(CallType::kind),
             result: self.result,
             bye_type,
-            started: range(self.since.as_deref(), self.until.as_deref())?,
+            started: time_range(self.since.as_deref(), self.until.as_deref())?,
         })
     }
 }
 
-/// A stored filter in the words of [`Conditions`].
-pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
-    let mut described = json!({
+/// Converts a stored filter to JSON with the field names of [`Conditions`].
+pub(super) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
+    let mut object = json!({
         "application": filter.application,
         "requestId": filter.request_id,
         "callType": filter.kind.map(RequestKind::as_str),
@@ -206,24 +205,24 @@ pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
         "toSuffix": filter.to_suffix,
         "fromSuffix": filter.from_suffix,
         "quality": filter.poor_quality.then_some("poor"),
-        "since": filter.started.from.map(shown),
-        "until": filter.started.to.map(shown),
+        "since": filter.started.from.map(format_time),
+        "until": filter.started.to.map(format_time),
     });
-    if let Some(fields) = described.as_object_mut() {
+    if let Some(fields) = object.as_object_mut() {
         fields.retain(|_, value| !value.is_null());
     }
-    described
+    object
 }
 
-/// A number in its stored form.
-fn number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+/// Parses a phone number into its stored form.
+fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
     let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
     text.map(parse)
         .transpose()
         .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }
 
-fn suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppError> {
+fn validate_suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppError> {
     let is_valid = |digits: &String| {
         (4..=15).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
     };
@@ -233,8 +232,11 @@ fn suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppErro
     Ok(digits)
 }
 
-/// Text that is compared with user data.
-pub(super) fn search_text(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+/// Checks the length of a text that is compared with user data.
+pub(super) fn validate_search_text(
+    field: &str,
+    text: Option<String>,
+) -> Result<Option<String>, AppError> {
     if text.as_ref().is_some_and(|text| text.len() > MAX_USERDATA_BYTES) {
         let expected = format!("expected at most {MAX_USERDATA_BYTES} bytes of text");
         return Err(AppError::field(BAD_PARAMETER, field, expected));
@@ -248,7 +250,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn conditions_are_read_and_told_in_the_same_words() {
+    fn conditions_round_trip_through_the_filter() {
         let conditions = Conditions {
             to: Some("138 0013 8000".to_owned()),
             result: Some(1),
@@ -258,19 +260,19 @@ mod tests {
             since: Some("2026-11-24T14:00:00+08:00".to_owned()),
             ..Conditions::default()
         };
-        let filter = conditions.filter().unwrap();
+        let filter = conditions.into_filter().unwrap();
         assert_eq!(
-            described(&filter),
+            filter_to_json(&filter),
             json!({
                 "to": "+8613800138000", "result": 1, "byeType": 4, "callType": "click",
                 "cause": "time-out", "since": "2026-11-24T06:00:00.000000Z",
             })
         );
-        assert_eq!(described(&Conditions::default().filter().unwrap()), json!({}));
+        assert_eq!(filter_to_json(&Conditions::default().into_filter().unwrap()), json!({}));
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn error_names_the_invalid_field() {
         let cases = [
             (Conditions { result: Some(2), ..Conditions::default() }, "result"),
             (Conditions { bye_type: Some(6), ..Conditions::default() }, "byeType"),
@@ -279,7 +281,7 @@ mod tests {
             (Conditions { since: Some("today".to_owned()), ..Conditions::default() }, "since"),
         ];
         for (conditions, field) in cases {
-            assert_eq!(conditions.filter().unwrap_err().field.as_deref(), Some(field));
+            assert_eq!(conditions.into_filter().unwrap_err().field.as_deref(), Some(field));
         }
     }
 }

@@ -4,19 +4,19 @@ use poem_openapi::Enum;
 use yunling_app::AppError;
 use yunling_domain::Lang;
 use yunling_domain::error_code::BAD_PARAMETER;
-use yunling_store::exports::{ExportFormat, PlainFormat};
+use yunling_store::exports::{BaseFormat, ExportFormat};
 
 /// The export's output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "CdrExportFormat", rename_all = "lowercase")]
 pub(super) enum Format {
-    /// A table of legs, RFC 4180.
+    /// CSV (RFC 4180), with one row per leg.
     Csv,
-    /// A record a line, as the list has them.
+    /// One record per line, as in the CDR search.
     Jsonl,
-    /// A workbook.
+    /// An Excel workbook.
     Xlsx,
-    /// No file: callbacks of up to 500 records each to the applications' `cdr_url`.
+    /// No file. Sends callbacks of up to 500 records to each application's `cdr_url`.
     Push,
 }
 
@@ -24,11 +24,11 @@ pub(super) enum Format {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "CdrFileFormat", rename_all = "lowercase")]
 pub(super) enum FileFormat {
-    /// A table of legs, RFC 4180.
+    /// CSV (RFC 4180), with one row per leg.
     Csv,
-    /// A record a line, as the list has them.
+    /// One record per line, as in the CDR search.
     Jsonl,
-    /// A workbook.
+    /// An Excel workbook.
     Xlsx,
 }
 
@@ -53,26 +53,27 @@ impl From<FileFormat> for Format {
 
 impl From<ExportFormat> for Format {
     fn from(format: ExportFormat) -> Self {
-        match format.plain() {
-            PlainFormat::Csv => Self::Csv,
-            PlainFormat::Lines => Self::Jsonl,
-            PlainFormat::Workbook => Self::Xlsx,
-            PlainFormat::Push => Self::Push,
+        match format.base_format() {
+            BaseFormat::Csv => Self::Csv,
+            BaseFormat::Lines => Self::Jsonl,
+            BaseFormat::Workbook => Self::Xlsx,
+            BaseFormat::Push => Self::Push,
         }
     }
 }
 
 impl Format {
-    /// The stored format with these options.
+    /// Returns the stored format for these options.
     ///
     /// # Errors
-    /// `BAD_PARAMETER` for an option that the format does not have.
-    pub(super) fn with(
+    /// `BAD_PARAMETER` for an option that the format does not support.
+    pub(super) fn with_options(
         self,
         date_cells: Option<bool>,
         language: Option<Language>,
     ) -> Result<ExportFormat, AppError> {
-        let invalid = |field: &str, why: &str| Err(AppError::field(BAD_PARAMETER, field, why));
+        let invalid =
+            |field: &str, reason: &str| Err(AppError::field(BAD_PARAMETER, field, reason));
         match (self, date_cells, language) {
             (Self::Csv | Self::Jsonl | Self::Push, Some(true), _) => {
                 invalid("dateCells", "allowed only with format xlsx")

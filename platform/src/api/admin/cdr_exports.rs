@@ -8,21 +8,21 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use serde_json::Value;
 use yunling_app::auth::{Granted, ReadCalls, ScopeKind};
 use yunling_app::cdrs::exports;
-use yunling_app::cdrs::exports::{ExportOrder, ScheduleOrder};
+use yunling_app::cdrs::exports::{ExportRequest, ExportScheduleRequest};
 use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::MISSING_PARAMETER;
-use yunling_store::export_schedules::Schedule;
+use yunling_store::export_schedules::ExportSchedule;
 use yunling_store::exports::Export;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::cdr_conditions::{Conditions, described};
+use super::cdr_conditions::{Conditions, filter_to_json};
 use super::cdr_export_format::{FileFormat, Format, Language};
-use super::once::{OnceAnswer, keyed};
-use super::query::{page, shown};
-use crate::api::download::DownloadAnswer;
+use super::idempotent::{IdempotentResponse, request_key};
+use super::query::{format_time, page};
+use crate::api::download::DownloadResponse;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -71,23 +71,26 @@ pub(super) struct CdrExport {
 }
 
 impl CdrExport {
-    pub(super) fn of<S: ScopeKind>(app: &App, caller: &Granted<S>, export: Export) -> Self {
+    pub(super) fn new<S: ScopeKind>(app: &App, caller: &Granted<S>, export: Export) -> Self {
         Self {
             url: exports::link_for(app, caller, &export),
-            format: export.ordered.format.into(),
-            date_cells: export.ordered.format.has_date_cells().then_some(true),
-            language: export.ordered.format.language().map(Language::from),
+            format: export.request.format.into(),
+            date_cells: export.request.format.has_date_cells().then_some(true),
+            language: export.request.format.language().map(Language::from),
             state: export.state_at(app.clock().now()).as_str().to_owned(),
-            conditions: Any(described(&export.ordered.filter)),
-            schedule_id: export.ordered.schedule,
-            notify_application: export.ordered.tells.map(|application| application.to_string()),
-            id: export.ordered.id,
-            created_at: shown(export.ordered.created_at),
+            conditions: Any(filter_to_json(&export.request.filter)),
+            schedule_id: export.request.schedule,
+            notify_application: export
+                .request
+                .notify_application
+                .map(|application| application.to_string()),
+            id: export.request.id,
+            created_at: format_time(export.request.created_at),
             records: export.progress.records,
-            octets: export.progress.octets,
-            reached_at: export.progress.reached_at.map(shown),
-            finished_at: export.finished_at.map(shown),
-            expires_at: export.expires_at.map(shown),
+            octets: export.progress.bytes,
+            reached_at: export.progress.reached_at.map(format_time),
+            finished_at: export.finished_at.map(format_time),
+            expires_at: export.expires_at.map(format_time),
             failure: export.failure.map(localized),
         }
     }
@@ -107,7 +110,7 @@ struct CdrExportPage {
 /// The export to create.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "CdrExportOrder", rename_all = "camelCase", deny_unknown_fields)]
-struct Order {
+struct NewExport {
     format: Option<FileFormat>,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
@@ -148,20 +151,22 @@ struct CdrExportSchedule {
     notify_application: Option<String>,
 }
 
-impl From<Schedule> for CdrExportSchedule {
-    fn from(schedule: Schedule) -> Self {
+impl From<ExportSchedule> for CdrExportSchedule {
+    fn from(schedule: ExportSchedule) -> Self {
         Self {
-            conditions: Any(described(&schedule.filter)),
+            conditions: Any(filter_to_json(&schedule.filter)),
             id: schedule.id,
             cron: schedule.cron,
             zone: schedule.zone,
             format: schedule.format.into(),
             date_cells: schedule.format.has_date_cells().then_some(true),
             language: schedule.format.language().map(Language::from),
-            created_at: shown(schedule.created_at),
-            covered_to: shown(schedule.covered_to),
-            next_at: shown(schedule.next_at),
-            notify_application: schedule.tells.map(|application| application.to_string()),
+            created_at: format_time(schedule.created_at),
+            covered_to: format_time(schedule.covered_to),
+            next_at: format_time(schedule.next_at),
+            notify_application: schedule
+                .notify_application
+                .map(|application| application.to_string()),
         }
     }
 }
@@ -198,27 +203,26 @@ struct ScheduleRequest {
 }
 
 #[derive(ApiResponse)]
-enum Ordered {
+enum CreateExportResponse {
     /// The export was accepted and runs in the background.
     #[oai(status = 202)]
     Accepted(Json<CdrExport>),
 }
 
 #[derive(ApiResponse)]
-enum Scheduled {
+enum CreateScheduleResponse {
     /// The schedule was created.
     #[oai(status = 201)]
     Created(Json<CdrExportSchedule>),
 }
 
 #[derive(ApiResponse)]
-enum Gone {
+enum DeleteScheduleResponse {
     /// The schedule was deleted.
     #[oai(status = 204)]
     NoContent,
 }
 
-/// The operations.
 pub(super) struct CdrExportsApi;
 
 #[OpenApi]
@@ -242,14 +246,14 @@ impl CdrExportsApi {
         /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
-        body: JsonBody<Order>,
-    ) -> Result<OnceAnswer<Ordered>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
-        let Order { format, date_cells, language, conditions, notify_application } = body.0;
-        let wanted = wanted(format, date_cells, language, conditions, notify_application)?;
-        let ordered = exports::order(&app, &caller.0, wanted, key).await?;
-        Ok(OnceAnswer::of(ordered, |export| {
-            Ordered::Accepted(Json(CdrExport::of(&app, &caller.0, export)))
+        body: JsonBody<NewExport>,
+    ) -> Result<IdempotentResponse<CreateExportResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
+        let NewExport { format, date_cells, language, conditions, notify_application } = body.0;
+        let request = export_request(format, date_cells, language, conditions, notify_application)?;
+        let created = exports::order(&app, &caller.0, request, key).await?;
+        Ok(IdempotentResponse::new(created, |export| {
+            CreateExportResponse::Accepted(Json(CdrExport::new(&app, &caller.0, export)))
         }))
     }
 
@@ -278,7 +282,7 @@ impl CdrExportsApi {
             exports: found
                 .rows
                 .into_iter()
-                .map(|one| CdrExport::of(&app, &caller.0, one))
+                .map(|export| CdrExport::new(&app, &caller.0, export))
                 .collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
         }))
@@ -302,7 +306,7 @@ impl CdrExportsApi {
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
         let found = exports::get(&app, &caller.0, &export_id.0).await?;
-        Ok(Json(CdrExport::of(&app, &caller.0, found)))
+        Ok(Json(CdrExport::new(&app, &caller.0, found)))
     }
 
     /// Download an export
@@ -325,10 +329,10 @@ impl CdrExportsApi {
         /// A single byte range, such as `bytes=0-65535`.
         #[oai(name = "Range")]
         range: Header<Option<String>>,
-    ) -> Result<DownloadAnswer, Problem> {
+    ) -> Result<DownloadResponse, Problem> {
         let download =
-            exports::of_account(&app, &caller.0, &export_id.0, range.0.as_deref()).await?;
-        Ok(DownloadAnswer(download))
+            exports::open_for_caller(&app, &caller.0, &export_id.0, range.0.as_deref()).await?;
+        Ok(DownloadResponse(download))
     }
 
     /// Cancel an export
@@ -349,7 +353,7 @@ impl CdrExportsApi {
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
         let found = exports::cancel(&app, &caller.0, &export_id.0).await?;
-        Ok(Json(CdrExport::of(&app, &caller.0, found)))
+        Ok(Json(CdrExport::new(&app, &caller.0, found)))
     }
 
     /// Create an export schedule
@@ -371,8 +375,8 @@ impl CdrExportsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<ScheduleRequest>,
-    ) -> Result<OnceAnswer<Scheduled>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<CreateScheduleResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let ScheduleRequest {
             cron,
             zone,
@@ -382,13 +386,15 @@ impl CdrExportsApi {
             conditions,
             notify_application,
         } = body.0;
-        let wanted = ScheduleOrder {
+        let request = ExportScheduleRequest {
             cron: cron.ok_or_else(|| missing("cron"))?,
             zone,
-            export: wanted(format, date_cells, language, conditions, notify_application)?,
+            export: export_request(format, date_cells, language, conditions, notify_application)?,
         };
-        let added = exports::add_schedule(&app, &caller.0, wanted, key).await?;
-        Ok(OnceAnswer::of(added, |schedule| Scheduled::Created(Json(schedule.into()))))
+        let added = exports::add_schedule(&app, &caller.0, request, key).await?;
+        Ok(IdempotentResponse::new(added, |schedule| {
+            CreateScheduleResponse::Created(Json(schedule.into()))
+        }))
     }
 
     /// List export schedules
@@ -423,27 +429,27 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The schedule.
+        /// The schedule ID.
         #[oai(name = "scheduleId")]
         schedule_id: Path<String>,
-    ) -> Result<Gone, Problem> {
+    ) -> Result<DeleteScheduleResponse, Problem> {
         exports::delete_schedule(&app, &caller.0, &schedule_id.0).await?;
-        Ok(Gone::NoContent)
+        Ok(DeleteScheduleResponse::NoContent)
     }
 }
 
-fn wanted(
+fn export_request(
     format: Option<impl Into<Format>>,
     date_cells: Option<bool>,
     language: Option<Language>,
     conditions: Option<Conditions>,
     notify_application: Option<String>,
-) -> Result<ExportOrder, AppError> {
+) -> Result<ExportRequest, AppError> {
     let format: Format = format.ok_or_else(|| missing("format"))?.into();
-    Ok(ExportOrder {
-        format: format.with(date_cells, language)?,
-        filter: conditions.unwrap_or_default().filter()?,
-        tells: notify_application.map(ApplicationId::new),
+    Ok(ExportRequest {
+        format: format.with_options(date_cells, language)?,
+        filter: conditions.unwrap_or_default().into_filter()?,
+        notify_application: notify_application.map(ApplicationId::new),
     })
 }
 

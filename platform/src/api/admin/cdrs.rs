@@ -1,4 +1,4 @@
-//! Call detail records, one a conversation: searching, looking up, pushing again.
+//! Searches, reads and resends call detail records, of which each conversation has one.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -6,7 +6,7 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{ReadCalls, ResendDeliveries};
 use yunling_app::cdrs::exports;
-use yunling_app::cdrs::exports::ExportOrder;
+use yunling_app::cdrs::exports::ExportRequest;
 use yunling_app::{App, AppError, cdrs};
 use yunling_domain::cdr::{CdrLegObject, CdrObject};
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
@@ -18,8 +18,8 @@ use super::body::JsonBody;
 use super::caller::Caller;
 use super::cdr_conditions::{CallType, Cause, Conditions, Outcome, Quality};
 use super::cdr_exports::CdrExport;
-use super::once::{OnceAnswer, keyed};
-use super::query::{page, shown};
+use super::idempotent::{IdempotentResponse, request_key};
+use super::query::{format_time, page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -185,7 +185,6 @@ struct CdrPushed {
     export: Option<CdrExport>,
 }
 
-/// The operations.
 pub(super) struct CdrsApi;
 
 #[OpenApi]
@@ -282,13 +281,13 @@ impl CdrsApi {
             from_suffix: from_suffix.0,
             quality: quality.0,
         };
-        let filter = conditions.filter()?;
-        let (page, skip) = counted(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
+        let filter = conditions.into_filter()?;
+        let (page, skip) = page_and_offset(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
         let found = cdrs::search(&app, &caller.0, &filter, &page, skip).await?;
         Ok(Json(CdrPage {
             cdrs: found.records.into_iter().map(CallDetailRecord::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
-            scanned_until: found.scanned_until.map(shown),
+            scanned_until: found.scanned_until.map(format_time),
         }))
     }
 
@@ -332,7 +331,7 @@ impl CdrsApi {
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CdrPushed>, Problem> {
-        let callbacks = cdrs::push::one(&app, &caller.0, &cdr_id.0).await?;
+        let callbacks = cdrs::push::push_one(&app, &caller.0, &cdr_id.0).await?;
         Ok(Json(CdrPushed { callbacks: Some(callbacks), export: None }))
     }
 
@@ -356,16 +355,16 @@ impl CdrsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<CdrPush>,
-    ) -> Result<OnceAnswer<Json<CdrPushed>>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<Json<CdrPushed>>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let request = body.0;
         if let Some(ids) = request.ids {
-            let pushed = cdrs::push::these(&app, &caller.0, &ids, key).await?;
-            return Ok(OnceAnswer::of(pushed, |callbacks| {
+            let pushed = cdrs::push::push_many(&app, &caller.0, &ids, key).await?;
+            return Ok(IdempotentResponse::new(pushed, |callbacks| {
                 Json(CdrPushed { callbacks: Some(callbacks), export: None })
             }));
         }
-        // An empty object must not push a year of records again.
+        // An empty object must not resend a year of records.
         if request.since.is_none() {
             return Err(AppError::field(MISSING_PARAMETER, "ids", "missing ids or since").into());
         }
@@ -375,18 +374,18 @@ impl CdrsApi {
             until: request.until,
             ..Conditions::default()
         };
-        let filter = conditions.filter()?;
-        let wanted = ExportOrder::new(ExportFormat::Push, filter);
-        let ordered = exports::order(&app, &caller.0, wanted, key).await?;
-        Ok(OnceAnswer::of(ordered, |export| {
-            let export = CdrExport::of(&app, &caller.0, export);
+        let filter = conditions.into_filter()?;
+        let export_request = ExportRequest::new(ExportFormat::Push, filter);
+        let created = exports::order(&app, &caller.0, export_request, key).await?;
+        Ok(IdempotentResponse::new(created, |export| {
+            let export = CdrExport::new(&app, &caller.0, export);
             Json(CdrPushed { callbacks: None, export: Some(export) })
         }))
     }
 }
 
-/// Which page is asked for, and how many records before it are counted off.
-fn counted(
+/// Returns the requested page and, for `pageNo`, the number of records to skip.
+fn page_and_offset(
     limit: Option<u32>,
     cursor: Option<&str>,
     page_no: Option<u32>,
@@ -412,16 +411,17 @@ mod tests {
 
     #[test]
     fn pages_are_counted_from_one() {
-        let skipped =
-            |no, size| counted(None, None, no, size).map(|(page, skip)| (page.limit, skip));
-        assert_eq!(skipped(None, None).unwrap(), (50, None));
-        assert_eq!(skipped(Some(1), Some(20)).unwrap(), (20, Some(0)));
-        assert_eq!(skipped(Some(3), Some(20)).unwrap(), (20, Some(40)));
-        assert_eq!(skipped(Some(u32::MAX), Some(500)).unwrap().0, 500);
-        assert_eq!(skipped(Some(0), None).unwrap_err().field.as_deref(), Some("pageNo"));
-        assert_eq!(skipped(None, Some(0)).unwrap_err().field.as_deref(), Some("limit"));
+        let paging = |page_no, size| {
+            page_and_offset(None, None, page_no, size).map(|(page, skip)| (page.limit, skip))
+        };
+        assert_eq!(paging(None, None).unwrap(), (50, None));
+        assert_eq!(paging(Some(1), Some(20)).unwrap(), (20, Some(0)));
+        assert_eq!(paging(Some(3), Some(20)).unwrap(), (20, Some(40)));
+        assert_eq!(paging(Some(u32::MAX), Some(500)).unwrap().0, 500);
+        assert_eq!(paging(Some(0), None).unwrap_err().field.as_deref(), Some("pageNo"));
+        assert_eq!(paging(None, Some(0)).unwrap_err().field.as_deref(), Some("limit"));
         let cursor = yunling_store::Cursor { at: yunling_domain::Micros(1), id: "x".into() };
-        let both = counted(None, Some(&cursor.encode()), Some(2), None);
+        let both = page_and_offset(None, Some(&cursor.encode()), Some(2), None);
         assert_eq!(both.unwrap_err().field.as_deref(), Some("pageNo"));
     }
 }

@@ -1,4 +1,4 @@
-//! The SIP messages of conversations.
+//! SIP traces of conversations.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -8,15 +8,15 @@ use yunling_app::App;
 use yunling_app::auth::ReadCalls;
 use yunling_app::conversations;
 use yunling_app::conversations::get_sip::Viewer;
-use yunling_domain::sip_trace::{self, Direction, SipTrace, Start, ladder, pcap};
+use yunling_domain::sip_trace::{self, Direction, SipTrace, StartLine, ladder, pcap};
 use yunling_domain::{AccountId, ConversationId};
 
 use super::Problem;
 use super::caller::{Caller, OperatorCaller};
-use super::query::shown;
+use super::query::format_time;
 use crate::api::tags::Tags;
 
-/// Where a conversation's SIP messages are read.
+/// Returns the API path of a conversation's SIP trace.
 pub(super) fn sip_path(id: &ConversationId) -> String {
     format!("/api/v1/conversations/{id}/sip")
 }
@@ -25,12 +25,12 @@ pub(super) fn sip_path(id: &ConversationId) -> String {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Enum)]
 #[oai(rename = "SipFormat", rename_all = "lowercase")]
 enum Format {
-    /// As objects.
+    /// JSON objects.
     #[default]
     Json,
-    /// Drawn as arrows between us and the carrier, time running down.
+    /// A ladder diagram between the platform and the carrier.
     Ladder,
-    /// Joined, each under a line that says when and where it went.
+    /// The raw messages, each under a line with its time and addresses.
     Text,
     /// A packet capture for Wireshark or tcpdump. Every message is framed as a UDP datagram.
     Pcap,
@@ -92,9 +92,9 @@ struct SipMessage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "lowercase")]
 pub(super) enum MessageDirection {
-    /// From us to the carrier.
+    /// From the platform to the carrier.
     Sent,
-    /// From the carrier to us.
+    /// From the carrier to the platform.
     Received,
 }
 
@@ -107,7 +107,7 @@ impl From<Direction> for MessageDirection {
     }
 }
 
-/// The messages in the form that was asked for.
+/// The messages in the requested format.
 #[derive(ResponseContent)]
 enum Content {
     Json(Json<ConversationSip>),
@@ -117,18 +117,18 @@ enum Content {
 }
 
 #[derive(ApiResponse)]
-enum Shown {
+enum SipTraceResponse {
     /// The messages.
     #[oai(status = 200)]
     Ok(Content),
 }
 
-impl Shown {
-    fn of(trace: &SipTrace, format: Format) -> Self {
+impl SipTraceResponse {
+    fn new(trace: &SipTrace, format: Format) -> Self {
         Self::Ok(match format {
             Format::Json => Content::Json(Json(trace.into())),
             Format::Ladder => Content::Text(PlainText(ladder::draw(trace))),
-            Format::Text => Content::Text(PlainText(trace.joined())),
+            Format::Text => Content::Text(PlainText(trace.to_text())),
             Format::Pcap => Content::Pcap(Binary(pcap::write(trace))),
         })
     }
@@ -148,12 +148,12 @@ impl From<&SipTrace> for ConversationSip {
                 }),
             }
         }
-        let messages = trace.messages.iter().zip(trace.repetitions());
+        let messages = trace.messages.iter().zip(trace.retransmissions());
         Self {
             conversation_id: trace.conversation.to_string(),
             legs,
             messages: messages
-                .map(|(message, repeated)| SipMessage::of(message, repeated))
+                .map(|(message, repeated)| SipMessage::new(message, repeated))
                 .collect(),
             dropped: trace.dropped,
         }
@@ -161,13 +161,13 @@ impl From<&SipTrace> for ConversationSip {
 }
 
 impl SipMessage {
-    fn of(message: &sip_trace::SipMessage, repeated: bool) -> Self {
-        let (method, status) = match message.start() {
-            Start::Request { method } => (Some(method.to_owned()), None),
-            Start::Response { status, phrase: _ } => (None, Some(status)),
+    fn new(message: &sip_trace::SipMessage, repeated: bool) -> Self {
+        let (method, status) = match message.parse_start_line() {
+            StartLine::Request { method } => (Some(method.to_owned()), None),
+            StartLine::Response { status, phrase: _ } => (None, Some(status)),
         };
         Self {
-            at: shown(message.at),
+            at: format_time(message.at),
             leg: message.leg.to_string(),
             attempt: message.attempt,
             direction: message.direction.into(),
@@ -184,7 +184,6 @@ impl SipMessage {
     }
 }
 
-/// The operations.
 pub(super) struct ConversationsApi;
 
 #[OpenApi]
@@ -213,10 +212,10 @@ impl ConversationsApi {
         conversation_id: Path<String>,
         /// The output format. Default: `json`.
         format: Query<Option<Format>>,
-    ) -> Result<Shown, Problem> {
+    ) -> Result<SipTraceResponse, Problem> {
         let id = ConversationId::new(conversation_id.0);
         let trace = conversations::get_sip(&app, &caller.0, &id, Viewer::Tenant).await?;
-        Ok(Shown::of(&trace, format.0.unwrap_or_default()))
+        Ok(SipTraceResponse::new(&trace, format.0.unwrap_or_default()))
     }
 
     /// Get a conversation's SIP trace as the operator
@@ -241,10 +240,10 @@ impl ConversationsApi {
         conversation_id: Path<String>,
         /// The output format. Default: `json`.
         format: Query<Option<Format>>,
-    ) -> Result<Shown, Problem> {
+    ) -> Result<SipTraceResponse, Problem> {
         let id = ConversationId::new(conversation_id.0);
         let caller = operator.0.in_account::<ReadCalls>(AccountId::new(account_sid.0));
         let trace = conversations::get_sip(&app, &caller, &id, Viewer::Operator).await?;
-        Ok(Shown::of(&trace, format.0.unwrap_or_default()))
+        Ok(SipTraceResponse::new(&trace, format.0.unwrap_or_default()))
     }
 }

@@ -1,22 +1,22 @@
-//! CSV files as bodies: any media type. A place among the account's lists on their way in is taken
-//! before the first byte is read, so that lists hold a bounded part of the memory.
+//! CSV files as request bodies, with any media type. One of the account's upload permits is taken
+//! before the first byte is read, which bounds the memory of uploads.
 
 use poem::http::header::CONTENT_LENGTH;
 use poem::{Body, Request, RequestBody, Result};
 use poem_openapi::payload::{Binary, Payload as _, PlainText};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::batches::submit::BatchPlace;
+use yunling_app::batches::submit::BatchPermit;
 use yunling_app::requests::list_text::ListFile;
 use yunling_app::{App, AppError};
 use yunling_domain::AccountId;
 
 use crate::api::body;
 
-/// The longest list: a hundred thousand rows of some 160 bytes.
-const LIST_BYTES: usize = 16 * 1024 * 1024;
+/// Enough for 100,000 rows of about 160 bytes.
+const MAX_LIST_BYTES: usize = 16 * 1024 * 1024;
 
-/// A file that is not read yet.
+/// A file that has not been read yet.
 pub(super) struct CsvBody {
     body: Body,
     charset: Option<String>,
@@ -24,21 +24,21 @@ pub(super) struct CsvBody {
 }
 
 impl CsvBody {
-    /// The file, of at most 16 MiB, and its place, which is given back when the list is stored.
+    /// Reads the file, of at most 16 MiB. Hold the permit until the list is stored.
     ///
     /// # Errors
-    /// `OVERLOADED` where every place is taken; those of a body.
+    /// `OVERLOADED` if no permit is free, or an error from reading the body.
     pub(super) async fn read(
         self,
         app: &App,
         account: &AccountId,
-    ) -> Result<(ListFile, BatchPlace), AppError> {
-        if self.declared_bytes.is_some_and(|bytes| bytes > LIST_BYTES) {
-            return Err(body::too_large(LIST_BYTES));
+    ) -> Result<(ListFile, BatchPermit), AppError> {
+        if self.declared_bytes.is_some_and(|bytes| bytes > MAX_LIST_BYTES) {
+            return Err(body::too_large(MAX_LIST_BYTES));
         }
-        let place = app.batch_room().enter(account)?;
-        let bytes = body::read(self.body, LIST_BYTES).await?;
-        Ok((ListFile { bytes: bytes.into(), charset: self.charset }, place))
+        let permit = app.batch_capacity().acquire(account)?;
+        let bytes = body::read(self.body, MAX_LIST_BYTES).await?;
+        Ok((ListFile { bytes: bytes.into(), charset: self.charset }, permit))
     }
 }
 

@@ -1,5 +1,4 @@
-//! CSV files as answers: written stretch by stretch while they go out, so that a long one holds no
-//! memory.
+//! CSV files as responses. Long files are streamed in chunks to bound memory.
 
 use std::io;
 
@@ -8,11 +7,11 @@ use poem::Body;
 use poem_openapi::ApiResponse;
 use poem_openapi::payload::Binary;
 use yunling_app::AppError;
-use yunling_app::campaigns::report::Stretch;
+use yunling_app::campaigns::report::CsvChunk;
 
 use super::Problem;
 
-/// What makes spreadsheets read UTF-8.
+/// Makes spreadsheet programs read the file as UTF-8.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 #[derive(ApiResponse)]
@@ -32,38 +31,37 @@ fn disposition(name: &str) -> String {
 }
 
 impl CsvFile {
-    /// A short one.
-    pub(super) fn whole(name: &str, text: &str) -> Self {
+    pub(super) fn from_text(name: &str, text: &str) -> Self {
         Self::File(Binary(Body::from(format!("{BYTE_ORDER_MARK}{text}"))), disposition(name))
     }
 
-    /// A long one. `next` writes the stretch behind a row; the first one, with the head, where there
-    /// is none. One that fails later than at the first breaks the connection off, so that half a file
-    /// is not taken for a whole one.
+    /// Streams a long file. `next` returns the chunk after a given row, or for `None` the first
+    /// chunk with the header. An error in a later chunk aborts the connection, so a partial file is
+    /// not mistaken for a complete one.
     ///
     /// # Errors
-    /// That of the first stretch.
-    pub(super) async fn stretched<N, F>(name: &str, next: N) -> Result<Self, Problem>
+    /// The error of the first chunk.
+    pub(super) async fn streamed<N, F>(name: &str, next: N) -> Result<Self, Problem>
     where
         N: Fn(Option<u32>) -> F + Send + 'static,
-        F: Future<Output = Result<Stretch, AppError>> + Send + 'static,
+        F: Future<Output = Result<CsvChunk, AppError>> + Send + 'static,
     {
         let first = next(None).await?;
         let text = format!("{BYTE_ORDER_MARK}{}", first.text);
-        let state = (Some(Stretch { text, ..first }), next);
-        let stretches = unfold(state, |(stretch, next)| async move {
-            let stretch = stretch?;
-            let Some(after) = stretch.after else {
-                return Some((Ok(stretch.text), (None, next)));
+        let state = (Some(CsvChunk { text, ..first }), next);
+        let chunks = unfold(state, |(chunk, next)| async move {
+            let chunk = chunk?;
+            let Some(after) = chunk.after else {
+                return Some((Ok(chunk.text), (None, next)));
             };
             match next(Some(after)).await {
-                Ok(following) => Some((Ok(stretch.text), (Some(following), next))),
-                Err(refusal) => {
-                    tracing::warn!(%refusal, "a download was interrupted");
+                Ok(following) => Some((Ok(chunk.text), (Some(following), next))),
+                Err(error) => {
+                    tracing::warn!(refusal = %error, "a download was interrupted");
                     Some((Err(io::Error::other("the download was interrupted")), (None, next)))
                 }
             }
         });
-        Ok(Self::File(Binary(Body::from_bytes_stream(stretches)), disposition(name)))
+        Ok(Self::File(Binary(Body::from_bytes_stream(chunks)), disposition(name)))
     }
 }

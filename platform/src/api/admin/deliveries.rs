@@ -1,4 +1,4 @@
-//! Callbacks that were sent, the attempts at them, and sending them again.
+//! Callback deliveries, their attempts and resending.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -14,8 +14,8 @@ use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, Resend}
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::once::{OnceAnswer, keyed};
-use super::query::{page, range, shown};
+use super::idempotent::{IdempotentResponse, request_key};
+use super::query::{format_time, page, time_range};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
@@ -72,13 +72,13 @@ pub(super) struct CallbackAttempt {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "DeliveryState", rename_all = "lowercase")]
 enum State {
-    /// To be tried.
+    /// Waiting for an attempt.
     Pending,
     /// Acknowledged.
     Delivered,
-    /// Given up after the last retry.
+    /// Abandoned after the last retry.
     Failed,
-    /// Held back: its address is disabled.
+    /// Held because its URL is disabled.
     Disabled,
 }
 
@@ -106,20 +106,21 @@ impl From<State> for DeliveryState {
 
 impl From<Delivery> for CallbackDelivery {
     fn from(delivery: Delivery) -> Self {
-        let caused = delivery.caused;
+        let callback = delivery.event;
         Self {
-            id: caused.id,
-            application: caused.application.to_string(),
-            conversation_id: caused.conversation_id.map(|id| id.to_string()),
-            seq: caused.seq,
-            kind: caused.kind,
-            url: caused.url,
+            id: callback.id,
+            application: callback.application.to_string(),
+            conversation_id: callback.conversation_id.map(|id| id.to_string()),
+            seq: callback.seq,
+            kind: callback.kind,
+            url: callback.url,
             state: delivery.state.into(),
             tries: delivery.tries,
-            created_at: shown(caused.created_at),
-            next_at: (delivery.state == DeliveryState::Pending).then(|| shown(delivery.next_at)),
-            delivered_at: delivery.delivered_at.map(shown),
-            body: caused.body,
+            created_at: format_time(callback.created_at),
+            next_at: (delivery.state == DeliveryState::Pending)
+                .then(|| format_time(delivery.next_at)),
+            delivered_at: delivery.delivered_at.map(format_time),
+            body: callback.body,
             attempts: None,
         }
     }
@@ -135,11 +136,11 @@ impl CallbackDelivery {
 impl From<DeliveryAttempt> for CallbackAttempt {
     fn from(attempt: DeliveryAttempt) -> Self {
         Self {
-            at: shown(attempt.at),
+            at: format_time(attempt.at),
             status: attempt.status,
             latency_ms: attempt.latency_ms,
             error: attempt.error.map(localized),
-            answer_head: attempt.answer_head,
+            answer_head: attempt.response_head,
         }
     }
 }
@@ -179,7 +180,6 @@ struct Resent {
     resent: u64,
 }
 
-/// The operations.
 pub(super) struct DeliveriesApi;
 
 #[OpenApi]
@@ -219,7 +219,7 @@ impl DeliveriesApi {
             state: state.0.map(DeliveryState::from),
             endpoint_id: None,
             conversation_id: conversation_id.0.map(ConversationId::new),
-            created: range(since.0.as_deref(), until.0.as_deref())?,
+            created: time_range(since.0.as_deref(), until.0.as_deref())?,
             failing: failing.0.unwrap_or(false),
         };
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -269,8 +269,8 @@ impl DeliveriesApi {
         #[oai(name = "deliveryId")]
         delivery_id: Path<String>,
     ) -> Result<Json<Resent>, Problem> {
-        let one = Resend::One(delivery_id.0);
-        let resent = callbacks::resend(&app, &caller.0, one, None).await?.outcome;
+        let selection = Resend::One(delivery_id.0);
+        let resent = callbacks::resend(&app, &caller.0, selection, None).await?.outcome;
         Ok(Json(Resent { resent }))
     }
 
@@ -294,11 +294,11 @@ impl DeliveriesApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<ResendRequest>,
-    ) -> Result<OnceAnswer<Json<Resent>>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<Json<Resent>>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let request = body.0;
-        let created = range(request.since.as_deref(), request.until.as_deref())?;
-        // An empty object must not send a year of callbacks again.
+        let created = time_range(request.since.as_deref(), request.until.as_deref())?;
+        // An empty object must not resend a year of callbacks.
         if created.from.is_none() && request.conversation_id.is_none() {
             return Err(AppError::field(
                 MISSING_PARAMETER,
@@ -316,6 +316,6 @@ impl DeliveriesApi {
         };
         let matching = Resend::Matching(filter);
         let resent = callbacks::resend(&app, &caller.0, matching, key).await?;
-        Ok(OnceAnswer::of(resent, |resent| Json(Resent { resent })))
+        Ok(IdempotentResponse::new(resent, |resent| Json(Resent { resent })))
     }
 }

@@ -6,17 +6,17 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::compliance::do_not_call::upload::Uploaded;
+use yunling_app::compliance::do_not_call::upload::UploadReport;
 use yunling_app::compliance::do_not_call::{add, list, remove, upload};
 use yunling_domain::Number;
-use yunling_store::do_not_call::Listed;
+use yunling_store::do_not_call::DoNotCallEntry;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::list_preview::{ListPreview, RejectedLine};
-use super::query::{page, shown};
+use super::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -42,14 +42,14 @@ struct DoNotCall {
     added_at: String,
 }
 
-impl From<Listed> for DoNotCall {
-    fn from(listed: Listed) -> Self {
-        let number = Number::parse_dialable(&listed.number);
+impl From<DoNotCallEntry> for DoNotCall {
+    fn from(entry: DoNotCallEntry) -> Self {
+        let number = Number::parse_dialable(&entry.number);
         Self {
-            number: number.map_or(listed.number, |number| number.national().to_owned()),
-            note: listed.note,
-            added_by: listed.added_by,
-            added_at: shown(listed.added_at),
+            number: number.map_or(entry.number, |number| number.national().to_owned()),
+            note: entry.note,
+            added_by: entry.added_by,
+            added_at: format_time(entry.added_at),
         }
     }
 }
@@ -87,8 +87,8 @@ struct UploadedDoNotCall {
     reasons: Vec<RejectedLine>,
 }
 
-impl From<Uploaded> for UploadedDoNotCall {
-    fn from(uploaded: Uploaded) -> Self {
+impl From<UploadReport> for UploadedDoNotCall {
+    fn from(uploaded: UploadReport) -> Self {
         let reasons = uploaded.reasons.into_iter();
         Self {
             added: uploaded.added,
@@ -103,13 +103,12 @@ impl From<Uploaded> for UploadedDoNotCall {
 }
 
 #[derive(ApiResponse)]
-enum RemovedAnswer {
+enum RemoveResponse {
     /// The number was removed.
     #[oai(status = 204)]
     Removed,
 }
 
-/// The operations.
 pub(super) struct DoNotCallApi;
 
 #[OpenApi]
@@ -136,7 +135,7 @@ impl DoNotCallApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<DoNotCallPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list::run(&app, &caller.0, number.0.as_deref(), &page).await?;
+        let found = list::list_numbers(&app, &caller.0, number.0.as_deref(), &page).await?;
         Ok(Json(DoNotCallPage {
             numbers: found.rows.into_iter().map(DoNotCall::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -161,7 +160,7 @@ impl DoNotCallApi {
         app: Data<&App>,
         body: JsonBody<NewDoNotCall>,
     ) -> Result<Json<AddedDoNotCall>, Problem> {
-        let added = add::run(&app, &caller.0, &body.0.number, &body.0.note).await?;
+        let added = add::add_number(&app, &caller.0, &body.0.number, &body.0.note).await?;
         Ok(Json(AddedDoNotCall { added }))
     }
 
@@ -182,8 +181,8 @@ impl DoNotCallApi {
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<UploadedDoNotCall>, Problem> {
-        let (file, _place) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(upload::run(&app, &caller.0, file).await?.into()))
+        let (file, _permit) = body.read(&app, caller.0.account()).await?;
+        Ok(Json(upload::upload_numbers(&app, &caller.0, file).await?.into()))
     }
 
     /// Preview a do-not-call file
@@ -202,7 +201,7 @@ impl DoNotCallApi {
         app: Data<&App>,
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
-        let (file, _place) = body.read(&app, caller.0.account()).await?;
+        let (file, _permit) = body.read(&app, caller.0.account()).await?;
         Ok(Json(upload::preview(&app, &caller.0, file).await?.into()))
     }
 
@@ -222,8 +221,8 @@ impl DoNotCallApi {
         app: Data<&App>,
         /// The phone number, in any format.
         number: Path<String>,
-    ) -> Result<RemovedAnswer, Problem> {
-        remove::run(&app, &caller.0, &number.0).await?;
-        Ok(RemovedAnswer::Removed)
+    ) -> Result<RemoveResponse, Problem> {
+        remove::remove_number(&app, &caller.0, &number.0).await?;
+        Ok(RemoveResponse::Removed)
     }
 }

@@ -1,4 +1,4 @@
-//! Invitations, and what those do with them who have no password yet.
+//! Invitations, and the endpoints that a link's recipient uses without signing in.
 
 use poem::web::Data;
 use poem_openapi::param::Path;
@@ -6,22 +6,22 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::accounts::users;
-use yunling_app::accounts::users::{Acceptance, Invited};
+use yunling_app::accounts::users::{AcceptRequest, IssuedLink};
 use yunling_app::auth::ManageUsers;
-use yunling_app::secrets::Plain;
-use yunling_store::invitations::{self, Purpose};
+use yunling_app::secrets::PlainSecret;
+use yunling_store::invitations::{self, InvitationPurpose};
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
+use super::idempotent::{IdempotentResponse, request_key};
 use super::me::RoleName;
-use super::once::{OnceAnswer, keyed};
-use super::own_page::OwnPage;
-use super::query::shown;
+use super::query::format_time;
 use super::refresh_cookie;
+use super::same_origin::SameOrigin;
 use super::sessions::{SignedIn, signed_in};
 use crate::api::idempotency_key::IdempotencyKey;
-use crate::api::language::Reader;
+use crate::api::language::UserLanguage;
 use crate::api::tags::Tags;
 
 /// The user to invite.
@@ -81,9 +81,9 @@ struct LinkToken {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "snake_case")]
 enum LinkPurpose {
-    /// To become a user.
+    /// An invitation to become a user.
     Invitation,
-    /// To set another password.
+    /// A password reset.
     PasswordReset,
 }
 
@@ -101,7 +101,7 @@ struct Link {
 /// The details submitted by a link's recipient.
 #[derive(Debug, Object)]
 #[oai(rename = "Acceptance")]
-struct Accepted {
+struct AcceptLinkBody {
     /// The value after `#token=` in the link.
     token: String,
     /// The new password, 8 to 256 characters.
@@ -113,21 +113,21 @@ struct Accepted {
 }
 
 #[derive(ApiResponse)]
-enum InvitedAnswer {
+enum InviteResponse {
     /// The link to give to the invited user.
     #[oai(status = 201)]
     Created(Json<InvitationLink>),
 }
 
 #[derive(ApiResponse)]
-enum WithdrawnAnswer {
+enum WithdrawResponse {
     /// The invitation was revoked.
     #[oai(status = 204)]
     Withdrawn,
 }
 
 #[derive(ApiResponse)]
-enum AcceptedAnswer {
+enum AcceptLinkResponse {
     /// The user is signed in.
     #[oai(status = 201)]
     SignedIn(
@@ -138,14 +138,14 @@ enum AcceptedAnswer {
     ),
 }
 
-impl From<Invited> for InvitationLink {
-    fn from(invited: Invited) -> Self {
+impl From<IssuedLink> for InvitationLink {
+    fn from(invited: IssuedLink) -> Self {
         Self {
             id: invited.id,
             email: invited.email,
             role: invited.role.into(),
             url: invited.url,
-            expires_at: shown(invited.expires_at),
+            expires_at: format_time(invited.expires_at),
         }
     }
 }
@@ -158,13 +158,12 @@ impl From<invitations::Invitation> for Invitation {
             role: link.role,
             name: link.name,
             invited_by: link.invited_by,
-            created_at: shown(link.created_at),
-            expires_at: shown(link.expires_at),
+            created_at: format_time(link.created_at),
+            expires_at: format_time(link.expires_at),
         }
     }
 }
 
-/// The operations.
 pub(super) struct InvitationsApi;
 
 #[OpenApi]
@@ -184,20 +183,23 @@ impl InvitationsApi {
     async fn invite_user(
         &self,
         caller: Caller<ManageUsers>,
-        reader: Reader,
+        language: UserLanguage,
         app: Data<&App>,
         /// Makes retries safe. A repeated request with the same key runs once and gets the same
         /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewInvitation>,
-    ) -> Result<OnceAnswer<InvitedAnswer>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<InviteResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let NewInvitation { email, role, name } = body.0;
         let (role, name) = (role.into(), name.as_deref());
         let invited = users::invite(&app, &caller.0, &email, role, name, key).await?;
-        users::mail_link(&app, &caller.0, Purpose::Invitation, &invited, reader.0).await;
-        Ok(OnceAnswer::of(invited, |invited| InvitedAnswer::Created(Json(invited.into()))))
+        users::mail_link(&app, &caller.0, InvitationPurpose::Invitation, &invited, language.0)
+            .await;
+        Ok(IdempotentResponse::new(invited, |invited| {
+            InviteResponse::Created(Json(invited.into()))
+        }))
     }
 
     /// List invitations
@@ -214,7 +216,7 @@ impl InvitationsApi {
         caller: Caller<ManageUsers>,
         app: Data<&App>,
     ) -> Result<Json<InvitationList>, Problem> {
-        let links = users::invitations(&app, &caller.0).await?;
+        let links = users::list_invitations(&app, &caller.0).await?;
         Ok(Json(InvitationList { invitations: links.into_iter().map(Invitation::from).collect() }))
     }
 
@@ -234,9 +236,9 @@ impl InvitationsApi {
         /// The invitation's `id`.
         #[oai(name = "invitationId")]
         invitation_id: Path<String>,
-    ) -> Result<WithdrawnAnswer, Problem> {
+    ) -> Result<WithdrawResponse, Problem> {
         users::withdraw(&app, &caller.0, &invitation_id.0).await?;
-        Ok(WithdrawnAnswer::Withdrawn)
+        Ok(WithdrawResponse::Withdrawn)
     }
 
     /// Inspect a link
@@ -248,17 +250,17 @@ impl InvitationsApi {
         operation_id = "lookAtLink",
         tag = "Tags::SignIn"
     )]
-    async fn look_at_link(
+    async fn inspect_link(
         &self,
         app: Data<&App>,
         body: JsonBody<LinkToken>,
     ) -> Result<Json<Link>, Problem> {
-        let looked = users::look(&app, &Plain::new(body.0.token)).await?;
-        let purpose = match looked.purpose {
-            Purpose::Invitation => LinkPurpose::Invitation,
-            Purpose::PasswordReset => LinkPurpose::PasswordReset,
+        let details = users::inspect_link(&app, &PlainSecret::new(body.0.token)).await?;
+        let purpose = match details.purpose {
+            InvitationPurpose::Invitation => LinkPurpose::Invitation,
+            InvitationPurpose::PasswordReset => LinkPurpose::PasswordReset,
         };
-        Ok(Json(Link { email: looked.email, account: looked.account, purpose }))
+        Ok(Json(Link { email: details.email, account: details.account, purpose }))
     }
 
     /// Accept a link
@@ -272,14 +274,14 @@ impl InvitationsApi {
     )]
     async fn accept_link(
         &self,
-        page: OwnPage,
+        page: SameOrigin,
         app: Data<&App>,
-        body: JsonBody<Accepted>,
-    ) -> Result<AcceptedAnswer, Problem> {
-        let Accepted { token, password, name, code } = body.0;
-        let (token, password) = (Plain::new(token), Plain::new(password));
-        let wish = Acceptance { token, password, name, code };
-        let opened = users::accept(&app, wish, &page.0).await?;
-        Ok(AcceptedAnswer::SignedIn(signed_in(&opened), refresh_cookie::kept(&app, &opened)))
+        body: JsonBody<AcceptLinkBody>,
+    ) -> Result<AcceptLinkResponse, Problem> {
+        let AcceptLinkBody { token, password, name, code } = body.0;
+        let (token, password) = (PlainSecret::new(token), PlainSecret::new(password));
+        let acceptance = AcceptRequest { token, password, name, code };
+        let session = users::accept(&app, acceptance, &page.0).await?;
+        Ok(AcceptLinkResponse::SignedIn(signed_in(&session), refresh_cookie::set(&app, &session)))
     }
 }

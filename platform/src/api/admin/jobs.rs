@@ -1,4 +1,4 @@
-//! Background work: queues, dead letters, schedules. For the platform's operator.
+//! Background job queues, dead letters and schedules, for the platform operator.
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
@@ -8,12 +8,12 @@ use serde_json::Value;
 use yunling_app::system::dead_letters;
 use yunling_app::{App, jobs};
 use yunling_domain::Micros;
-use yunling_store::jobs::{CronKind, CronSchedule, Failing};
-use yunling_workers::page::{self, Queue};
+use yunling_store::jobs::{CronKind, CronSchedule, JobFailure};
+use yunling_workers::admin::{self, Queue};
 
 use super::Problem;
 use super::caller::OperatorCaller;
-use super::query::{page, shown};
+use super::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -117,22 +117,22 @@ struct JobSchedulePage {
 }
 
 #[derive(ApiResponse)]
-enum Ordered {
+enum RunJobResponse {
     /// The job is queued for the next free worker.
     #[oai(status = 202)]
     Accepted,
 }
 
 #[derive(ApiResponse)]
-enum Forgotten {
+enum DeleteDeadLetterResponse {
     /// The dead letter was removed.
     #[oai(status = 204)]
     NoContent,
 }
 
 impl JobQueue {
-    fn of(queue: Queue, now: Micros) -> Self {
-        let Queue { name, every_s, waiting, waiting_since, running, figures } = queue;
+    fn new(queue: Queue, now: Micros) -> Self {
+        let Queue { name, interval_s: every_s, waiting, waiting_since, running, stats } = queue;
         let waiting_s = |since| now.ms_since(since).max(0).unsigned_abs() / 1_000;
         Self {
             name: name.to_owned(),
@@ -140,27 +140,27 @@ impl JobQueue {
             waiting,
             oldest_waiting_s: waiting_since.map(waiting_s),
             running,
-            done: figures.done,
-            failed: figures.failed,
-            last_run_at: figures.last_run_at.map(shown),
-            last_duration_ms: figures.last_run_at.map(|_| figures.last_duration_ms),
-            last_error: figures.last_error.map(localized),
-            last_error_at: figures.last_error_at.map(shown),
+            done: stats.done,
+            failed: stats.failed,
+            last_run_at: stats.last_run_at.map(format_time),
+            last_duration_ms: stats.last_run_at.map(|_| stats.last_duration_ms),
+            last_error: stats.last_error.map(localized),
+            last_error_at: stats.last_error_at.map(format_time),
         }
     }
 }
 
-impl From<Failing> for DeadLetter {
-    fn from(letter: Failing) -> Self {
+impl From<JobFailure> for DeadLetter {
+    fn from(dead_letter: JobFailure) -> Self {
         Self {
-            held: jobs::is_held(&letter),
-            id: letter.id,
-            queue: letter.work.queue,
-            at: shown(letter.given_up_at.unwrap_or(letter.at)),
-            since: shown(letter.since),
-            attempts: letter.attempts,
-            error: localized(letter.error),
-            payload: letter.work.payload,
+            held: jobs::is_held(&dead_letter),
+            id: dead_letter.id,
+            queue: dead_letter.work.queue,
+            at: format_time(dead_letter.given_up_at.unwrap_or(dead_letter.at)),
+            since: format_time(dead_letter.since),
+            attempts: dead_letter.attempts,
+            error: localized(dead_letter.error),
+            payload: dead_letter.work.payload,
         }
     }
 }
@@ -175,12 +175,11 @@ impl From<CronSchedule> for JobSchedule {
             id: schedule.id,
             account_sid: schedule.account.to_string(),
             cron: schedule.cron,
-            next_at: shown(schedule.next_at),
+            next_at: format_time(schedule.next_at),
         }
     }
 }
 
-/// The operations.
 pub(super) struct JobsApi;
 
 #[OpenApi]
@@ -195,8 +194,8 @@ impl JobsApi {
         operator: OperatorCaller,
         app: Data<&App>,
     ) -> Result<Json<JobQueues>, Problem> {
-        let (queues, now) = (page::list_queues(&app, &operator.0).await?, app.clock().now());
-        let queues = queues.into_iter().map(|queue| JobQueue::of(queue, now)).collect();
+        let (queues, now) = (admin::list_queues(&app, &operator.0).await?, app.clock().now());
+        let queues = queues.into_iter().map(|queue| JobQueue::new(queue, now)).collect();
         Ok(Json(JobQueues { queues }))
     }
 
@@ -216,9 +215,9 @@ impl JobsApi {
         /// The queue's name.
         #[oai(name = "jobQueue")]
         queue: Path<String>,
-    ) -> Result<Ordered, Problem> {
-        page::run_now(&app, &operator.0, &queue.0).await?;
-        Ok(Ordered::Accepted)
+    ) -> Result<RunJobResponse, Problem> {
+        admin::run_now(&app, &operator.0, &queue.0).await?;
+        Ok(RunJobResponse::Accepted)
     }
 
     /// List dead letters
@@ -265,9 +264,9 @@ impl JobsApi {
         /// The dead letter ID.
         #[oai(name = "deadLetterId")]
         dead_letter_id: Path<String>,
-    ) -> Result<Ordered, Problem> {
-        page::run_again(&app, &operator.0, &dead_letter_id.0).await?;
-        Ok(Ordered::Accepted)
+    ) -> Result<RunJobResponse, Problem> {
+        admin::retry_dead_letter(&app, &operator.0, &dead_letter_id.0).await?;
+        Ok(RunJobResponse::Accepted)
     }
 
     /// Delete a dead letter
@@ -287,9 +286,9 @@ impl JobsApi {
         /// The dead letter ID.
         #[oai(name = "deadLetterId")]
         dead_letter_id: Path<String>,
-    ) -> Result<Forgotten, Problem> {
+    ) -> Result<DeleteDeadLetterResponse, Problem> {
         dead_letters::delete(&app, &operator.0, &dead_letter_id.0).await?;
-        Ok(Forgotten::NoContent)
+        Ok(DeleteDeadLetterResponse::NoContent)
     }
 
     /// List cron schedules

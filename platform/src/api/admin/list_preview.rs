@@ -1,7 +1,7 @@
 //! The preview of a campaign's list, a batch's list or a do-not-call file.
 
 use poem_openapi::Object;
-use yunling_app::requests::list_text::Preview;
+use yunling_app::requests::list_text::ImportPreview;
 
 use crate::api::language::localized;
 
@@ -18,7 +18,7 @@ pub(super) struct ListPreview {
     duplicates: u64,
     /// Rejected rows.
     rejected: u64,
-    /// The first 100 of them.
+    /// The first 100 rejected rows.
     reasons: Vec<RejectedLine>,
     /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
     #[oai(skip_serializing_if_is_none)]
@@ -28,13 +28,13 @@ pub(super) struct ListPreview {
 /// A column of a file.
 #[derive(Debug, Object)]
 struct PreviewColumn {
-    /// Its header.
+    /// The column's header.
     name: String,
     /// `number`, `content`, `userdata`, `area`, `note` or `ignored`.
     role: String,
 }
 
-/// A number of a file.
+/// A number in a file.
 #[derive(Debug, Object)]
 struct PreviewRow {
     /// The number in national format.
@@ -52,9 +52,9 @@ pub(super) struct RejectedLine {
     pub(super) reason: String,
 }
 
-impl From<Preview> for ListPreview {
-    fn from(preview: Preview) -> Self {
-        let Preview { columns, rows, numbers, duplicates, rejected, reasons } = preview;
+impl From<ImportPreview> for ListPreview {
+    fn from(preview: ImportPreview) -> Self {
+        let ImportPreview { columns, rows, numbers, duplicates, rejected, reasons } = preview;
         let columns = columns
             .into_iter()
             .map(|column| PreviewColumn { name: column.name, role: column.role.name().to_owned() });

@@ -17,15 +17,15 @@ use crate::api::tags::Tags;
 pub(super) enum RoleName {
     /// Runs the platform.
     Operator,
-    /// Everything in the account, and its sub-accounts.
+    /// Full access to the account and its sub-accounts.
     Owner,
-    /// Everything in the account but sub-accounts.
+    /// Full access to the account, except sub-accounts.
     Admin,
-    /// Looks at calls, recordings, callbacks and settings.
+    /// Reads calls, recordings, callbacks and settings.
     Analyst,
-    /// An analyst who makes calls too, and sees every number.
+    /// An analyst who can also place calls and see all numbers.
     Supervisor,
-    /// Makes calls.
+    /// Places calls.
     Agent,
 }
 
@@ -96,7 +96,6 @@ impl From<&sign_in::Me> for Me {
     }
 }
 
-/// The operations.
 pub(super) struct MeApi;
 
 #[OpenApi]

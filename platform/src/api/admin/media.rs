@@ -8,16 +8,16 @@ use yunling_app::auth::{ReadMedia, WriteMedia};
 use yunling_app::media;
 use yunling_app::media::get::MediaView;
 use yunling_app::media::import::MediaWarning;
-use yunling_app::media::upload::{Upload, Uploaded};
+use yunling_app::media::upload::{Upload, UploadOutcome};
 use yunling_app::{App, provisioning};
-use yunling_assets::Level;
+use yunling_assets::LevelMode;
 use yunling_domain::ApplicationId;
 
 use super::Problem;
 use super::audio_body::AudioBody;
 use super::caller::Caller;
-use super::condition::condition;
-use super::query::{page, shown};
+use super::precondition::parse_precondition;
+use super::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
@@ -91,8 +91,8 @@ struct MediaPage {
 }
 
 #[derive(ApiResponse)]
-enum MediaAnswer {
-    /// The recording.
+enum MediaResponse {
+    /// The audio file.
     #[oai(status = 200)]
     Found(
         Json<Media>,
@@ -103,7 +103,7 @@ enum MediaAnswer {
 }
 
 #[derive(ApiResponse)]
-enum UploadAnswer {
+enum UploadResponse {
     /// The audio file was created.
     #[oai(status = 201)]
     Created(
@@ -123,14 +123,14 @@ enum UploadAnswer {
 }
 
 #[derive(ApiResponse)]
-pub(super) enum SoundAnswer {
+pub(super) enum AudioResponse {
     /// A WAV file: 8 kHz, 16 bits, mono.
     #[oai(status = 200, content_type = "audio/wav")]
-    Sound(Binary<Vec<u8>>),
+    Wav(Binary<Vec<u8>>),
 }
 
 #[derive(ApiResponse)]
-enum OriginalAnswer {
+enum OriginalResponse {
     /// The original file.
     #[oai(status = 200)]
     File(
@@ -142,7 +142,7 @@ enum OriginalAnswer {
 }
 
 #[derive(ApiResponse)]
-enum DeletedAnswer {
+enum DeleteResponse {
     /// The audio file was deleted.
     #[oai(status = 204)]
     Deleted,
@@ -172,7 +172,7 @@ impl From<MediaView> for Media {
             normalised: view.normalised,
             managed_by: view.managed_by,
             version: view.version,
-            updated_at: shown(view.updated_at),
+            updated_at: format_time(view.updated_at),
         }
     }
 }
@@ -183,12 +183,11 @@ impl From<MediaWarning> for Warning {
     }
 }
 
-/// As RFC 9110, section 8.8.3, writes it.
+/// Formats the version as an entity tag (RFC 9110 §8.8.3).
 fn etag(view: &MediaView) -> String {
     format!("\"{}\"", view.version)
 }
 
-/// The operations.
 pub(super) struct MediaApi;
 
 #[OpenApi]
@@ -224,20 +223,24 @@ impl MediaApi {
         #[oai(name = "If-None-Match")]
         if_none_match: Header<Option<String>>,
         body: AudioBody,
-    ) -> Result<UploadAnswer, Problem> {
+    ) -> Result<UploadResponse, Problem> {
         let upload = Upload {
             application: ApplicationId::new(appid.0),
             name: media_name.0,
             bytes: body.bytes,
-            level: if normalise.0 == Some(false) { Level::AsItIs } else { Level::Normalised },
-            condition: condition(if_match.0.as_deref(), if_none_match.0.as_deref())?,
+            level: if normalise.0 == Some(false) {
+                LevelMode::Unchanged
+            } else {
+                LevelMode::Normalised
+            },
+            condition: parse_precondition(if_match.0.as_deref(), if_none_match.0.as_deref())?,
         };
         Ok(match media::upload(&app, &caller.0, upload).await? {
-            Uploaded::Created(view) => {
-                UploadAnswer::Created(Json(view.clone().into()), etag(&view))
+            UploadOutcome::Created(view) => {
+                UploadResponse::Created(Json(view.clone().into()), etag(&view))
             }
-            Uploaded::Replaced(view) => {
-                UploadAnswer::Replaced(Json(view.clone().into()), etag(&view))
+            UploadOutcome::Replaced(view) => {
+                UploadResponse::Replaced(Json(view.clone().into()), etag(&view))
             }
         })
     }
@@ -289,10 +292,10 @@ impl MediaApi {
         /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
-    ) -> Result<MediaAnswer, Problem> {
+    ) -> Result<MediaResponse, Problem> {
         let application = ApplicationId::new(appid.0);
         let view = media::get(&app, &caller.0, &application, &media_name.0).await?;
-        Ok(MediaAnswer::Found(Json(view.clone().into()), etag(&view)))
+        Ok(MediaResponse::Found(Json(view.clone().into()), etag(&view)))
     }
 
     /// Play an audio file
@@ -313,10 +316,10 @@ impl MediaApi {
         /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
-    ) -> Result<SoundAnswer, Problem> {
+    ) -> Result<AudioResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let sound = media::preview(&app, &caller.0, &application, &media_name.0).await?;
-        Ok(SoundAnswer::Sound(Binary(sound)))
+        let wav = media::preview(&app, &caller.0, &application, &media_name.0).await?;
+        Ok(AudioResponse::Wav(Binary(wav)))
     }
 
     /// Download an audio file
@@ -337,10 +340,10 @@ impl MediaApi {
         /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
-    ) -> Result<OriginalAnswer, Problem> {
+    ) -> Result<OriginalResponse, Problem> {
         let application = ApplicationId::new(appid.0);
         let file = media::preview::original(&app, &caller.0, &application, &media_name.0).await?;
-        Ok(OriginalAnswer::File(Binary(file), "attachment".to_owned()))
+        Ok(OriginalResponse::File(Binary(file), "attachment".to_owned()))
     }
 
     /// Delete an audio file
@@ -362,9 +365,9 @@ impl MediaApi {
         /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
-    ) -> Result<DeletedAnswer, Problem> {
+    ) -> Result<DeleteResponse, Problem> {
         let application = ApplicationId::new(appid.0);
         provisioning::delete_media(&app, &caller.0, &application, &media_name.0).await?;
-        Ok(DeletedAnswer::Deleted)
+        Ok(DeleteResponse::Deleted)
     }
 }

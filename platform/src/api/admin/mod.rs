@@ -1,5 +1,5 @@
-//! The admin API, `/api/v1`: ours to shape. Failures are RFC 9457 problems; another account's
-//! objects do not exist.
+//! The admin API, `/api/v1`, which the published interface does not constrain. Errors are RFC 9457
+//! problems. Another account's objects are reported as not found.
 
 mod agents;
 mod api_keys;
@@ -17,26 +17,24 @@ mod cdr_conditions;
 mod cdr_export_format;
 mod cdr_exports;
 mod cdrs;
-mod condition;
 mod conversations;
 mod csv_body;
 mod csv_file;
 mod deliveries;
 mod do_not_call;
 mod flows;
+mod idempotent;
 mod invitations;
 mod jobs;
 mod list_preview;
 mod me;
 mod media;
-mod misfit;
 mod my_secrets;
 mod oidc;
-mod once;
 mod overview;
-mod own_page;
 mod password_resets;
 mod policy;
+mod precondition;
 mod problem;
 mod query;
 mod recordings;
@@ -44,6 +42,8 @@ mod refresh_cookie;
 mod reports;
 mod requests;
 pub(super) mod resources;
+mod same_origin;
+mod schema_mismatch;
 mod secrets;
 mod sessions;
 mod speech;

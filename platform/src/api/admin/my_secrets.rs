@@ -5,12 +5,12 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::accounts::{sign_in, users};
-use yunling_app::secrets::Plain;
+use yunling_app::secrets::PlainSecret;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::UserCaller;
-use super::own_page::OwnPage;
+use super::same_origin::SameOrigin;
 use crate::api::tags::Tags;
 
 /// A password change.
@@ -60,13 +60,12 @@ enum Done {
 }
 
 #[derive(ApiResponse)]
-enum BegunAnswer {
+enum SetupResponse {
     /// Setup has started. Confirm it with the app's first code.
     #[oai(status = 201)]
-    Begun(Json<SecondFactor>),
+    Started(Json<SecondFactor>),
 }
 
-/// The operations.
 pub(super) struct MySecretsApi;
 
 #[OpenApi]
@@ -82,12 +81,12 @@ impl MySecretsApi {
     )]
     async fn change_my_password(
         &self,
-        page: OwnPage,
+        page: SameOrigin,
         caller: UserCaller,
         app: Data<&App>,
         body: JsonBody<NewPassword>,
     ) -> Result<Done, Problem> {
-        let (current, new) = (Plain::new(body.0.current), Plain::new(body.0.new));
+        let (current, new) = (PlainSecret::new(body.0.current), PlainSecret::new(body.0.new));
         users::change_password(&app, &caller.0, current, new, &page.0).await?;
         Ok(Done::Done)
     }
@@ -104,14 +103,14 @@ impl MySecretsApi {
     )]
     async fn begin_second_factor(
         &self,
-        page: OwnPage,
+        page: SameOrigin,
         caller: UserCaller,
         app: Data<&App>,
         body: JsonBody<OwnPassword>,
-    ) -> Result<BegunAnswer, Problem> {
-        let password = Plain::new(body.0.password);
-        let begun = sign_in::begin_second_factor(&app, &caller.0, password, &page.0).await?;
-        Ok(BegunAnswer::Begun(Json(SecondFactor { secret: begun.secret, uri: begun.uri })))
+    ) -> Result<SetupResponse, Problem> {
+        let password = PlainSecret::new(body.0.password);
+        let setup = sign_in::begin_second_factor(&app, &caller.0, password, &page.0).await?;
+        Ok(SetupResponse::Started(Json(SecondFactor { secret: setup.secret, uri: setup.uri })))
     }
 
     /// Confirm two-factor authentication
@@ -145,12 +144,12 @@ impl MySecretsApi {
     )]
     async fn remove_second_factor(
         &self,
-        page: OwnPage,
+        page: SameOrigin,
         caller: UserCaller,
         app: Data<&App>,
         body: JsonBody<OwnPassword>,
     ) -> Result<Done, Problem> {
-        let password = Plain::new(body.0.password);
+        let password = PlainSecret::new(body.0.password);
         sign_in::remove_second_factor(&app, &caller.0, password, &page.0).await?;
         Ok(Done::Done)
     }

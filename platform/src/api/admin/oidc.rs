@@ -1,5 +1,5 @@
-//! Signing in by a provider of OpenID Connect. The browser itself is sent there and back; failures are
-//! told on the console's page, because there is nobody here to read a problem.
+//! Single sign-on with OpenID Connect. The browser is redirected to the provider and back. Errors
+//! are shown on the console's page, because no API client is there to read a problem.
 
 use poem::http::header::COOKIE;
 use poem::web::Data;
@@ -7,18 +7,18 @@ use poem::{FromRequest, Request, RequestBody, Result};
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::accounts::sign_in::{Client, oidc};
+use yunling_app::accounts::sign_in::{ClientInfo, oidc};
 use yunling_app::config::settings::OidcProvider;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 
 use super::Problem;
-use super::own_page::client;
 use super::refresh_cookie;
+use super::same_origin::client;
 use crate::api::tags::Tags;
 use crate::oidc_client::{self, OidcClients};
 
-/// Holds the sealed attempt while somebody is at the provider's.
+/// Holds the sealed sign-in attempt while the user is at the provider.
 const COOKIE_NAME: &str = "yunling_oidc";
 
 /// A single sign-on provider.
@@ -43,47 +43,46 @@ struct SignInOptions {
 enum Redirect {
     /// Redirects the browser.
     #[oai(status = 303)]
-    Elsewhere(#[oai(header = "Location")] String, #[oai(header = "Set-Cookie")] String),
+    SeeOther(#[oai(header = "Location")] String, #[oai(header = "Set-Cookie")] String),
 }
 
-/// What the browser kept, and where it is. A provider sends it here from another site.
-struct Returning {
-    kept: String,
-    client: Client,
+/// The browser's request on its return from the provider. It is cross-site.
+struct CallbackRequest {
+    sealed_attempt: String,
+    client: ClientInfo,
     /// The provider's explanation of `error` (RFC 6749 §4.1.2.1).
     error_description: Option<String>,
 }
 
-impl<'a> FromRequest<'a> for Returning {
+impl<'a> FromRequest<'a> for CallbackRequest {
     async fn from_request(request: &'a Request, _: &mut RequestBody) -> Result<Self> {
         let headers = request.headers().get_all(COOKIE).iter();
-        let kept = refresh_cookie::named(headers, COOKIE_NAME).unwrap_or_default();
+        let sealed_attempt = refresh_cookie::find_cookie(headers, COOKIE_NAME).unwrap_or_default();
         let query = request.uri().query().unwrap_or_default();
         let error_description = url::form_urlencoded::parse(query.as_bytes())
             .find_map(|(name, value)| (name == "error_description").then(|| value.into_owned()));
-        Ok(Self { kept, client: client(request), error_description })
+        Ok(Self { sealed_attempt, client: client(request), error_description })
     }
 }
 
-fn kept(app: &App, value: &str, max_age_s: u32) -> String {
-    let secure = refresh_cookie::secure(app);
+fn attempt_cookie(app: &App, value: &str, max_age_s: u32) -> String {
+    let secure = refresh_cookie::secure_attribute(app);
     format!(
         "{COOKIE_NAME}={value}; Path=/api/v1/oidc; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}"
     )
 }
 
-fn provider<'a>(app: &'a App, name: &str) -> Result<&'a OidcProvider, AppError> {
+fn find_provider<'a>(app: &'a App, name: &str) -> Result<&'a OidcProvider, AppError> {
     let found = app.settings().oidc.iter().find(|provider| provider.name.as_str() == name);
     found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("sign-in provider not found"))
 }
 
-/// The console's page, which says what the code means.
-fn failed(refusal: &AppError) -> String {
-    tracing::info!(%refusal, "single sign-on was rejected");
-    format!("/?signInError={}", refusal.code.name)
+/// Returns the URL of the console page that explains the error.
+fn error_url(error: &AppError) -> String {
+    tracing::info!(refusal = %error, "single sign-on was rejected");
+    format!("/?signInError={}", error.code.name)
 }
 
-/// The operations.
 #[derive(Default)]
 pub(super) struct OidcApi {
     clients: OidcClients,
@@ -126,14 +125,16 @@ impl OidcApi {
         /// The AccountSid, if the email address belongs to several accounts.
         account: Query<Option<String>>,
     ) -> Result<Redirect, Problem> {
-        let provider = provider(&app, &name.0)?;
-        let begun = async {
-            let metadata = self.clients.of(provider)?.metadata().await?;
+        let provider = find_provider(&app, &name.0)?;
+        let started = async {
+            let metadata = self.clients.for_provider(provider)?.metadata().await?;
             oidc::begin(&app, provider, &metadata, account.0)
         };
-        Ok(match begun.await {
-            Ok(begun) => Redirect::Elsewhere(begun.url, kept(&app, &begun.kept, 600)),
-            Err(refusal) => Redirect::Elsewhere(failed(&refusal), kept(&app, "", 0)),
+        Ok(match started.await {
+            Ok(started) => {
+                Redirect::SeeOther(started.url, attempt_cookie(&app, &started.sealed_attempt, 600))
+            }
+            Err(error) => Redirect::SeeOther(error_url(&error), attempt_cookie(&app, "", 0)),
         })
     }
 
@@ -150,7 +151,7 @@ impl OidcApi {
     async fn finish_oidc(
         &self,
         app: Data<&App>,
-        browser: Returning,
+        browser: CallbackRequest,
         /// The provider's `name`.
         name: Path<String>,
         /// The state value from the start of the sign-in.
@@ -160,21 +161,27 @@ impl OidcApi {
         /// The provider's error, if there is no code.
         error: Query<Option<String>>,
     ) -> Result<Redirect, Problem> {
-        let provider = provider(&app, &name.0)?;
+        let provider = find_provider(&app, &name.0)?;
         let finished = async {
-            let attempt =
-                oidc::resume(&app, provider, &browser.kept, state.0.as_deref().unwrap_or(""))?;
+            let attempt = oidc::resume(
+                &app,
+                provider,
+                &browser.sealed_attempt,
+                state.0.as_deref().unwrap_or(""),
+            )?;
             let code = code.0.as_deref().ok_or_else(|| {
-                let why = error.0.as_deref().unwrap_or("no code");
-                oidc_client::refused(provider, why, browser.error_description.as_deref())
+                let reason = error.0.as_deref().unwrap_or("no code");
+                oidc_client::refused(provider, reason, browser.error_description.as_deref())
             })?;
-            let client = self.clients.of(provider)?;
+            let client = self.clients.for_provider(provider)?;
             let metadata = client.metadata().await?;
             let callback = oidc::callback_url(&app, provider);
-            let tokens = client.tokens(&metadata, code, &attempt.verifier, &callback).await?;
+            let tokens =
+                client.exchange_code(&metadata, code, &attempt.verifier, &callback).await?;
             let keys = client.keys(&metadata).await?;
-            let said = (&metadata, &keys);
-            let mut identity = oidc::identify(&app, provider, said, &attempt, &tokens.id_token)?;
+            let metadata_and_keys = (&metadata, &keys);
+            let mut identity =
+                oidc::identify(&app, provider, metadata_and_keys, &attempt, &tokens.id_token)?;
             if identity.is_incomplete(provider)
                 && let Some(info) = client.user_info(&metadata, &tokens).await?
             {
@@ -183,8 +190,10 @@ impl OidcApi {
             oidc::finish(&app, provider, &attempt, &identity, &browser.client).await
         };
         Ok(match finished.await {
-            Ok(opened) => Redirect::Elsewhere("/".to_owned(), refresh_cookie::kept(&app, &opened)),
-            Err(refusal) => Redirect::Elsewhere(failed(&refusal), kept(&app, "", 0)),
+            Ok(session) => Redirect::SeeOther("/".to_owned(), refresh_cookie::set(&app, &session)),
+            Err(app_error) => {
+                Redirect::SeeOther(error_url(&app_error), attempt_cookie(&app, "", 0))
+            }
         })
     }
 }

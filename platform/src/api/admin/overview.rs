@@ -1,4 +1,4 @@
-//! How an account's calls go, at a glance.
+//! An overview of an account's calls.
 
 use poem::web::Data;
 use poem_openapi::param::Query;
@@ -6,7 +6,7 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::ReadCalls;
 use yunling_app::system;
-use yunling_app::system::overview::{FailedLately, MOST_HOURS};
+use yunling_app::system::overview::{MAX_HOURS, RecentFailure};
 use yunling_app::{App, AppError};
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -16,12 +16,11 @@ use yunling_store::deliveries::FailingUrl;
 use super::Problem;
 use super::bilingual::Bilingual;
 use super::caller::Caller;
-use super::query::shown;
+use super::query::format_time;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
-/// Hours shown where nothing is said.
-const HOURS: u32 = 24;
+const DEFAULT_HOURS: u32 = 24;
 
 /// An overview of the account's calls.
 #[derive(Debug, Object)]
@@ -114,7 +113,7 @@ struct FailedConversation {
 impl From<CallCount> for CallHour {
     fn from(count: CallCount) -> Self {
         let CallCount { at, calls, answered, talk_s } = count;
-        Self { at: shown(at), calls, answered, talk_s }
+        Self { at: format_time(at), calls, answered, talk_s }
     }
 }
 
@@ -129,7 +128,7 @@ impl From<CallCount> for CallDay {
 impl From<FailingUrl> for FailingReceiver {
     fn from(receiver: FailingUrl) -> Self {
         Self {
-            since: Some(shown(Micros(receiver.since))),
+            since: Some(format_time(Micros(receiver.since))),
             last_error: receiver.last_error.map(localized),
             disabled: receiver.disabled,
             url: receiver.url,
@@ -137,20 +136,19 @@ impl From<FailingUrl> for FailingReceiver {
     }
 }
 
-impl From<FailedLately> for FailedConversation {
-    fn from(failed: FailedLately) -> Self {
+impl From<RecentFailure> for FailedConversation {
+    fn from(failed: RecentFailure) -> Self {
         Self {
             conversation_id: failed.conversation.to_string(),
             kind: failed.kind.as_str().to_owned(),
             application_sid: failed.application.to_string(),
             to: failed.to,
-            at: shown(failed.at),
-            reason: failed.why.into(),
+            at: format_time(failed.at),
+            reason: failed.reason.into(),
         }
     }
 }
 
-/// The operations.
 pub(super) struct OverviewApi;
 
 #[OpenApi]
@@ -173,9 +171,9 @@ impl OverviewApi {
         /// The number of hours to return, 1 to 744. Default: 24.
         hours: Query<Option<u32>>,
     ) -> Result<Json<Overview>, Problem> {
-        let hours = hours.0.unwrap_or(HOURS);
-        if hours == 0 || hours > MOST_HOURS {
-            let expected = format!("expected 1 to {MOST_HOURS}");
+        let hours = hours.0.unwrap_or(DEFAULT_HOURS);
+        if hours == 0 || hours > MAX_HOURS {
+            let expected = format!("expected 1 to {MAX_HOURS}");
             return Err(AppError::field(BAD_PARAMETER, "hours", expected).into());
         }
         let found = system::overview(&app, &caller.0, hours).await?;
@@ -192,7 +190,7 @@ impl OverviewApi {
                 pending: found.pending,
                 failing: found.failing.into_iter().map(FailingReceiver::from).collect(),
             },
-            lately: found.lately.into_iter().map(FailedConversation::from).collect(),
+            lately: found.recent_failures.into_iter().map(FailedConversation::from).collect(),
         }))
     }
 }

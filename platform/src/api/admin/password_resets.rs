@@ -1,4 +1,4 @@
-//! Forgotten passwords.
+//! Password resets.
 
 use poem::web::Data;
 use poem_openapi::{ApiResponse, Object, OpenApi};
@@ -7,8 +7,8 @@ use yunling_app::accounts::users;
 
 use super::Problem;
 use super::body::JsonBody;
-use super::own_page::OwnPage;
-use crate::api::language::Reader;
+use super::same_origin::SameOrigin;
+use crate::api::language::UserLanguage;
 use crate::api::tags::Tags;
 
 /// A password reset request.
@@ -19,13 +19,12 @@ struct ForgottenPassword {
 }
 
 #[derive(ApiResponse)]
-enum Asked {
+enum ResetResponse {
     /// If the user exists, an email is sent.
     #[oai(status = 202)]
     Accepted,
 }
 
-/// The operations.
 pub(super) struct PasswordResetsApi;
 
 #[OpenApi]
@@ -43,12 +42,12 @@ impl PasswordResetsApi {
     )]
     async fn request_password_reset(
         &self,
-        page: OwnPage,
-        reader: Reader,
+        page: SameOrigin,
+        language: UserLanguage,
         app: Data<&App>,
         body: JsonBody<ForgottenPassword>,
-    ) -> Result<Asked, Problem> {
-        users::send_forgotten(&app, &body.0.email, &page.0, reader.0)?;
-        Ok(Asked::Accepted)
+    ) -> Result<ResetResponse, Problem> {
+        users::send_reset_links(&app, &body.0.email, &page.0, language.0)?;
+        Ok(ResetResponse::Accepted)
     }
 }

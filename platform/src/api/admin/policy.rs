@@ -1,5 +1,4 @@
-//! What holds for an account without a document of its own: limits and usual values, and the voices in
-//! which numbers and dates are spoken.
+//! An account's effective limits and defaults, and the prompt packs that speak numbers and dates.
 
 use poem::web::Data;
 use poem_openapi::payload::Json;
@@ -43,7 +42,7 @@ enum PolicySource {
     Account,
     /// The platform's settings.
     Node,
-    /// Nobody: there is no such limit.
+    /// No source: there is no such limit.
     Nobody,
 }
 
@@ -81,13 +80,12 @@ impl From<PolicyRule> for Rule {
             set_by: match rule.set_by {
                 SetBy::Account => PolicySource::Account,
                 SetBy::Node => PolicySource::Node,
-                SetBy::Nobody => PolicySource::Nobody,
+                SetBy::Unset => PolicySource::Nobody,
             },
         }
     }
 }
 
-/// The operations.
 pub(super) struct PolicyApi;
 
 #[OpenApi]
@@ -127,7 +125,7 @@ impl PolicyApi {
         app: Data<&App>,
     ) -> Result<Json<PromptPacks>, Problem> {
         let packs = [Lang::Zh, Lang::En].map(|lang| app.packs().get(lang));
-        let shown = packs.map(|pack| {
+        let views = packs.map(|pack| {
             let [voice, licence, ..] = pack.credits().map(str::to_owned);
             PromptPack {
                 lang: pack.lang().to_string(),
@@ -139,7 +137,7 @@ impl PolicyApi {
             }
         });
         Ok(Json(PromptPacks {
-            prompt_packs: shown.into(),
+            prompt_packs: views.into(),
             text_to_speech: app.settings().speech.has_provider(),
         }))
     }

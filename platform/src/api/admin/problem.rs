@@ -1,5 +1,5 @@
-//! RFC 9457 problems: how the admin API fails. A 5xx says what kind of failure it is and which
-//! exchange it was, and nothing of our inside.
+//! Admin API errors as RFC 9457 problems. A 5xx has the error code and the request ID, but no
+//! internal details.
 
 use std::fmt;
 
@@ -9,14 +9,14 @@ use poem_openapi::registry::{MetaMediaType, MetaResponse, MetaResponses, Registr
 use poem_openapi::types::{ToJSON as _, Type as _};
 use poem_openapi::{ApiResponse, Object};
 use yunling_app::AppError;
-use yunling_domain::{Lang, words};
+use yunling_domain::{Lang, i18n};
 
 use crate::api::language::title;
 use crate::http::RequestId;
 
 const CONTENT_TYPE: &str = "application/problem+json";
 
-/// A refusal on its way out of the admin API.
+/// An error response of the admin API.
 #[derive(Debug)]
 pub(in crate::api) struct Problem(pub(in crate::api) AppError);
 
@@ -51,12 +51,11 @@ struct Body {
 }
 
 impl Problem {
-    /// The answer.
     pub(in crate::api) fn response(&self, id: &RequestId, lang: Lang) -> Response {
         let code = self.0.code;
         let status =
             StatusCode::from_u16(code.http_status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-        let inside = status.is_server_error();
+        let is_server_error = status.is_server_error();
         let docs = format!("/docs/errors#{}", code.name);
         let title = title(code, lang);
         let body = Body {
@@ -65,9 +64,9 @@ impl Problem {
             status: status.as_u16(),
             code: code.name.to_owned(),
             error_code: format!("{:05}", code.number),
-            detail: (!inside).then(|| words::translate(&self.0.detail, lang)),
-            field: self.0.field.clone().filter(|_| !inside),
-            docs: (!inside).then_some(docs),
+            detail: (!is_server_error).then(|| i18n::translate(&self.0.detail, lang)),
+            field: self.0.field.clone().filter(|_| !is_server_error),
+            docs: (!is_server_error).then_some(docs),
             request_id: id.to_string(),
         };
         let mut response = poem::web::Json(body.to_json())
@@ -80,7 +79,7 @@ impl Problem {
             headers.insert(header::RETRY_AFTER, seconds.into());
         }
         if status == StatusCode::UNAUTHORIZED {
-            // Not `Basic`: a browser would open its own log-in window over our pages.
+            // Not `Basic`, which would make a browser open its own login dialog over our pages.
             headers.insert(
                 header::WWW_AUTHENTICATE,
                 header::HeaderValue::from_static("Bearer realm=\"yunling\""),
@@ -99,12 +98,12 @@ impl fmt::Display for Problem {
 impl std::error::Error for Problem {}
 
 impl From<AppError> for Problem {
-    fn from(refusal: AppError) -> Self {
-        Self(refusal)
+    fn from(error: AppError) -> Self {
+        Self(error)
     }
 }
 
-/// Carried as it is to where the exchange's identifier is known.
+/// Passes the problem unchanged to the middleware that knows the request ID.
 impl From<Problem> for Error {
     fn from(problem: Problem) -> Self {
         let status = StatusCode::from_u16(problem.0.code.http_status)

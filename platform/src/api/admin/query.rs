@@ -1,4 +1,4 @@
-//! Parameters that several lists have.
+//! Query parameters shared by list operations.
 
 use chrono::DateTime;
 use yunling_app::AppError;
@@ -8,21 +8,21 @@ use yunling_store::{PageRequest, TimeRange};
 
 use crate::api::paging;
 
-/// Which page is asked for.
+/// Validates the paging parameters.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a limit outside 1 to 500, or a cursor that is none of ours.
+/// `BAD_PARAMETER` for a limit outside 1 to 500, or an invalid cursor.
 pub(super) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageRequest, AppError> {
     paging::page(limit.map(Some), cursor)
 }
 
-/// Instants from `since` (inclusive) to `until` (exclusive).
+/// Parses the range from `since` (inclusive) to `until` (exclusive).
 ///
 /// # Errors
-/// `BAD_PARAMETER` for what is not RFC 3339, and for an end before the beginning: nothing would be found,
-/// and whoever mixed them up would believe it.
-pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRange, AppError> {
-    let range = TimeRange { from: instant("since", since)?, to: instant("until", until)? };
+/// `BAD_PARAMETER` if a time is not RFC 3339, or if the bounds are swapped: an empty result would
+/// hide the mistake.
+pub(super) fn time_range(since: Option<&str>, until: Option<&str>) -> Result<TimeRange, AppError> {
+    let range = TimeRange { from: parse_time("since", since)?, to: parse_time("until", until)? };
     if let (Some(from), Some(to)) = (range.from, range.to)
         && from > to
     {
@@ -31,7 +31,7 @@ pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRang
     Ok(range)
 }
 
-pub(super) fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>, AppError> {
+pub(super) fn parse_time(field: &str, text: Option<&str>) -> Result<Option<Micros>, AppError> {
     let Some(text) = text else {
         return Ok(None);
     };
@@ -42,8 +42,8 @@ pub(super) fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>,
     Ok(Some(Micros(instant.timestamp_micros())))
 }
 
-/// A time as the admin API shows it.
-pub(super) fn shown(at: Micros) -> String {
+/// Formats a time as RFC 3339 in UTC.
+pub(super) fn format_time(at: Micros) -> String {
     at.rfc3339(chrono_tz::UTC)
 }
 
@@ -57,11 +57,11 @@ mod tests {
         for text in
             ["2026-11-24T06:00:00Z", "2026-11-24T14:00:00+08:00", "2026-11-24T14:00:00 08:00"]
         {
-            let range = range(Some(text), None).unwrap();
-            assert_eq!(shown(range.from.unwrap()), "2026-11-24T06:00:00.000000Z", "{text}");
+            let range = time_range(Some(text), None).unwrap();
+            assert_eq!(format_time(range.from.unwrap()), "2026-11-24T06:00:00.000000Z", "{text}");
         }
-        let refusal = range(None, Some("yesterday")).unwrap_err();
-        assert_eq!(refusal.field.as_deref(), Some("until"));
+        let error = time_range(None, Some("yesterday")).unwrap_err();
+        assert_eq!(error.field.as_deref(), Some("until"));
     }
 
     #[test]
@@ -70,8 +70,8 @@ mod tests {
         for (since, until, field) in
             [(early, late, None), (early, early, None), (late, early, Some("until"))]
         {
-            let refusal = range(Some(since), Some(until)).err();
-            assert_eq!(refusal.and_then(|refusal| refusal.field.clone()).as_deref(), field);
+            let error = time_range(Some(since), Some(until)).err();
+            assert_eq!(error.and_then(|error| error.field.clone()).as_deref(), field);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Recordings of calls.
+//! Call recordings.
 
 use poem::web::Data;
 use poem_openapi::param::{Header, Path, Query};
@@ -11,9 +11,9 @@ use yunling_store::recordings::{Recording as Stored, RecordingFilter, RecordingS
 
 use super::Problem;
 use super::caller::Caller;
-use super::query::{page, range, shown};
+use super::query::{format_time, page, time_range};
 use crate::api::language::localized;
-use crate::api::sound::SoundAnswer;
+use crate::api::recording_response::RecordingResponse;
 use crate::api::tags::Tags;
 
 /// A recording.
@@ -45,20 +45,20 @@ pub(super) struct Recording {
 }
 
 impl Recording {
-    pub(super) fn of(app: &App, stored: Stored) -> Self {
+    pub(super) fn new(app: &App, stored: Stored) -> Self {
         let is_ready = stored.state == RecordingState::Ready;
         Self {
-            recording_id: stored.begun.id.to_string(),
-            conversation_id: stored.begun.conversation.to_string(),
-            application: stored.begun.application.to_string(),
+            recording_id: stored.initial.id.to_string(),
+            conversation_id: stored.initial.conversation.to_string(),
+            application: stored.initial.application.to_string(),
             state: stored.state.as_str().to_owned(),
-            created_at: shown(stored.begun.created_at),
-            ready_at: stored.ready_at.map(shown),
-            deleted_at: stored.deleted_at.map(shown),
+            created_at: format_time(stored.initial.created_at),
+            ready_at: stored.ready_at.map(format_time),
+            deleted_at: stored.deleted_at.map(format_time),
             duration_ms: stored.duration_ms,
-            octets: stored.octets,
+            octets: stored.bytes,
             lost_ms: stored.lost_ms,
-            url: is_ready.then(|| recordings::fresh_link(app, &stored)),
+            url: is_ready.then(|| recordings::signed_url(app, &stored)),
             failure: stored.failure.map(localized),
         }
     }
@@ -75,7 +75,6 @@ struct RecordingPage {
     next_cursor: Option<String>,
 }
 
-/// The operations.
 pub(super) struct RecordingsApi;
 
 #[OpenApi]
@@ -112,12 +111,12 @@ impl RecordingsApi {
         let filter = RecordingFilter {
             application: application.0.map(ApplicationId::new),
             conversation: conversation_id.0.map(ConversationId::new),
-            created: range(since.0.as_deref(), until.0.as_deref())?,
+            created: time_range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = recordings::list(&app, &caller.0, &filter, &page).await?;
         Ok(Json(RecordingPage {
-            recordings: found.rows.into_iter().map(|one| Recording::of(&app, one)).collect(),
+            recordings: found.rows.into_iter().map(|stored| Recording::new(&app, stored)).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
         }))
     }
@@ -135,13 +134,13 @@ impl RecordingsApi {
         &self,
         caller: Caller<ReadRecordings>,
         app: Data<&App>,
-        /// The recording.
+        /// The recording ID.
         #[oai(name = "recordingId")]
         recording_id: Path<String>,
     ) -> Result<Json<Recording>, Problem> {
         let id = RecordingId::new(recording_id.0);
         let found = recordings::get(&app, &caller.0, &id).await?;
-        Ok(Json(Recording::of(&app, found)))
+        Ok(Json(Recording::new(&app, found)))
     }
 
     /// Download a recording
@@ -157,15 +156,15 @@ impl RecordingsApi {
         &self,
         caller: Caller<ReadRecordings>,
         app: Data<&App>,
-        /// The recording.
+        /// The recording ID.
         #[oai(name = "recordingId")]
         recording_id: Path<String>,
         /// A single byte range, such as `bytes=0-65535`.
         #[oai(name = "Range")]
         range: Header<Option<String>>,
-    ) -> Result<SoundAnswer, Problem> {
+    ) -> Result<RecordingResponse, Problem> {
         let id = RecordingId::new(recording_id.0);
         let found = recordings::get(&app, &caller.0, &id).await?;
-        Ok(SoundAnswer(recordings::open(&app, &found, range.0.as_deref()).await?))
+        Ok(RecordingResponse(recordings::open(&app, &found, range.0.as_deref()).await?))
     }
 }

@@ -1,4 +1,4 @@
-//! The requests that the account's programs made.
+//! An account's API request log.
 
 use poem::web::Data;
 use poem_openapi::param::Query;
@@ -10,7 +10,7 @@ use yunling_store::api_requests::{ApiRequest, ApiRequestFilter};
 
 use super::Problem;
 use super::caller::Caller;
-use super::query::{page, range, shown};
+use super::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 
 /// A logged request and its response. Passwords, tokens, codes and files are removed.
@@ -63,7 +63,7 @@ impl From<ApiRequest> for LoggedRequest {
     fn from(request: ApiRequest) -> Self {
         Self {
             id: request.id,
-            at: shown(request.at),
+            at: format_time(request.at),
             method: request.method,
             path: request.path,
             status: request.status,
@@ -79,7 +79,6 @@ impl From<ApiRequest> for LoggedRequest {
     }
 }
 
-/// The operations.
 pub(super) struct RequestsApi;
 
 #[OpenApi]
@@ -129,7 +128,7 @@ impl RequestsApi {
             status: status.0,
             code: code.0,
             request_id: request_id.0,
-            at: range(since.0.as_deref(), until.0.as_deref())?,
+            at: time_range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = request_log::list(&app, &caller.0, &filter, &page).await?;

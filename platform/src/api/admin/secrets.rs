@@ -1,11 +1,11 @@
-//! Rotating the account's token and the secrets that callbacks are signed with.
+//! Rotates the account token and callback signing secrets.
 
 use poem::web::Data;
 use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::accounts;
-use yunling_app::accounts::rotate_webhook_secret::Rotation;
+use yunling_app::accounts::rotate_webhook_secret::RotationStep;
 use yunling_app::auth::ManageKeys;
 use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
@@ -30,13 +30,12 @@ struct RotatedToken {
 }
 
 #[derive(ApiResponse)]
-enum RetiredAnswer {
+enum RetireResponse {
     /// Callbacks are now signed with the newest secret only.
     #[oai(status = 204)]
     Retired,
 }
 
-/// The operations.
 pub(super) struct SecretsApi;
 
 #[OpenApi]
@@ -61,7 +60,8 @@ impl SecretsApi {
     ) -> Result<Json<RotatedSecret>, Problem> {
         let application = ApplicationId::new(appid.0);
         let fresh =
-            accounts::rotate_webhook_secret(&app, &caller.0, &application, Rotation::Begin).await?;
+            accounts::rotate_webhook_secret(&app, &caller.0, &application, RotationStep::Begin)
+                .await?;
         let secret = fresh.ok_or_else(|| AppError::new(INTERNAL))?;
         Ok(Json(RotatedSecret { secret: secret.expose().to_owned() }))
     }
@@ -82,10 +82,11 @@ impl SecretsApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-    ) -> Result<RetiredAnswer, Problem> {
+    ) -> Result<RetireResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        accounts::rotate_webhook_secret(&app, &caller.0, &application, Rotation::Finish).await?;
-        Ok(RetiredAnswer::Retired)
+        accounts::rotate_webhook_secret(&app, &caller.0, &application, RotationStep::Finish)
+            .await?;
+        Ok(RetireResponse::Retired)
     }
 
     /// Rotate the account token

@@ -1,4 +1,4 @@
-//! Signing in, going on, signing out.
+//! Sign-in, session refresh and sign-out.
 
 use poem::web::Data;
 use poem_openapi::param::Path;
@@ -6,8 +6,8 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::accounts::sign_in;
-use yunling_app::accounts::sign_in::{AccountChoice, Answer, Opened, Wish};
-use yunling_app::secrets::Plain;
+use yunling_app::accounts::sign_in::{AccountChoice, SessionTokens, SignInOutcome, SignInRequest};
+use yunling_app::secrets::PlainSecret;
 use yunling_domain::Lang;
 use yunling_domain::error_code::CHOOSE_ACCOUNT;
 use yunling_store::sessions::Session;
@@ -16,13 +16,13 @@ use super::Problem;
 use super::body::JsonBody;
 use super::caller::UserCaller;
 use super::me::Me;
-use super::own_page::OwnPage;
-use super::query::shown;
+use super::query::format_time;
 use super::refresh_cookie::{self, RefreshCookie};
+use super::same_origin::SameOrigin;
 use crate::api::language::{ProblemLanguage, title};
 use crate::api::tags::Tags;
 
-/// As which the session of the one who asks may be named.
+/// An alias for the ID of the caller's own session.
 const CURRENT: &str = "current";
 
 /// Sign-in credentials.
@@ -97,7 +97,7 @@ struct Choices {
 }
 
 #[derive(ApiResponse)]
-enum SignInAnswer {
+enum SignInResponse {
     /// The user is signed in.
     #[oai(status = 201)]
     SignedIn(
@@ -112,7 +112,7 @@ enum SignInAnswer {
 }
 
 #[derive(ApiResponse)]
-enum RefreshAnswer {
+enum RefreshResponse {
     /// The session was refreshed.
     #[oai(status = 200)]
     Refreshed(
@@ -124,7 +124,7 @@ enum RefreshAnswer {
 }
 
 #[derive(ApiResponse)]
-enum EndAnswer {
+enum EndSessionResponse {
     /// The session has ended and its tokens are invalid.
     #[oai(status = 204)]
     Ended(
@@ -134,17 +134,20 @@ enum EndAnswer {
     ),
 }
 
-pub(super) fn signed_in(opened: &Opened) -> Json<SignedIn> {
+pub(super) fn signed_in(session: &SessionTokens) -> Json<SignedIn> {
     Json(SignedIn {
-        access_token: opened.access_token.clone(),
-        expires_at: shown(opened.expires_at),
-        me: Me::from(&opened.me),
+        access_token: session.access_token.clone(),
+        expires_at: format_time(session.expires_at),
+        me: Me::from(&session.me),
     })
 }
 
 fn choices(accounts: Vec<AccountChoice>, lang: Lang) -> Choices {
     let code = CHOOSE_ACCOUNT;
-    let choice = |of: AccountChoice| Choice { sid: of.account.to_string(), name: of.name };
+    let choice = |candidate: AccountChoice| Choice {
+        sid: candidate.account.to_string(),
+        name: candidate.name,
+    };
     Choices {
         kind: format!("/docs/errors#{}", code.name),
         title: title(code, lang).to_owned(),
@@ -158,16 +161,15 @@ fn choices(accounts: Vec<AccountChoice>, lang: Lang) -> Choices {
 fn view(session: Session, current: &str) -> SessionView {
     SessionView {
         current: session.id == current,
-        created_at: shown(session.created_at),
-        last_used_at: shown(session.refreshed_at),
-        expires_at: shown(session.expires_at),
+        created_at: format_time(session.created_at),
+        last_used_at: format_time(session.refreshed_at),
+        expires_at: format_time(session.expires_at),
         address: session.address,
         user_agent: session.user_agent,
         id: session.id,
     }
 }
 
-/// The operations.
 pub(super) struct SessionsApi;
 
 #[OpenApi]
@@ -184,18 +186,20 @@ impl SessionsApi {
     )]
     async fn sign_in(
         &self,
-        page: OwnPage,
+        page: SameOrigin,
         app: Data<&App>,
         lang: ProblemLanguage,
         body: JsonBody<Credentials>,
-    ) -> Result<SignInAnswer, Problem> {
+    ) -> Result<SignInResponse, Problem> {
         let Credentials { email, password, code, account } = body.0;
-        let wish = Wish { email, password: Plain::new(password), code, account };
-        Ok(match sign_in::with_password(&app, &wish, &page.0).await? {
-            Answer::Opened(opened) => {
-                SignInAnswer::SignedIn(signed_in(&opened), refresh_cookie::kept(&app, &opened))
+        let request = SignInRequest { email, password: PlainSecret::new(password), code, account };
+        Ok(match sign_in::with_password(&app, &request, &page.0).await? {
+            SignInOutcome::SignedIn(session) => {
+                SignInResponse::SignedIn(signed_in(&session), refresh_cookie::set(&app, &session))
             }
-            Answer::Choose(accounts) => SignInAnswer::Choose(Json(choices(accounts, lang.0))),
+            SignInOutcome::ChooseAccount(accounts) => {
+                SignInResponse::Choose(Json(choices(accounts, lang.0)))
+            }
         })
     }
 
@@ -211,12 +215,12 @@ impl SessionsApi {
     )]
     async fn refresh_session(
         &self,
-        _page: OwnPage,
+        _page: SameOrigin,
         cookie: RefreshCookie,
         app: Data<&App>,
-    ) -> Result<RefreshAnswer, Problem> {
-        let opened = sign_in::refresh(&app, &cookie.0).await?;
-        Ok(RefreshAnswer::Refreshed(signed_in(&opened), refresh_cookie::kept(&app, &opened)))
+    ) -> Result<RefreshResponse, Problem> {
+        let session = sign_in::refresh(&app, &cookie.0).await?;
+        Ok(RefreshResponse::Refreshed(signed_in(&session), refresh_cookie::set(&app, &session)))
     }
 
     /// List your sessions
@@ -234,7 +238,7 @@ impl SessionsApi {
         caller: UserCaller,
         app: Data<&App>,
     ) -> Result<Json<SessionList>, Problem> {
-        let sessions = sign_in::list(&app, &caller.0).await?.into_iter();
+        let sessions = sign_in::list_sessions(&app, &caller.0).await?.into_iter();
         let sessions = sessions.map(|session| view(session, &caller.0.session)).collect();
         Ok(Json(SessionList { sessions }))
     }
@@ -255,10 +259,10 @@ impl SessionsApi {
         /// The session's `id`, or `current` for the current session.
         #[oai(name = "sessionId")]
         session_id: Path<String>,
-    ) -> Result<EndAnswer, Problem> {
+    ) -> Result<EndSessionResponse, Problem> {
         let current = &*caller.0.session;
         let id = if session_id.0 == CURRENT { current } else { &session_id.0 };
-        sign_in::end(&app, &caller.0, id).await?;
-        Ok(EndAnswer::Ended((id == current).then(|| refresh_cookie::dropped(&app))))
+        sign_in::end_session(&app, &caller.0, id).await?;
+        Ok(EndSessionResponse::Ended((id == current).then(|| refresh_cookie::clear(&app))))
     }
 }

@@ -13,7 +13,7 @@ use yunling_domain::Lang;
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::media::SoundAnswer;
+use super::media::AudioResponse;
 use crate::api::tags::Tags;
 
 /// A text to speak.
@@ -40,7 +40,6 @@ enum SpeechLanguage {
     En,
 }
 
-/// The operations.
 pub(super) struct SpeechApi;
 
 #[OpenApi]
@@ -62,13 +61,13 @@ impl SpeechApi {
         caller: Caller<WriteMedia>,
         app: Data<&App>,
         body: JsonBody<SpeechRequest>,
-    ) -> Result<SoundAnswer, Problem> {
+    ) -> Result<AudioResponse, Problem> {
         let SpeechRequest { text, lang, variables } = body.0;
         let lang = match lang {
             None | Some(SpeechLanguage::Zh) => Lang::Zh,
             Some(SpeechLanguage::En) => Lang::En,
         };
-        let sound = speech::preview(&app, &caller.0, (text, lang), &variables).await?;
-        Ok(SoundAnswer::Sound(Binary(sound)))
+        let wav = speech::preview(&app, &caller.0, (text, lang), &variables).await?;
+        Ok(AudioResponse::Wav(Binary(wav)))
     }
 }

@@ -1,4 +1,4 @@
-//! JSON bodies in which a misspelt field is refused and any other unknown field is reported.
+//! JSON bodies that reject misspelt fields and warn about other unknown fields.
 
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaRequest, MetaSchema, MetaSchemaRef, Registry};
@@ -14,8 +14,8 @@ use crate::api::language::localized;
 
 /// Further unknown fields are ignored without a warning.
 const MAX_WARNINGS: usize = 50;
-/// How much of an unknown name is compared and quoted.
-const NAME_CHARS: usize = 64;
+/// The number of characters of an unknown name that are compared and quoted.
+const MAX_NAME_CHARS: usize = 64;
 
 /// A body without misspelt fields.
 pub(super) struct SpellChecked<T> {
@@ -44,7 +44,7 @@ impl<'a, T: ParseFromJSON> ApiExtractor<'a> for SpellChecked<T> {
     ) -> Result<Self> {
         let sent =
             <JsonBody<Value> as ApiExtractor<'a>>::from_request(request, body, options).await?;
-        check(&sent.0).map_err(|refusal| Problem(refusal).into())
+        check(&sent.0).map_err(|error| Problem(error).into())
     }
 }
 
@@ -73,13 +73,14 @@ fn walk(
         return Ok(());
     };
     for (name, value) in fields {
-        let name: String = name.chars().take(NAME_CHARS).collect();
+        let name: String = name.chars().take(MAX_NAME_CHARS).collect();
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
         if let Some((_, property)) = schema.properties.iter().find(|(known, _)| *known == name) {
             walk(registry, property, value, &path, warnings)?;
-        } else if let Some(right) = meant(&name, schema.properties.iter().map(|(known, _)| *known))
+        } else if let Some(suggestion) =
+            suggest(&name, schema.properties.iter().map(|(known, _)| *known))
         {
-            let detail = format!("unknown field `{name}`: did you mean `{right}`?");
+            let detail = format!("unknown field `{name}`: did you mean `{suggestion}`?");
             return Err(AppError::field(BAD_PARAMETER, path, detail));
         } else if warnings.len() < MAX_WARNINGS {
             warnings.push(localized(format!("unknown field `{path}` was ignored")));
@@ -98,16 +99,16 @@ fn resolve<'a>(registry: &'a Registry, schema: &'a MetaSchemaRef) -> Option<&'a 
 }
 
 /// The known name that differs from `name` only by case, separators, number or a typo.
-fn meant<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let sent = folded(name);
+fn suggest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    let sent = normalize(name);
     let near = known.filter(|known| {
-        let known = folded(known);
+        let known = normalize(known);
         is_typo(&sent, &known) || is_typo(&singular(&sent), &singular(&known))
     });
-    near.min_by_key(|known| distance(&sent, &folded(known)))
+    near.min_by_key(|known| edit_distance(&sent, &normalize(known)))
 }
 
-fn folded(name: &str) -> String {
+fn normalize(name: &str) -> String {
     name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
@@ -125,11 +126,11 @@ fn is_typo(sent: &str, known: &str) -> bool {
         4..9 => 1,
         _ => 2,
     };
-    sent.len().abs_diff(known.len()) <= edits && distance(sent, known) <= edits
+    sent.len().abs_diff(known.len()) <= edits && edit_distance(sent, known) <= edits
 }
 
 /// Insertions, deletions, substitutions and swaps of neighbours (optimal string alignment).
-fn distance(a: &str, b: &str) -> usize {
+fn edit_distance(a: &str, b: &str) -> usize {
     let (a, b) = (a.as_bytes(), b.as_bytes());
     let mut before: Vec<usize> = Vec::new();
     let mut last: Vec<usize> = (0..=b.len()).collect();
@@ -168,8 +169,8 @@ mod tests {
             ("备注", None),
             ("", None),
         ];
-        for (name, right) in cases {
-            assert_eq!(meant(name, known.into_iter()), right, "{name}");
+        for (name, suggestion) in cases {
+            assert_eq!(suggest(name, known.into_iter()), suggestion, "{name}");
         }
     }
 }

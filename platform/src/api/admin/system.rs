@@ -1,17 +1,17 @@
-//! The platform as a whole, for its operator.
+//! The platform's status, for the operator.
 
 use poem::web::Data;
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
 use yunling_app::system;
-use yunling_app::system::status::{Disk, System};
+use yunling_app::system::status::{DiskSpace, PlatformStatus};
 use yunling_domain::Micros;
 use yunling_store::lease::NodeRow;
 
 use super::Problem;
 use super::caller::OperatorCaller;
-use super::query::shown;
+use super::query::format_time;
 use crate::api::tags::Tags;
 
 /// The platform's status.
@@ -73,27 +73,26 @@ struct ConfigStatus {
 }
 
 impl NodeStatus {
-    fn of(row: NodeRow, own: &str, now: Micros) -> Self {
+    fn new(row: NodeRow, this_node: &str, now: Micros) -> Self {
         let roles = row.roles.iter().flat_map(|roles| roles.split(','));
         Self {
             roles: roles.map(str::to_owned).collect(),
             version: row.version,
-            started_at: row.started_at.map(shown),
-            lease_until: shown(row.until),
+            started_at: row.started_at.map(format_time),
+            lease_until: format_time(row.until),
             is_alive: row.until > now,
-            is_this: row.node == own,
+            is_this: row.node == this_node,
             node: row.node,
         }
     }
 }
 
-impl From<Disk> for DiskStatus {
-    fn from(Disk { free, total }: Disk) -> Self {
+impl From<DiskSpace> for DiskStatus {
+    fn from(DiskSpace { free, total }: DiskSpace) -> Self {
         Self { free, total }
     }
 }
 
-/// The operations.
 pub(super) struct SystemApi;
 
 #[OpenApi]
@@ -112,12 +111,12 @@ impl SystemApi {
         operator: OperatorCaller,
         app: Data<&App>,
     ) -> Result<Json<SystemStatus>, Problem> {
-        let System { nodes, database, database_bytes, disk, calls_now, config_version } =
+        let PlatformStatus { nodes, database, database_bytes, disk, calls_now, config_version } =
             system::status(&app, &operator.0).await?;
-        let (own, now) = (app.settings().node.0.to_string(), app.clock().now());
+        let (this_node, now) = (app.settings().node.0.to_string(), app.clock().now());
         Ok(Json(SystemStatus {
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            nodes: nodes.into_iter().map(|row| NodeStatus::of(row, &own, now)).collect(),
+            nodes: nodes.into_iter().map(|row| NodeStatus::new(row, &this_node, now)).collect(),
             database: DatabaseStatus { kind: database.to_owned(), bytes: database_bytes },
             disk: disk.map(DiskStatus::from),
             calls_now,

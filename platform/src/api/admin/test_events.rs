@@ -79,7 +79,6 @@ struct TestEventResult {
     attempt: CallbackAttempt,
 }
 
-/// The operations.
 #[derive(Default)]
 pub(super) struct TestEventsApi {
     /// The accounts that have a test event in flight on this node.
@@ -87,9 +86,9 @@ pub(super) struct TestEventsApi {
 }
 
 /// An account's entry in [`TestEventsApi::sending`], removed even if the request is cancelled.
-struct Turn<'a>(&'a TestEventsApi, AccountId);
+struct SendingGuard<'a>(&'a TestEventsApi, AccountId);
 
-impl Drop for Turn<'_> {
+impl Drop for SendingGuard<'_> {
     fn drop(&mut self) {
         self.0.sending.lock().remove(&self.1);
     }
@@ -120,7 +119,7 @@ impl TestEventsApi {
         if !self.sending.lock().insert(account.clone()) {
             return Err(AppError::new(TOO_MANY_TEST_EVENTS).retry_after(1).into());
         }
-        let _turn = Turn(self, account.clone());
+        let _guard = SendingGuard(self, account.clone());
         let application = ApplicationId::new(appid.0);
         let event =
             test_event::prepare(&app, &caller.0, &application, body.0.target.source()).await?;

@@ -1,4 +1,4 @@
-//! The trunks as this node sees them, and draining one. For the platform's operator.
+//! Trunk state as seen by this node, and draining, for the platform operator.
 
 use std::collections::BTreeMap;
 
@@ -8,33 +8,33 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::config::directory;
-use yunling_app::trunks::drain::Change;
+use yunling_app::trunks::drain::DrainAction;
 use yunling_app::trunks::list::TrunkView;
-use yunling_app::trunks::{self, Counts, Observed};
+use yunling_app::trunks::{self, TrunkSnapshot, TrunkTotals};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
 
 use super::Problem;
 use super::caller::OperatorCaller;
 use super::conversations::MessageDirection;
-use super::query::shown;
+use super::query::format_time;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
-/// A failure's kinds that are shown, the most frequent ones.
+/// How many of the most frequent failure kinds are reported.
 const TOP_FAILURES: usize = 10;
 
 /// A trunk's state.
 #[derive(Debug, Clone, Copy, Enum)]
 #[oai(rename_all = "snake_case")]
 enum TrunkState {
-    /// A call or an OPTIONS was answered, or it has registered us.
+    /// The trunk responded to a call or an OPTIONS, or accepted our registration.
     Up,
-    /// It takes no calls; `why` says why. Calls go past it.
+    /// Calls skip the trunk. `why` gives the reason.
     Down,
-    /// Nothing was heard of it yet. Calls go to it, but where it has to register us first.
+    /// No response from the trunk yet. It gets calls unless it requires registration first.
     Unknown,
-    /// It is not enabled.
+    /// The trunk is not enabled.
     Disabled,
 }
 
@@ -100,7 +100,7 @@ struct TrunkMessage {
 impl From<trunks::TrunkMessage> for TrunkMessage {
     fn from(message: trunks::TrunkMessage) -> Self {
         Self {
-            at: shown(message.at),
+            at: format_time(message.at),
             direction: message.direction.into(),
             local: message.local.to_string(),
             remote: message.remote.to_string(),
@@ -180,10 +180,10 @@ struct TrunkList {
 }
 
 impl Trunk {
-    fn of(app: &App, view: TrunkView) -> Self {
-        let TrunkView { trunk, draining, observed } = view;
-        let standing = observed.as_ref().map(|observed| &observed.standing);
-        let why = standing.and_then(|standing| standing.why.as_ref());
+    fn new(app: &App, view: TrunkView) -> Self {
+        let TrunkView { trunk, draining, snapshot: observed } = view;
+        let health = observed.as_ref().map(|observed| &observed.status);
+        let reason = health.and_then(|health| health.reason.as_ref());
         let now = app.clock().now();
         Self {
             name: trunk.name.to_string(),
@@ -191,22 +191,24 @@ impl Trunk {
             transport: trunk.transport.as_str().to_owned(),
             enabled: trunk.enabled,
             draining: draining.is_some(),
-            draining_since: draining.as_ref().map(|draining| shown(draining.since)),
-            drained_by: draining.map(|draining| draining.who),
-            state: standing.map_or(TrunkState::Disabled, |standing| standing.state.into()),
-            since: standing.map(|standing| shown(standing.since)),
-            why: why.map(|why| why.name().to_owned()),
-            detail: why.map(|why| localized(why.detail())).filter(|detail| !detail.is_empty()),
-            until: standing.and_then(|standing| standing.until).map(shown),
+            draining_since: draining.as_ref().map(|draining| format_time(draining.since)),
+            drained_by: draining.map(|draining| draining.actor),
+            state: health.map_or(TrunkState::Disabled, |health| health.state.into()),
+            since: health.map(|health| format_time(health.since)),
+            why: reason.map(|reason| reason.name().to_owned()),
+            detail: reason
+                .map(|reason| localized(reason.detail()))
+                .filter(|detail| !detail.is_empty()),
+            until: health.and_then(|health| health.until).map(format_time),
             registration: observed
                 .as_ref()
                 .and_then(|observed| observed.registration.as_ref())
-                .map(|registration| TrunkRegistration::of(registration, now)),
+                .map(|registration| TrunkRegistration::new(registration, now)),
             probe: observed.as_ref().zip(trunk.probe_s).map(|(observed, every_s)| TrunkProbe {
                 every_s,
-                round_trip_ms: observed.probing.round_trip_ms.map(to_microseconds),
-                last_at: observed.probing.last_at.map(shown),
-                silent_times: observed.probing.silent_times,
+                round_trip_ms: observed.probing.round_trip_ms.map(round_to_microseconds),
+                last_at: observed.probing.last_at.map(format_time),
+                silent_times: observed.probing.silent_count,
             }),
             load: TrunkLoad {
                 calls: observed.as_ref().map_or(0, |observed| observed.calls),
@@ -214,7 +216,7 @@ impl Trunk {
                 cps: observed.as_ref().map_or(0, |observed| observed.cps),
                 max_cps: trunk.limits.max_cps,
             },
-            counts: observed.map(|Observed { counts, .. }| counts.into()).unwrap_or_default(),
+            counts: observed.map(|TrunkSnapshot { counts, .. }| counts.into()).unwrap_or_default(),
             last_messages: None,
             node: app.settings().node.0.to_string(),
         }
@@ -230,10 +232,10 @@ fn address(trunk: &directory::Trunk) -> String {
 }
 
 impl TrunkRegistration {
-    fn of(registration: &Registration, now: Micros) -> Self {
+    fn new(registration: &Registration, now: Micros) -> Self {
         Self {
             state: registration.state(now).to_owned(),
-            expires_at: registration.expires_at.map(shown),
+            expires_at: registration.expires_at.map(format_time),
             last_code: registration.last_code,
             text: Some(localized(&registration.text)).filter(|text| !text.is_empty()),
         }
@@ -250,11 +252,11 @@ impl From<trunk_health::TrunkState> for TrunkState {
     }
 }
 
-impl From<Counts> for TrunkCounts {
-    fn from(counts: Counts) -> Self {
+impl From<TrunkTotals> for TrunkCounts {
+    fn from(counts: TrunkTotals) -> Self {
         let asr = counts.answer_seizure_ratio();
         let mut failures: Vec<_> = counts.failed.into_iter().collect();
-        // Stable: of two that are alike the first by name.
+        // The sort is stable, so equal counts stay in name order.
         failures.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
         failures.truncate(TOP_FAILURES);
         Self {
@@ -268,7 +270,6 @@ impl From<Counts> for TrunkCounts {
     }
 }
 
-/// The operations.
 pub(super) struct TrunksApi;
 
 #[OpenApi]
@@ -290,7 +291,7 @@ impl TrunksApi {
     ) -> Result<Json<TrunkList>, Problem> {
         let views = trunks::list(&app, &operator.0);
         Ok(Json(TrunkList {
-            trunks: views.into_iter().map(|view| Trunk::of(&app, view)).collect(),
+            trunks: views.into_iter().map(|view| Trunk::new(&app, view)).collect(),
         }))
     }
 
@@ -311,7 +312,7 @@ impl TrunksApi {
         /// The trunk's name.
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
-        let mut trunk = Trunk::of(&app, trunks::list::get(&app, &operator.0, &name.0)?);
+        let mut trunk = Trunk::new(&app, trunks::list::get(&app, &operator.0, &name.0)?);
         let messages = trunks::list::last_messages(&app, &operator.0, &name.0);
         trunk.last_messages = Some(messages.into_iter().map(TrunkMessage::from).collect());
         Ok(Json(trunk))
@@ -336,7 +337,7 @@ impl TrunksApi {
         /// The trunk's name.
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
-        changed(&app, &operator, &name.0, Change::Drain).await
+        change_trunk(&app, &operator, &name.0, DrainAction::Drain).await
     }
 
     /// Resume a trunk
@@ -356,21 +357,21 @@ impl TrunksApi {
         /// The trunk's name.
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
-        changed(&app, &operator, &name.0, Change::Resume).await
+        change_trunk(&app, &operator, &name.0, DrainAction::Resume).await
     }
 }
 
-async fn changed(
+async fn change_trunk(
     app: &App,
     operator: &OperatorCaller,
     name: &str,
-    change: Change,
+    change: DrainAction,
 ) -> Result<Json<Trunk>, Problem> {
     let view = trunks::drain(app, &operator.0, name, change).await?;
-    Ok(Json(Trunk::of(app, view)))
+    Ok(Json(Trunk::new(app, view)))
 }
 
-/// Milliseconds to three places: more is noise, and a shorter number in the answer.
-fn to_microseconds(ms: f32) -> f64 {
+/// Rounds milliseconds to three decimals. More digits are noise and lengthen the response.
+fn round_to_microseconds(ms: f32) -> f64 {
     (f64::from(ms) * 1_000.0).round() / 1_000.0
 }

@@ -11,8 +11,8 @@ use crate::placeholders::{host_of, is_placeholder};
 /// Bounds the DNS lookups of one request.
 const MAX_URLS: usize = 16;
 
-/// A warning for each blocked URL in a document, in the request's language.
-pub(super) async fn of(app: &App, document: &Value) -> Vec<String> {
+/// Returns a warning for each blocked URL in a document, in the request's language.
+pub(super) async fn for_document(app: &App, document: &Value) -> Vec<String> {
     let mut urls = Vec::new();
     collect("", document, &mut urls);
     urls.truncate(MAX_URLS);

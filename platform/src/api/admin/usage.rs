@@ -84,7 +84,6 @@ impl From<Usage> for UsageCounts {
     }
 }
 
-/// The operations.
 pub(super) struct UsageApi;
 
 #[OpenApi]
@@ -109,26 +108,28 @@ impl UsageApi {
         application: Query<Option<String>>,
     ) -> Result<Json<MonthlyUsage>, Problem> {
         let found =
-            usage::of_month(&app, &caller.0, month.0.as_deref(), application.0.as_deref()).await?;
+            usage::monthly_usage(&app, &caller.0, month.0.as_deref(), application.0.as_deref())
+                .await?;
         let directory = app.directory();
-        let day = |(date, usage): (chrono::NaiveDate, Usage)| DayUsage {
+        let by_day = |(date, usage): (chrono::NaiveDate, Usage)| DayUsage {
             date: date.to_string(),
             usage: usage.into(),
         };
-        let named = |(application, usage): (String, Usage)| {
+        let by_application = |(application, usage): (String, Usage)| {
             let id = ApplicationId::new(application.as_str());
-            let name = directory.application(caller.0.account(), &id).map(|one| one.name.clone());
+            let name =
+                directory.application(caller.0.account(), &id).map(|stored| stored.name.clone());
             ApplicationUsage { application, name, usage: usage.into() }
         };
-        let typed =
+        let by_call_type =
             |(call_type, usage): (String, Usage)| CallTypeUsage { call_type, usage: usage.into() };
         Ok(Json(MonthlyUsage {
             month: found.first_day.to_string().chars().take("2026-11".len()).collect(),
             zone: found.zone.name().to_owned(),
             total: found.total.into(),
-            days: found.days.into_iter().map(day).collect(),
-            applications: found.applications.into_iter().map(named).collect(),
-            call_types: found.kinds.into_iter().map(typed).collect(),
+            days: found.days.into_iter().map(by_day).collect(),
+            applications: found.applications.into_iter().map(by_application).collect(),
+            call_types: found.kinds.into_iter().map(by_call_type).collect(),
         }))
     }
 }

@@ -1,4 +1,5 @@
-//! A user's address in a path, as users are stored under: whoever writes it with capitals means the same.
+//! A user's email address as a path parameter, normalised to its stored form so that case does not
+//! matter.
 
 use std::borrow::Cow;
 
@@ -6,7 +7,7 @@ use poem_openapi::registry::MetaSchemaRef;
 use poem_openapi::types::{ParseFromParameter, ParseResult, Type};
 use yunling_app::config::documents::Email;
 
-/// The address; what is none as it came, for there is no user under it.
+/// The normalised address. An invalid one is passed on unchanged, because it matches no user.
 #[derive(Debug)]
 pub(super) struct UserEmail(pub(super) String);
 

@@ -6,39 +6,39 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::accounts::users;
-use yunling_app::accounts::users::{Change, State, UserView};
+use yunling_app::accounts::users::{UserState, UserUpdate, UserView};
 use yunling_app::auth::ManageUsers;
-use yunling_store::invitations::Purpose;
+use yunling_store::invitations::InvitationPurpose;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::{Caller, OperatorCaller};
+use super::idempotent::IdempotentResponse;
 use super::me::RoleName;
-use super::once::OnceAnswer;
-use super::query::shown;
+use super::query::format_time;
 use super::user_email::UserEmail;
 use crate::api::idempotency_key::IdempotencyKey;
-use crate::api::language::Reader;
+use crate::api::language::UserLanguage;
 use crate::api::tags::Tags;
 
 /// A user's status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "UserState", rename_all = "snake_case")]
 enum StateName {
-    /// May sign in.
+    /// The user can sign in.
     Active,
-    /// Has not set a password yet.
+    /// The user has not set a password yet.
     Invited,
-    /// May not sign in for now.
+    /// The user cannot sign in.
     Disabled,
 }
 
-impl From<State> for StateName {
-    fn from(state: State) -> Self {
+impl From<UserState> for StateName {
+    fn from(state: UserState) -> Self {
         match state {
-            State::Active => Self::Active,
-            State::Invited => Self::Invited,
-            State::Disabled => Self::Disabled,
+            UserState::Active => Self::Active,
+            UserState::Invited => Self::Invited,
+            UserState::Disabled => Self::Disabled,
         }
     }
 }
@@ -95,7 +95,7 @@ enum Done {
 }
 
 #[derive(ApiResponse)]
-enum ResetAnswer {
+enum ResetResponse {
     /// The link to give to the user.
     #[oai(status = 201)]
     Created(Json<PasswordReset>),
@@ -109,13 +109,12 @@ impl From<UserView> for User {
             role: user.role.into(),
             state: user.state.into(),
             second_factor: user.second_factor,
-            last_sign_in_at: user.last_sign_in_at.map(shown),
+            last_sign_in_at: user.last_sign_in_at.map(format_time),
             managed_by: user.managed_by,
         }
     }
 }
 
-/// The operations.
 pub(super) struct UsersApi;
 
 #[OpenApi]
@@ -153,7 +152,7 @@ impl UsersApi {
         body: JsonBody<UserChange>,
     ) -> Result<Done, Problem> {
         let UserChange { name, role, disabled } = body.0;
-        let change = Change { name, role: role.map(Into::into), disabled };
+        let change = UserUpdate { name, role: role.map(Into::into), disabled };
         users::change(&app, &caller.0, &email.0.0, change).await?;
         Ok(Done::Done)
     }
@@ -236,7 +235,7 @@ impl UsersApi {
     async fn reset_user_password(
         &self,
         caller: Caller<ManageUsers>,
-        reader: Reader,
+        language: UserLanguage,
         app: Data<&App>,
         /// The user's email address.
         email: Path<UserEmail>,
@@ -244,13 +243,14 @@ impl UsersApi {
         /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
-    ) -> Result<OnceAnswer<ResetAnswer>, Problem> {
-        let key = idempotency_key.of(email.0.0.as_bytes())?;
+    ) -> Result<IdempotentResponse<ResetResponse>, Problem> {
+        let key = idempotency_key.for_body(email.0.0.as_bytes())?;
         let link = users::reset_password(&app, &caller.0, &email.0.0, key).await?;
-        users::mail_link(&app, &caller.0, Purpose::PasswordReset, &link, reader.0).await;
-        Ok(OnceAnswer::of(link, |link| {
-            let expires_at = shown(link.expires_at);
-            ResetAnswer::Created(Json(PasswordReset { url: link.url, expires_at }))
+        users::mail_link(&app, &caller.0, InvitationPurpose::PasswordReset, &link, language.0)
+            .await;
+        Ok(IdempotentResponse::new(link, |link| {
+            let expires_at = format_time(link.expires_at);
+            ResetResponse::Created(Json(PasswordReset { url: link.url, expires_at }))
         }))
     }
 }

@@ -5,14 +5,14 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadRecordings, WriteSettings};
-use yunling_app::voicemail::{self, Message};
+use yunling_app::voicemail::{self, InboxMessage};
 use yunling_app::{App, recordings};
 use yunling_domain::RecordingId;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::query::{page, shown};
+use super::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A message that a caller left.
@@ -37,20 +37,20 @@ struct Voicemail {
 }
 
 impl Voicemail {
-    fn of(app: &App, Message { voicemail, recording }: Message) -> Self {
+    fn new(app: &App, InboxMessage { voicemail, recording }: InboxMessage) -> Self {
         let origin = voicemail.origin;
         Self {
             recording_id: voicemail.id.to_string(),
             conversation_id: origin.conversation.to_string(),
-            application: recording.begun.application.to_string(),
+            application: recording.initial.application.to_string(),
             caller: origin.caller,
             called: origin.called,
             flow: origin.flow,
             step: origin.step,
-            created_at: shown(voicemail.created_at),
-            heard_at: voicemail.heard_at.map(shown),
+            created_at: format_time(voicemail.created_at),
+            heard_at: voicemail.heard_at.map(format_time),
             duration_ms: recording.duration_ms,
-            url: recordings::fresh_link(app, &recording),
+            url: recordings::signed_url(app, &recording),
         }
     }
 }
@@ -75,7 +75,7 @@ struct VoicemailUpdate {
 }
 
 #[derive(ApiResponse)]
-enum DeletedAnswer {
+enum DeleteResponse {
     /// The message and its audio were deleted.
     #[oai(status = 204)]
     Deleted,
@@ -109,7 +109,11 @@ impl VoicemailsApi {
         let (found, unheard) =
             voicemail::list(&app, &caller.0, unheard.0 == Some(true), &page).await?;
         Ok(Json(VoicemailPage {
-            voicemails: found.rows.into_iter().map(|one| Voicemail::of(&app, one)).collect(),
+            voicemails: found
+                .rows
+                .into_iter()
+                .map(|message| Voicemail::new(&app, message))
+                .collect(),
             unheard,
             next_cursor: found.next.map(|cursor| cursor.encode()),
         }))
@@ -135,7 +139,7 @@ impl VoicemailsApi {
     ) -> Result<Json<Voicemail>, Problem> {
         let message =
             voicemail::set_heard(&app, &caller.0, RecordingId::new(id.0), body.0.heard).await?;
-        Ok(Json(Voicemail::of(&app, message)))
+        Ok(Json(Voicemail::new(&app, message)))
     }
 
     /// Delete a voicemail
@@ -154,8 +158,8 @@ impl VoicemailsApi {
         /// The message's recording.
         #[oai(name = "recordingId")]
         id: Path<String>,
-    ) -> Result<DeletedAnswer, Problem> {
+    ) -> Result<DeleteResponse, Problem> {
         voicemail::delete(&app, &caller.0, &RecordingId::new(id.0)).await?;
-        Ok(DeletedAnswer::Deleted)
+        Ok(DeleteResponse::Deleted)
     }
 }

@@ -1,12 +1,12 @@
-//! Click-to-call's envelope, in success and in failure (RESOLUTIONS, click-to-call surface,
-//! envelope): `statusMsg` with a capital M, and five-digit codes of the one catalogue.
+//! The envelope of click-to-call responses, for success and failure (RESOLUTIONS, click-to-call
+//! surface, envelope): `statusMsg` with a capital M, and five-digit codes from the error catalogue.
 
 use poem::IntoResponse;
 use poem_openapi::Object;
 use yunling_app::AppError;
 use yunling_domain::error_code::MISSING_PARAMETER;
 
-use crate::api::answer::{Answer, OfRefusal, detail};
+use crate::api::response::{FromAppError, PublishedResponse, error_detail};
 
 /// The envelope of every response.
 #[derive(Debug, Clone, Default, Object)]
@@ -30,7 +30,6 @@ pub(super) struct Envelope {
 }
 
 impl Envelope {
-    /// Success.
     pub(super) fn success() -> Self {
         Self {
             status_code: "00000".to_owned(),
@@ -40,30 +39,30 @@ impl Envelope {
     }
 }
 
-impl OfRefusal for Envelope {
-    fn of_refusal(refusal: &AppError) -> Self {
+impl FromAppError for Envelope {
+    fn from_error(error: &AppError) -> Self {
         Self {
-            status_code: format!("{:05}", refusal.code.number),
-            status_msg: status_msg(refusal),
-            error_detail: Some(detail(refusal)),
+            status_code: format!("{:05}", error.code.number),
+            status_msg: status_msg(error),
+            error_detail: Some(error_detail(error)),
             ..Self::default()
         }
     }
 }
 
-/// In the style of the voice surface's samples.
-fn status_msg(refusal: &AppError) -> String {
-    let code = refusal.code;
-    match (code.surface, &refusal.field) {
+/// Returns a short message in the style of the voice API's samples.
+fn status_msg(error: &AppError) -> String {
+    let code = error.code;
+    match (code.surface, &error.field) {
         (-4, Some(field)) if code.number == MISSING_PARAMETER.number => format!("missing {field}"),
         (-4, Some(field)) => format!("invalid {field}"),
         _ => code.name.replace('_', " "),
     }
 }
 
-/// The answer to whatever no operation has answered.
-pub(in crate::api) fn failure(refusal: &AppError) -> impl IntoResponse + use<> {
-    Answer::<Envelope>::refused(refusal)
+/// Returns the response for an error that no operation handled.
+pub(in crate::api) fn fallback_response(error: &AppError) -> impl IntoResponse + use<> {
+    PublishedResponse::<Envelope>::from_error(error)
 }
 
 #[cfg(test)]
@@ -74,7 +73,7 @@ mod tests {
     };
 
     #[test]
-    fn failures_are_five_digits_and_a_few_words() {
+    fn errors_have_a_five_digit_code_and_a_short_message() {
         let cases = [
             (
                 AppError::field(MISSING_PARAMETER, "callee", "missing callee"),
@@ -91,11 +90,11 @@ mod tests {
             (AppError::new(ACCOUNT_AT_LIMIT), "21001", "account at limit"),
             (AppError::new(NOT_BRIDGED), "22001", "not bridged"),
         ];
-        for (refusal, status_code, said) in cases {
-            let envelope = Envelope::of_refusal(&refusal);
+        for (error, status_code, message) in cases {
+            let envelope = Envelope::from_error(&error);
             assert_eq!(
                 (envelope.status_code.as_str(), envelope.status_msg.as_str()),
-                (status_code, said)
+                (status_code, message)
             );
         }
     }

@@ -1,11 +1,11 @@
-//! Click-to-call on the published surface: click2call, cancelCall, addCall, and, as additions, what
-//! can be read of conversations.
+//! The published click-to-call API: click2call, cancelCall and addCall, plus additions for reading
+//! conversations.
 
+mod auth;
+mod cors;
 mod envelope;
-mod pages;
 mod request;
 mod view;
-mod visitor;
 
 use std::time::Duration;
 
@@ -20,40 +20,45 @@ use yunling_app::auth::{Dial, Granted, ReadCalls};
 use yunling_app::click_to_call;
 use yunling_app::click_to_call::submit::{Action, ClickRequest};
 use yunling_app::conversations;
-use yunling_app::conversations::follow::Followed;
+use yunling_app::conversations::follow::FollowEvent;
 use yunling_app::{App, AppError, trace_context};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::TimeRange;
-use yunling_store::clicks::ClickFilter;
+use yunling_store::conversation_starts::ConversationStartFilter;
 
+use self::auth::{CtcCredentials, CtcIdentity};
 use self::envelope::Envelope;
 use self::request::{ActionBody, ConversationAction, NewConversation};
 use self::view::{ConversationRecord, SummaryRecord, TimelineEntry};
-use self::visitor::{Known, Visitor};
-use super::answer::{Answer, OfRefusal};
 use super::idempotency_key::IdempotencyKey;
+use super::response::{FromAppError, PublishedResponse};
 use super::soft_version::SoftVersion;
 use super::tags::Tags;
-use super::voice::{is_semantic, page, stamp, zone};
+use super::voice::{account_zone, is_semantic, parse_page, parse_timestamp};
 
-pub(super) use self::envelope::failure;
-pub(super) use self::pages::{AllowPages, place};
+pub(super) use self::cors::{AllowOrigins, parse_path};
+pub(super) use self::envelope::fallback_response;
 
-/// A request with what it means beside its body: of another application, or by another page or
-/// agent, the same body is another request.
-fn whole(application: &str, (known, caller): (&Known, &Granted<Dial>), body: &[u8]) -> Vec<u8> {
-    let agent = caller.limited_user().map_or("", |_| caller.who());
-    let subject = known.page.as_ref().map_or(agent, |page| page.subject.as_str());
+/// Returns the bytes that identify a request for idempotency. The same body from another
+/// application, page or agent is a different request.
+fn idempotency_input(
+    application: &str,
+    (identity, caller): (&CtcIdentity, &Granted<Dial>),
+    body: &[u8],
+) -> Vec<u8> {
+    let agent = caller.limited_user().map_or("", |_| caller.actor());
+    let subject = identity.page.as_ref().map_or(agent, |page| page.subject.as_str());
     [application.as_bytes(), b"\0", subject.as_bytes(), b"\0", body].concat()
 }
 
-/// How often a stream without news says that it lives: proxies close what is silent for a minute.
+/// The keep-alive interval of an idle stream. Proxies close connections that are silent for a
+/// minute.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
 /// One conversation.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "ConversationAnswer")]
-struct ConversationAnswer {
+struct ConversationResponse {
     #[oai(flatten)]
     envelope: Envelope,
     /// The conversation.
@@ -64,7 +69,7 @@ struct ConversationAnswer {
 /// A page of conversations.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "ConversationsAnswer")]
-struct ConversationsAnswer {
+struct ConversationsResponse {
     #[oai(flatten)]
     envelope: Envelope,
     /// Newest first, including active conversations.
@@ -75,31 +80,29 @@ struct ConversationsAnswer {
     next_cursor: Option<String>,
 }
 
-impl OfRefusal for ConversationAnswer {
-    fn of_refusal(refusal: &AppError) -> Self {
-        Self { envelope: Envelope::of_refusal(refusal), conversation: None }
+impl FromAppError for ConversationResponse {
+    fn from_error(error: &AppError) -> Self {
+        Self { envelope: Envelope::from_error(error), conversation: None }
     }
 }
 
-impl OfRefusal for ConversationsAnswer {
-    fn of_refusal(refusal: &AppError) -> Self {
-        Self { envelope: Envelope::of_refusal(refusal), ..Self::default() }
+impl FromAppError for ConversationsResponse {
+    fn from_error(error: &AppError) -> Self {
+        Self { envelope: Envelope::from_error(error), ..Self::default() }
     }
 }
 
-/// A stream of what happens.
+/// A stream of conversation events.
 #[derive(ApiResponse)]
-enum Told {
-    /// Each event's `data` is one entry of the timeline, its `id` the entry's `seq`, its `event` the
-    /// entry's `event`. The stream ends with the conversation, or, where its token or credential ends
-    /// first, with the event `stream_ended`, whose detail has the `reason`: `token_expired` or
-    /// `credential_revoked`. A failure is answered in the envelope,
-    /// as `application/json`.
+enum StreamResponse {
+    /// Each event's `data` is one timeline entry, its `id` is the entry's `seq`, and its `event` is
+    /// the entry's `event`. The stream ends with the conversation. If the token or credential ends
+    /// first, the last event is `stream_ended`, whose detail has the `reason`: `token_expired` or
+    /// `credential_revoked`. A failure is returned in the envelope, as `application/json`.
     #[oai(status = 200)]
     Stream(EventStream<BoxStream<'static, TimelineEntry>>),
 }
 
-/// The operations.
 pub(super) struct CtcApi;
 
 #[OpenApi]
@@ -123,7 +126,7 @@ impl CtcApi {
     async fn create_conversation(
         &self,
         app: Data<&App>,
-        visitor: Visitor,
+        credentials: CtcCredentials,
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
@@ -136,22 +139,22 @@ impl CtcApi {
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
         body: ActionBody<NewConversation>,
-    ) -> Answer<Envelope> {
+    ) -> PublishedResponse<Envelope> {
         let outcome = async {
-            // Authorization before anything else of the request is looked at.
-            let (known, caller, application) =
-                visitor.admit::<Dial>(&app, &account_sid.0, &application_sid.0)?;
+            // Authorise before reading the rest of the request.
+            let (identity, caller, application) =
+                credentials.authorize::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, bytes) = body.read().await?;
             request.action(&[Action::Click2Call])?;
             let envelope = click_to_call::submit::Envelope {
                 api_version: version.0,
-                idempotency: idempotency_key.of(&whole(
+                idempotency: idempotency_key.for_body(&idempotency_input(
                     &application_sid.0,
-                    (&known, &caller),
+                    (&identity, &caller),
                     &bytes,
                 ))?,
                 traceparent: trace_context::current(),
-                page: known.page,
+                page: identity.page,
             };
             Box::pin(click_to_call::submit(&app, &caller, &application, &request, envelope)).await
         };
@@ -160,9 +163,9 @@ impl CtcApi {
                 let sid = accepted.conversation.to_string();
                 tracing::Span::current().record("requestid", accepted.request.as_str());
                 let envelope = Envelope { conversation_sid: Some(sid), ..Envelope::success() };
-                Answer::of(envelope).replayed(accepted.replayed)
+                PublishedResponse::ok(envelope).with_replayed(accepted.replayed)
             }
-            Err(refusal) => refused(&app, &account_sid.0, &application_sid.0, &refusal),
+            Err(error) => error_response(&app, &account_sid.0, &application_sid.0, &error),
         }
     }
 
@@ -184,7 +187,7 @@ impl CtcApi {
     async fn act_on_conversation(
         &self,
         app: Data<&App>,
-        visitor: Visitor,
+        credentials: CtcCredentials,
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
@@ -195,18 +198,18 @@ impl CtcApi {
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
         body: ActionBody<ConversationAction>,
-    ) -> Answer<Envelope> {
+    ) -> PublishedResponse<Envelope> {
         let outcome: Result<_, AppError> = async {
-            let (known, caller, application) =
-                visitor.admit::<Dial>(&app, &account_sid.0, &application_sid.0)?;
+            let (identity, caller, application) =
+                credentials.authorize::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, _) = body.read().await?;
             let conversation = ConversationId::new(conversation_sid.0.as_str());
-            Box::pin(act(&app, (&known, &caller), &application, &conversation, &request)).await
+            Box::pin(act(&app, (&identity, &caller), &application, &conversation, &request)).await
         }
         .await;
         match outcome {
-            Ok(envelope) => Answer::of(envelope),
-            Err(refusal) => refused(&app, &account_sid.0, &application_sid.0, &refusal),
+            Ok(envelope) => PublishedResponse::ok(envelope),
+            Err(error) => error_response(&app, &account_sid.0, &application_sid.0, &error),
         }
     }
 
@@ -224,7 +227,7 @@ impl CtcApi {
     async fn read_conversation(
         &self,
         app: Data<&App>,
-        visitor: Visitor,
+        credentials: CtcCredentials,
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
@@ -234,23 +237,26 @@ impl CtcApi {
         /// The `conversationSid` returned when the call was accepted.
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
-    ) -> Answer<ConversationAnswer> {
+    ) -> PublishedResponse<ConversationResponse> {
         let outcome: Result<_, AppError> = async {
-            let (known, caller, application) =
-                visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
+            let (identity, caller, application) =
+                credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let view =
-                click_to_call::get(&app, &caller, &application, &id, known.page.as_ref()).await?;
-            let sid = Some(view.click.conversation.to_string());
-            Ok(ConversationAnswer {
+            let view = click_to_call::get(&app, &caller, &application, &id, identity.page.as_ref())
+                .await?;
+            let sid = Some(view.start.conversation.to_string());
+            Ok(ConversationResponse {
                 envelope: Envelope { conversation_sid: sid, ..Envelope::success() },
-                conversation: Some(ConversationRecord::of(view, zone(&app, caller.account()))),
+                conversation: Some(ConversationRecord::new(
+                    view,
+                    account_zone(&app, caller.account()),
+                )),
             })
         }
         .await;
         match outcome {
-            Ok(answer) => Answer::of(answer),
-            Err(refusal) => refused(&app, &account_sid.0, &application_sid.0, &refusal),
+            Ok(response) => PublishedResponse::ok(response),
+            Err(error) => error_response(&app, &account_sid.0, &application_sid.0, &error),
         }
     }
 
@@ -269,7 +275,7 @@ impl CtcApi {
     async fn list_conversations(
         &self,
         app: Data<&App>,
-        visitor: Visitor,
+        credentials: CtcCredentials,
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
@@ -288,24 +294,25 @@ impl CtcApi {
         limit: Query<Option<String>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-    ) -> Answer<ConversationsAnswer> {
+    ) -> PublishedResponse<ConversationsResponse> {
         let outcome: Result<_, AppError> = async {
-            let (known, caller, application) =
-                visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
-            let zone = zone(&app, caller.account());
-            let filter = ClickFilter {
+            let (identity, caller, application) =
+                credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
+            let zone = account_zone(&app, caller.account());
+            let filter = ConversationStartFilter {
                 subject: subject.0.filter(|subject| !subject.is_empty()),
                 created: TimeRange {
-                    from: stamp("startTime", start_time.0, zone)?,
-                    to: stamp("endTime", end_time.0, zone)?,
+                    from: parse_timestamp("startTime", start_time.0, zone)?,
+                    to: parse_timestamp("endTime", end_time.0, zone)?,
                 },
             };
-            let page = page(limit.0, cursor.0)?;
-            let visitor = known.page.as_ref();
+            let page = parse_page(limit.0, cursor.0)?;
+            let credentials = identity.page.as_ref();
             let found =
-                click_to_call::list(&app, &caller, &application, filter, visitor, &page).await?;
-            let rows = found.rows.into_iter().map(|summary| SummaryRecord::of(summary, zone));
-            Ok(ConversationsAnswer {
+                click_to_call::list(&app, &caller, &application, filter, credentials, &page)
+                    .await?;
+            let rows = found.rows.into_iter().map(|summary| SummaryRecord::new(summary, zone));
+            Ok(ConversationsResponse {
                 envelope: Envelope::success(),
                 conversations: Some(rows.collect()),
                 next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -313,8 +320,8 @@ impl CtcApi {
         }
         .await;
         match outcome {
-            Ok(answer) => Answer::of(answer),
-            Err(refusal) => refused(&app, &account_sid.0, &application_sid.0, &refusal),
+            Ok(response) => PublishedResponse::ok(response),
+            Err(error) => error_response(&app, &account_sid.0, &application_sid.0, &error),
         }
     }
 
@@ -333,7 +340,7 @@ impl CtcApi {
     async fn follow_conversation(
         &self,
         app: Data<&App>,
-        visitor: Visitor,
+        credentials: CtcCredentials,
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
@@ -343,73 +350,81 @@ impl CtcApi {
         /// The `conversationSid` returned when the call was accepted.
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
-    ) -> Result<Told, Answer<Envelope>> {
+    ) -> Result<StreamResponse, PublishedResponse<Envelope>> {
         let outcome: Result<_, AppError> = async {
-            let (known, caller, application) =
-                visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
-            let zone = zone(&app, caller.account());
+            let (identity, caller, application) =
+                credentials.authorize::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
+            let zone = account_zone(&app, caller.account());
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let page = known.page;
-            let following =
-                conversations::follow::of_click(&app, caller, &application, id, page).await?;
-            let told = unfold(following, move |mut following| async move {
-                let entry = match following.next().await? {
-                    Followed::Event(event) => TimelineEntry::of(&event, zone),
-                    Followed::Stopped(why, at) => TimelineEntry::stopped(why, at, zone),
+            let page = identity.page;
+            let subscription =
+                conversations::follow::follow_click_to_call(&app, caller, &application, id, page)
+                    .await?;
+            let entries = unfold(subscription, move |mut subscription| async move {
+                let entry = match subscription.next().await? {
+                    FollowEvent::Event(event) => TimelineEntry::new(&event, zone),
+                    FollowEvent::Stopped(reason, at) => TimelineEntry::stopped(reason, at, zone),
                 };
-                Some((entry, following))
+                Some((entry, subscription))
             });
-            Ok(told.boxed())
+            Ok(entries.boxed())
         }
         .await;
         match outcome {
-            Ok(told) => Ok(Told::Stream(EventStream::new(told).keep_alive(KEEP_ALIVE).to_event(
-                |entry: TimelineEntry| {
-                    let event =
-                        Event::message(entry.to_json_string()).event_type(entry.event.as_str());
-                    match entry.seq.as_str() {
-                        "" => event,
-                        seq => event.id(seq),
-                    }
-                },
-            ))),
-            Err(refusal) => Err(refused(&app, &account_sid.0, &application_sid.0, &refusal)),
+            Ok(entries) => Ok(StreamResponse::Stream(
+                EventStream::new(entries).keep_alive(KEEP_ALIVE).to_event(
+                    |entry: TimelineEntry| {
+                        let event =
+                            Event::message(entry.to_json_string()).event_type(entry.event.as_str());
+                        match entry.seq.as_str() {
+                            "" => event,
+                            seq => event.id(seq),
+                        }
+                    },
+                ),
+            )),
+            Err(error) => Err(error_response(&app, &account_sid.0, &application_sid.0, &error)),
         }
     }
 }
 
 async fn act(
     app: &App,
-    (known, caller): (&Known, &Granted<Dial>),
+    (identity, caller): (&CtcIdentity, &Granted<Dial>),
     application: &ApplicationId,
     conversation: &ConversationId,
     request: &ClickRequest,
 ) -> Result<Envelope, AppError> {
     let sid = Some(conversation.to_string());
-    let done = Envelope { conversation_sid: sid, ..Envelope::success() };
+    let success = Envelope { conversation_sid: sid, ..Envelope::success() };
     match request.action(&[Action::CancelCall, Action::AddCall])? {
         Action::AddCall => {
-            known.refuse_pages()?;
+            identity.reject_browser_token()?;
             let call =
                 click_to_call::add_party(app, caller, application, conversation, request).await?;
-            Ok(Envelope { call_sid: Some(call.to_string()), ..done })
+            Ok(Envelope { call_sid: Some(call.to_string()), ..success })
         }
         Action::CancelCall | Action::Click2Call => {
-            let page = known.page.as_ref();
+            let page = identity.page.as_ref();
             click_to_call::cancel(app, caller, application, conversation, page).await?;
-            Ok(done)
+            Ok(success)
         }
     }
 }
 
-/// The failure's answer, with its own status where the application has switched that on.
-fn refused<T: OfRefusal>(
+/// Builds an error response, with the code's HTTP status if the application enables semantic
+/// statuses.
+fn error_response<T: FromAppError>(
     app: &App,
     account: &str,
     application: &str,
-    refusal: &AppError,
-) -> Answer<T> {
-    let answer = Answer::refused(refusal);
+    error: &AppError,
+) -> PublishedResponse<T> {
+    let response = PublishedResponse::from_error(error);
     let account = yunling_domain::AccountId::new(account);
-    if is_semantic(app, &account, application) { answer.semantic(refusal) } else { answer }
+    if is_semantic(app, &account, application) {
+        response.with_semantic_status(error)
+    } else {
+        response
+    }
 }

@@ -1,5 +1,5 @@
-//! What click-to-call takes: its description, a `oneOf` by `action`, and its bytes as they came,
-//! which the use case reads as generously as RESOLUTIONS.md says.
+//! Click-to-call request bodies. The schema is a `oneOf` by `action`, but the use case parses the
+//! raw bytes, as leniently as RESOLUTIONS.md requires.
 
 use std::marker::PhantomData;
 
@@ -14,20 +14,20 @@ use yunling_app::click_to_call::submit::ClickRequest;
 use crate::api::body;
 use crate::api::scalar::{Flag, Mode, Record, Seconds, Text};
 
-/// The bytes of a request, JSON in UTF-8 whatever its Content-Type, or a form. `D` describes them.
+/// A raw request body: a form, or UTF-8 JSON with any Content-Type. `D` is its schema.
 pub(super) struct ActionBody<D> {
     content_type: Option<String>,
     body: Body,
-    described: PhantomData<fn() -> D>,
+    schema: PhantomData<fn() -> D>,
 }
 
 impl<D> ActionBody<D> {
-    /// Reads the fields; gives them with the bytes that they came in.
+    /// Returns the parsed fields and the raw bytes.
     ///
     /// # Errors
-    /// `MALFORMED_JSON`, `BODY_TOO_LARGE`, `BAD_PARAMETER` for a NUL.
+    /// `MALFORMED_JSON`, `BODY_TOO_LARGE`, or `BAD_PARAMETER` for a NUL.
     pub(super) async fn read(self) -> Result<(ClickRequest, Vec<u8>), AppError> {
-        let bytes = body::read_json(self.body, body::REQUEST_BYTES).await?;
+        let bytes = body::read_json(self.body, body::MAX_REQUEST_BYTES).await?;
         let request = ClickRequest::from_body(self.content_type.as_deref(), &bytes)?;
         Ok((request, bytes))
     }
@@ -61,7 +61,7 @@ impl<'a, D: Type> ApiExtractor<'a> for ActionBody<D> {
     ) -> Result<Self> {
         let content_type = request.headers().get(CONTENT_TYPE);
         let content_type = content_type.and_then(|value| value.to_str().ok()).map(str::to_owned);
-        Ok(Self { content_type, body: body.take()?, described: PhantomData })
+        Ok(Self { content_type, body: body.take()?, schema: PhantomData })
     }
 }
 
@@ -77,12 +77,12 @@ pub(super) enum NewConversation {
 /// An action on a conversation.
 #[derive(Union)]
 #[oai(discriminator_name = "action", one_of = true)]
-#[expect(clippy::large_enum_variant, reason = "it only describes bodies; none is made")]
+#[expect(clippy::large_enum_variant, reason = "only the schema is used")]
 pub(super) enum ConversationAction {
-    /// End it.
+    /// End the conversation.
     #[oai(mapping = "cancelCall")]
     CancelCall(CancelCall),
-    /// Take a third party in.
+    /// Add a third party.
     #[oai(mapping = "addCall")]
     AddCall(AddCall),
 }

@@ -1,19 +1,19 @@
-//! Conversations as the published surface shows them: in the words of its callbacks, all strings,
-//! stamps of 14 digits in the account's zone, `""` where there is nothing.
+//! Conversations in the published API's format. As in its callbacks, all values are strings,
+//! timestamps have 14 digits in the account's zone, and a missing value is `""`.
 
 use chrono_tz::Tz;
 use poem_openapi::Object;
 use poem_openapi::types::Any;
 use serde_json::Value;
-use yunling_app::click_to_call::get::{LegView, TalkView};
-use yunling_app::click_to_call::list::TalkSummary;
-use yunling_app::conversations::follow::Stopped;
+use yunling_app::click_to_call::get::{ConversationView, LegView};
+use yunling_app::click_to_call::list::ConversationSummary;
+use yunling_app::conversations::follow::StopReason;
 use yunling_domain::Micros;
 use yunling_domain::callback::duration_s;
 use yunling_domain::event::{ConversationEvent, EventBody};
-use yunling_store::talks::Talk;
+use yunling_store::conversation_ends::ConversationEnd;
 
-use crate::api::voice::national;
+use crate::api::voice::national_number;
 
 /// A queued, active or ended conversation.
 #[derive(Debug, Object)]
@@ -109,8 +109,8 @@ pub(super) struct SummaryRecord {
     hangup_reason: String,
 }
 
-/// How it ended, or `""` all through.
-struct EndWords {
+/// The fields that describe how a conversation ended. All are `""` until it has.
+struct EndFields {
     bridge_time: String,
     end_time: String,
     bye_type: String,
@@ -118,23 +118,24 @@ struct EndWords {
     hangup_reason: String,
 }
 
-impl EndWords {
-    fn of(ending: Option<Talk>, zone: Tz) -> Self {
+impl EndFields {
+    fn new(ending: Option<ConversationEnd>, zone: Tz) -> Self {
         let at = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
-        let text = |of: fn(&Talk) -> String| ending.as_ref().map(of).unwrap_or_default();
+        let text =
+            |field: fn(&ConversationEnd) -> String| ending.as_ref().map(field).unwrap_or_default();
         Self {
-            bridge_time: at(ending.as_ref().and_then(|talk| talk.bridged_at)),
-            end_time: at(ending.as_ref().map(|talk| talk.ended_at)),
-            bye_type: text(|talk| talk.bye_type.number().to_string()),
-            ended_by: text(|talk| talk.ended_by.clone()),
-            hangup_reason: text(|talk| talk.hangup_reason.clone()),
+            bridge_time: at(ending.as_ref().and_then(|end| end.bridged_at)),
+            end_time: at(ending.as_ref().map(|end| end.ended_at)),
+            bye_type: text(|end| end.bye_type.number().to_string()),
+            ended_by: text(|end| end.ended_by.clone()),
+            hangup_reason: text(|end| end.hangup_reason.clone()),
         }
     }
 }
 
 impl ConversationRecord {
-    pub(super) fn of(view: TalkView, zone: Tz) -> Self {
-        let mut ended = EndWords::of(view.ending, zone);
+    pub(super) fn new(view: ConversationView, zone: Tz) -> Self {
+        let mut ended = EndFields::new(view.end, zone);
         let connected =
             |event: &&ConversationEvent| matches!(event.body, EventBody::Connected { .. });
         if let Some(first) = view.events.iter().find(connected) {
@@ -143,36 +144,39 @@ impl ConversationRecord {
         let recording = view.recording;
         let duration = recording.as_ref().and_then(|recording| recording.duration_s);
         Self {
-            conversation_sid: view.click.conversation.to_string(),
-            account_sid: view.click.account.to_string(),
-            app_sid: view.click.application.to_string(),
+            conversation_sid: view.start.conversation.to_string(),
+            account_sid: view.start.account.to_string(),
+            app_sid: view.start.application.to_string(),
             state: view.state.to_owned(),
             user_data: view.request.accepted.userdata.unwrap_or_default(),
-            create_time: view.click.created_at.stamp14(zone),
+            create_time: view.start.created_at.stamp14(zone),
             bridge_time: ended.bridge_time,
             end_time: ended.end_time,
             bye_type: ended.bye_type,
             ended_by: ended.ended_by,
             hangup_reason: ended.hangup_reason,
-            recording_sid: recording.as_ref().map(|one| one.id.to_string()).unwrap_or_default(),
+            recording_sid: recording
+                .as_ref()
+                .map(|stored| stored.id.to_string())
+                .unwrap_or_default(),
             recording_duration: duration.map(|seconds| seconds.to_string()).unwrap_or_default(),
             recording_url: recording.and_then(|recording| recording.url).unwrap_or_default(),
             api_version: view.request.accepted.api_version,
-            calls: view.legs.into_iter().map(|leg| LegRecord::of(leg, zone)).collect(),
-            timeline: view.events.iter().map(|event| TimelineEntry::of(event, zone)).collect(),
+            calls: view.legs.into_iter().map(|leg| LegRecord::new(leg, zone)).collect(),
+            timeline: view.events.iter().map(|event| TimelineEntry::new(event, zone)).collect(),
         }
     }
 }
 
 impl LegRecord {
-    fn of(leg: LegView, zone: Tz) -> Self {
+    fn new(leg: LegView, zone: Tz) -> Self {
         let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         let duration = leg.ended_at.map(|ended_at| duration_s(leg.answered_at, ended_at));
         Self {
             call_seq: leg.seq.to_string(),
             call_sid: leg.call.to_string(),
-            from: national(&leg.line),
-            to: national(&leg.number),
+            from: national_number(&leg.line),
+            to: national_number(&leg.number),
             call_status: leg.status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             start_time: stamp(leg.started_at),
             ring_time: stamp(leg.ring_at),
@@ -186,8 +190,8 @@ impl LegRecord {
 }
 
 impl TimelineEntry {
-    pub(super) fn of(event: &ConversationEvent, zone: Tz) -> Self {
-        // A body is an enum of texts and numbers: it is always JSON.
+    pub(super) fn new(event: &ConversationEvent, zone: Tz) -> Self {
+        // An event body holds only strings and numbers, so serialising cannot fail.
         let mut detail = serde_json::to_value(&event.body).unwrap_or_default();
         if let Some(fields) = detail.as_object_mut() {
             fields.remove("kind");
@@ -203,29 +207,29 @@ impl TimelineEntry {
 }
 
 impl TimelineEntry {
-    /// The last entry of a stream that ends before its conversation. It has no `seq`: it is not part
-    /// of the timeline.
-    pub(super) fn stopped(why: Stopped, at: Micros, zone: Tz) -> Self {
+    /// The last entry of a stream that ends before its conversation. It has no `seq`, because it is
+    /// not part of the timeline.
+    pub(super) fn stopped(reason: StopReason, at: Micros, zone: Tz) -> Self {
         Self {
             seq: String::new(),
             timestamp: at.stamp14(zone),
             event: "stream_ended".to_owned(),
             call_seq: String::new(),
-            detail: Any(serde_json::json!({ "reason": why.name() })),
+            detail: Any(serde_json::json!({ "reason": reason.name() })),
         }
     }
 }
 
 impl SummaryRecord {
-    pub(super) fn of(summary: TalkSummary, zone: Tz) -> Self {
-        let ended = EndWords::of(summary.ending, zone);
+    pub(super) fn new(summary: ConversationSummary, zone: Tz) -> Self {
+        let ended = EndFields::new(summary.end, zone);
         Self {
-            conversation_sid: summary.click.conversation.to_string(),
+            conversation_sid: summary.start.conversation.to_string(),
             state: summary.state.to_owned(),
             caller: summary.caller,
             callee: summary.callee,
             user_data: summary.user_data.unwrap_or_default(),
-            create_time: summary.click.created_at.stamp14(zone),
+            create_time: summary.start.created_at.stamp14(zone),
             bridge_time: ended.bridge_time,
             end_time: ended.end_time,
             bye_type: ended.bye_type,

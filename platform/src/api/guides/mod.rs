@@ -1,5 +1,5 @@
-//! The guides below `/docs/guides`: the Markdown of docs/guides, which can be read in the repository
-//! too, with this server's own address in its commands.
+//! The guides at `/docs/guides`: the Markdown files in docs/guides, rendered with this server's
+//! address in their commands.
 
 use std::fmt::Write as _;
 
@@ -11,13 +11,13 @@ use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, html};
 use yunling_app::App;
 use yunling_domain::Lang;
 
-use super::language::language;
+use super::language::user_language;
 
-/// Nothing from another host, nothing inline, and nobody may frame it.
-pub(super) const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; \
+/// Forbids other hosts, inline code and framing.
+pub(super) const CSP: &str = "default-src 'none'; style-src 'self'; script-src 'self'; \
                                  base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-/// The address that the files print.
-const PRINTED_URL: &str = "http://127.0.0.1:8080";
+/// The server address used in the Markdown files.
+const PLACEHOLDER_URL: &str = "http://127.0.0.1:8080";
 
 /// A guide in one language.
 struct Guide {
@@ -25,13 +25,12 @@ struct Guide {
     text: &'static str,
 }
 
-/// One language: its name in addresses and for itself, words of the frame, and its guides in the order
-/// in which they are read.
-struct Shelf {
+/// A language with its URL code, native name, page labels and guides in reading order.
+struct Locale {
     lang: &'static str,
-    itself: &'static str,
-    reference: &'static str,
-    errors: &'static str,
+    native_name: &'static str,
+    reference_label: &'static str,
+    errors_label: &'static str,
     guides: [Guide; 5],
 }
 
@@ -44,12 +43,12 @@ macro_rules! guide {
     };
 }
 
-const SHELVES: [Shelf; 2] = [
-    Shelf {
+const LOCALES: [Locale; 2] = [
+    Locale {
         lang: "zh",
-        itself: "中文",
-        reference: "接口文档",
-        errors: "错误码",
+        native_name: "中文",
+        reference_label: "接口文档",
+        errors_label: "错误码",
         guides: [
             guide!("zh", "first-notice"),
             guide!("zh", "callbacks"),
@@ -58,11 +57,11 @@ const SHELVES: [Shelf; 2] = [
             guide!("zh", "phonekit"),
         ],
     },
-    Shelf {
+    Locale {
         lang: "en",
-        itself: "English",
-        reference: "API reference",
-        errors: "Error codes",
+        native_name: "English",
+        reference_label: "API reference",
+        errors_label: "Error codes",
         guides: [
             guide!("en", "first-notice"),
             guide!("en", "callbacks"),
@@ -74,70 +73,76 @@ const SHELVES: [Shelf; 2] = [
 ];
 
 impl Guide {
-    /// Its first line, the heading.
+    /// Returns the heading on the first line.
     fn title(&self) -> &'static str {
         self.text.lines().next().unwrap_or_default().trim_start_matches("# ")
     }
 }
 
-/// What is served below `/docs/guides`.
+/// Returns the routes under `/docs/guides`.
 pub(super) fn routes() -> Route {
-    Route::new().at("/", get(first)).at("/:lang/:name", get(one))
+    Route::new().at("/", get(redirect_to_first)).at("/:lang/:name", get(serve_guide))
 }
 
-/// The first guide in the reader's language.
+/// Redirects to the first guide in the user's language.
 #[handler]
-fn first(headers: &HeaderMap) -> Response {
-    let shelf = &SHELVES[usize::from(language(headers) != Lang::Zh)];
+fn redirect_to_first(headers: &HeaderMap) -> Response {
+    let locale = &LOCALES[usize::from(user_language(headers) != Lang::Zh)];
     Response::builder()
         .status(StatusCode::SEE_OTHER)
-        .header(LOCATION, format!("/docs/guides/{}/{}", shelf.lang, shelf.guides[0].name))
+        .header(LOCATION, format!("/docs/guides/{}/{}", locale.lang, locale.guides[0].name))
         .finish()
 }
 
 #[handler]
-fn one(Path((lang, name)): Path<(String, String)>, app: Data<&App>) -> Response {
-    let shelf = SHELVES.iter().find(|shelf| shelf.lang == lang);
-    let found = shelf.and_then(|shelf| {
-        Some((shelf, shelf.guides.iter().find(|guide| guide.name == name.trim_end_matches(".md"))?))
+fn serve_guide(Path((lang, name)): Path<(String, String)>, app: Data<&App>) -> Response {
+    let locale = LOCALES.iter().find(|locale| locale.lang == lang);
+    let found = locale.and_then(|locale| {
+        Some((
+            locale,
+            locale.guides.iter().find(|guide| guide.name == name.trim_end_matches(".md"))?,
+        ))
     });
-    let Some((shelf, guide)) = found else {
+    let Some((locale, guide)) = found else {
         return StatusCode::NOT_FOUND.into();
     };
     Response::builder()
         .content_type("text/html; charset=utf-8")
-        .header(CONTENT_SECURITY_POLICY, POLICY)
+        .header(CONTENT_SECURITY_POLICY, CSP)
         .header(CACHE_CONTROL, "no-cache")
-        .body(page(shelf, guide, &app.settings().public_url()))
+        .body(page(locale, guide, &app.settings().public_url()))
 }
 
-fn page(shelf: &Shelf, guide: &Guide, url: &str) -> String {
+fn page(locale: &Locale, guide: &Guide, url: &str) -> String {
     let mut links = String::new();
-    for other in &shelf.guides {
-        let here = if other.name == guide.name { " aria-current=\"page\"" } else { "" };
-        let written = write!(links, "<a href=\"{}\"{here}>{}</a>", other.name, other.title());
+    for other in &locale.guides {
+        let aria_current = if other.name == guide.name { " aria-current=\"page\"" } else { "" };
+        let written =
+            write!(links, "<a href=\"{}\"{aria_current}>{}</a>", other.name, other.title());
         written.expect("a String takes all that is written");
     }
-    let other = SHELVES.iter().find(|other| other.lang != shelf.lang).unwrap_or(shelf);
-    // The text last: it may hold anything, and what comes after it would be looked for in it.
+    let other = LOCALES.iter().find(|other| other.lang != locale.lang).unwrap_or(locale);
+    // The text goes in last, because it may contain something that looks like a placeholder.
     [
-        ("{lang}", shelf.lang),
+        ("{lang}", locale.lang),
         ("{title}", guide.title()),
         ("{links}", &links),
-        ("{reference}", shelf.reference),
-        ("{errors}", shelf.errors),
+        ("{reference}", locale.reference_label),
+        ("{errors}", locale.errors_label),
         ("{other}", other.lang),
-        ("{other name}", other.itself),
+        ("{other name}", other.native_name),
         ("{name}", guide.name),
-        ("{text}", &rendered(&guide.text.replace(PRINTED_URL, url))),
+        ("{text}", &render_markdown(&guide.text.replace(PLACEHOLDER_URL, url))),
     ]
     .iter()
-    .fold(include_str!("page.html").to_owned(), |page, (mark, text)| page.replace(mark, text))
+    .fold(include_str!("page.html").to_owned(), |page, (placeholder, text)| {
+        page.replace(placeholder, text)
+    })
 }
 
-fn rendered(markdown: &str) -> String {
+fn render_markdown(markdown: &str) -> String {
     let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).map(|event| match event {
-        // In the repository a guide is a file.
+        // Links between guides end in `.md` so that they work in the repository.
         Event::Start(Tag::Link { link_type, dest_url, title, id }) => {
             let dest_url = CowStr::from(dest_url.trim_end_matches(".md").to_owned());
             Event::Start(Tag::Link { link_type, dest_url, title, id })
@@ -155,25 +160,25 @@ mod tests {
 
     #[test]
     fn each_guide_is_a_page_with_this_servers_address() {
-        for shelf in &SHELVES {
-            for guide in &shelf.guides {
-                let page = page(shelf, guide, "https://voice.example.com");
+        for locale in &LOCALES {
+            for guide in &locale.guides {
+                let page = page(locale, guide, "https://voice.example.com");
                 assert!(page.contains(&format!("<h1>{}</h1>", guide.title())), "{}", guide.name);
                 assert!(page.contains("https://voice.example.com"), "{}", guide.name);
-                for left in [PRINTED_URL, "{text}", "{title}", "{other", ".md\""] {
-                    assert!(!page.contains(left), "{} {}: {left}", shelf.lang, guide.name);
+                for leftover in [PLACEHOLDER_URL, "{text}", "{title}", "{other", ".md\""] {
+                    assert!(!page.contains(leftover), "{} {}: {leftover}", locale.lang, guide.name);
                 }
             }
         }
     }
 
-    /// What is pasted is the same in every language: commands, programs, answers.
+    /// Code blocks (commands, programs and responses) are the same in every language.
     #[test]
     fn the_languages_show_the_same_code() {
         let blocks = |guide: &Guide| -> Vec<String> {
             guide.text.split("\n```").skip(1).step_by(2).map(str::to_owned).collect()
         };
-        let [zh, en] = &SHELVES;
+        let [zh, en] = &LOCALES;
         for (zh, en) in zh.guides.iter().zip(&en.guides) {
             assert_eq!(zh.name, en.name);
             assert_eq!(blocks(zh), blocks(en), "{}", en.name);

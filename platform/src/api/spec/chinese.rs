@@ -1,15 +1,15 @@
-//! The Chinese API reference: the introduction, the chapters and every operation's summary.
+//! The Chinese API reference: the introduction, the tags and every operation's summary.
 
 use serde_json::Value;
 
-use super::{operations_in, parsed};
+use super::{operations_in, parse_json};
 
 /// `about`, `tags` by English name, and `summaries` by operation ID.
 const TEXTS: &str = include_str!("zh.json");
 
 /// Replaces the texts that have a translation. Tags keep their names, so links work in both languages.
 pub(super) fn translate(document: &mut Value) {
-    let texts = parsed(TEXTS);
+    let texts = parse_json(TEXTS);
     let about = texts["about"].as_array().into_iter().flatten().filter_map(Value::as_str);
     document["info"]["title"] = "云铃 Yunling".into();
     document["info"]["description"] = about.collect::<Vec<_>>().join("\n\n").into();
@@ -58,7 +58,7 @@ mod tests {
             }
         }
         assert!(missing.is_empty(), "add to api/spec/zh.json: {}", missing.join(", "));
-        let translated = parsed(TEXTS)["summaries"].as_object().map(serde_json::Map::len);
+        let translated = parse_json(TEXTS)["summaries"].as_object().map(serde_json::Map::len);
         assert_eq!(translated, Some(count), "zh.json has a summary of an unknown operation");
     }
 }

@@ -1,4 +1,4 @@
-//! The page that explains every error code, made from the one table.
+//! The page that explains every error code, generated from the error table.
 
 use std::fmt::Write as _;
 use std::sync::LazyLock;
@@ -8,7 +8,7 @@ use poem::http::header::CONTENT_SECURITY_POLICY;
 use poem::{Endpoint, Response};
 use yunling_domain::error_code::ALL;
 
-use crate::api::guides::POLICY;
+use crate::api::guides::CSP;
 
 /// `GET /docs/errors`
 pub(in crate::api) fn page() -> impl Endpoint<Output = Response> {
@@ -16,31 +16,30 @@ pub(in crate::api) fn page() -> impl Endpoint<Output = Response> {
     make_sync(|_| {
         Response::builder()
             .content_type("text/html; charset=utf-8")
-            .header(CONTENT_SECURITY_POLICY, POLICY)
+            .header(CONTENT_SECURITY_POLICY, CSP)
             .body(PAGE.as_str())
     })
 }
 
-/// The table's texts are our own and hold no character that HTML would take for markup, but for `&`
-/// and `<`, which are written as they must be.
+/// The texts are our own, so only `&` and `<` need escaping.
 fn render() -> String {
     let mut rows = String::new();
     for code in ALL {
-        let [zh, en, do_zh, do_en] =
-            [code.zh, code.en, code.what_to_do_zh, code.what_to_do_en].map(escaped);
+        let [zh, en, advice_zh, advice_en] =
+            [code.zh, code.en, code.what_to_do_zh, code.what_to_do_en].map(escape_html);
         let (number, name, surface, status) =
             (code.number, code.name, code.surface, code.http_status);
         let written = write!(
             rows,
             "<tr id=\"{name}\"><td><b id=\"{number:05}\">{number:05}</b><br><code>{name}</code><td><code>{surface}</code><td>{status}\
-             <td>{zh}<br><small>{en}</small><td>{do_zh}<br><small>{do_en}</small>"
+             <td>{zh}<br><small>{en}</small><td>{advice_zh}<br><small>{advice_en}</small>"
         );
         written.expect("a String takes all that is written");
     }
     include_str!("errors.html").replace("{rows}", &rows)
 }
 
-fn escaped(text: &str) -> String {
+fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
@@ -53,7 +52,7 @@ mod tests {
         let page = render();
         for code in ALL {
             let (name, number) = (code.name, code.number);
-            // By its name as a problem has it, and by its digits as the request log has it.
+            // Problems link by name, and the request log by number.
             let row = format!("<tr id=\"{name}\"><td><b id=\"{number:05}\">");
             assert!(page.contains(&row), "{name}");
         }

@@ -1,5 +1,5 @@
-//! The description of the interfaces: what poem-openapi generates from the operations, and what it
-//! cannot say: examples, callbacks, the table of errors.
+//! The OpenAPI document: poem-openapi's output, plus the examples, callbacks and error codes that
+//! it cannot express.
 
 mod chinese;
 mod errors;
@@ -19,17 +19,17 @@ use super::admin::resources;
 
 pub(super) use self::errors::page as errors_page;
 pub(super) use self::viewer::{
-    copying as docs_script, document as viewer_document, page as viewer_page,
+    copy_script as docs_script, document as viewer_document, page as viewer_page,
     script as viewer_script, style as docs_style,
 };
 
-/// Named examples by operation: `request`, and `responses` by HTTP status. They are tried in tests.
+/// Named examples by operation: `request`, and `responses` by HTTP status. Tests run them.
 const EXAMPLES: &str = include_str!("examples.json");
-/// What we send to a customer's addresses. OpenAPI 3.0 has no place for it but `x-webhooks`.
+/// The callbacks that we send. OpenAPI 3.0 can only hold them in `x-webhooks`.
 const WEBHOOKS: &str = include_str!("webhooks.json");
 
-/// Operations that answer with server-sent events, and the schema of their data. They answer refusals
-/// with the same status in an envelope, and poem-openapi describes only one of two such answers.
+/// Operations that respond with server-sent events, and the schema of their data. Their errors use
+/// an envelope with the same status, and poem-openapi describes only one response per status.
 const STREAMS: [(&str, &str); 1] = [("followConversation", "ConversationTimelineEntry")];
 
 const ABOUT: &str = "A multi-tenant API for voice notifications and click-to-call.
@@ -56,8 +56,8 @@ according to Standard Webhooks and delivered at least once. Any 2xx response ack
 
 The OpenAPI document for generating clients is at [/openapi.json](/openapi.json).";
 
-/// The chapters, those that a newcomer needs first.
-const CHAPTERS: [&str; 24] = [
+/// The sections of the reference, starting with those that a new user needs.
+const TAG_ORDER: [&str; 24] = [
     "Voice notices",
     "Voice captchas",
     "Click to call",
@@ -84,8 +84,8 @@ const CHAPTERS: [&str; 24] = [
     "Jobs",
 ];
 
-/// Adds what concerns the description as a whole.
-pub(super) fn described<T: OpenApi>(service: OpenApiService<T, ()>) -> OpenApiService<T, ()> {
+/// Adds the introduction, licence and server.
+pub(super) fn with_metadata<T: OpenApi>(service: OpenApiService<T, ()>) -> OpenApiService<T, ()> {
     service
         .description(ABOUT)
         .license(
@@ -96,15 +96,15 @@ pub(super) fn described<T: OpenApi>(service: OpenApiService<T, ()>) -> OpenApiSe
 
 /// The OpenAPI document.
 pub(crate) fn spec() -> Value {
-    let mut document = parsed(&super::service().spec());
-    order_chapters(&mut document);
-    plain_media_types(&mut document);
+    let mut document = parse_json(&super::service().spec());
+    sort_tags(&mut document);
+    strip_charsets(&mut document);
     add_streams(&mut document);
     resources::put_schemas(&mut document);
     operations_mut(&mut document).for_each(parameters::complete);
     parameters::complete_schemas(&mut document);
     add_examples(&mut document, &examples());
-    document["x-webhooks"] = parsed(WEBHOOKS);
+    document["x-webhooks"] = parse_json(WEBHOOKS);
     for section in ["paths", "x-webhooks"] {
         // An empty list marks an operation as public. Linters report a missing one as an error.
         for operation in operations_in(&mut document[section]).filter_map(Value::as_object_mut) {
@@ -116,32 +116,34 @@ pub(crate) fn spec() -> Value {
     document
 }
 
-/// Those of the collections of resources are made, the others written.
+/// Returns all examples. Those of resource collections are generated, and the rest are read from a
+/// file.
 fn examples() -> Value {
-    let mut examples = parsed(EXAMPLES);
+    let mut examples = parse_json(EXAMPLES);
     if let Some(examples) = examples.as_object_mut() {
         examples.extend(resources::examples());
     }
     examples
 }
 
-fn parsed(json: &str) -> Value {
+fn parse_json(json: &str) -> Value {
     serde_json::from_str(json)
         .expect("the description is made of our own texts, and a test reads them all")
 }
 
-/// poem-openapi gives them by name.
-fn order_chapters(document: &mut Value) {
+/// poem-openapi sorts tags by name.
+fn sort_tags(document: &mut Value) {
     if let Some(tags) = document["tags"].as_array_mut() {
-        tags.sort_by_key(|tag| CHAPTERS.iter().position(|chapter| tag["name"] == *chapter));
+        tags.sort_by_key(|tag| TAG_ORDER.iter().position(|name| tag["name"] == *name));
     }
 }
 
-/// Takes `; charset=utf-8` off: JSON has no such parameter, and makers of SDKs stumble over it.
-fn plain_media_types(document: &mut Value) {
+/// Removes `; charset=utf-8`. JSON has no such parameter, and SDK generators mishandle it.
+fn strip_charsets(document: &mut Value) {
     for operation in operations_mut(document) {
-        for answer in operation["responses"].as_object_mut().into_iter().flat_map(Map::values_mut) {
-            let Some(content) = answer.get_mut("content").and_then(Value::as_object_mut) else {
+        for response in operation["responses"].as_object_mut().into_iter().flat_map(Map::values_mut)
+        {
+            let Some(content) = response.get_mut("content").and_then(Value::as_object_mut) else {
                 continue;
             };
             *content = std::mem::take(content)
@@ -166,24 +168,25 @@ fn add_streams(document: &mut Value) {
     }
 }
 
-/// Puts the examples of an operation beside the schemas that they are of.
+/// Adds each operation's examples next to their schemas.
 fn add_examples(document: &mut Value, examples: &Value) {
     for operation in operations_mut(document) {
-        let Some(of_operation) = operation["operationId"].as_str().and_then(|id| examples.get(id))
+        let Some(operation_examples) =
+            operation["operationId"].as_str().and_then(|id| examples.get(id))
         else {
             continue;
         };
-        if let Some(request) = of_operation.get("request") {
-            put(&mut operation["requestBody"]["content"], request);
+        if let Some(request) = operation_examples.get("request") {
+            set_examples(&mut operation["requestBody"]["content"], request);
         }
-        for (status, named) in of_operation["responses"].as_object().into_iter().flatten() {
-            put(&mut operation["responses"][status]["content"], named);
+        for (status, named) in operation_examples["responses"].as_object().into_iter().flatten() {
+            set_examples(&mut operation["responses"][status]["content"], named);
         }
     }
 }
 
-/// Where there are several media types, the examples are of the event stream or else of the JSON.
-fn put(content: &mut Value, examples: &Value) {
+/// With several media types, the examples go to the event stream, or otherwise to the JSON.
+fn set_examples(content: &mut Value, examples: &Value) {
     let only = ["text/event-stream", "application/json"]
         .into_iter()
         .find(|name| content.get(name).is_some());
@@ -226,8 +229,8 @@ mod tests {
     use yunling_domain::callback::{ResultFacts, ResultKind, result_callback};
     use yunling_domain::campaign::{FinishedCallback, FinishedFacts};
 
-    /// Operations for those who have no credential yet.
-    const OPEN: [&str; 7] = [
+    /// Operations that need no credential.
+    const PUBLIC_OPERATIONS: [&str; 7] = [
         "signIn",
         "lookAtLink",
         "acceptLink",
@@ -238,7 +241,7 @@ mod tests {
     ];
 
     #[test]
-    fn the_committed_description_is_the_codes() {
+    fn committed_openapi_matches_the_code() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../openapi/openapi.json");
         let committed: Value =
             serde_json::from_str(&std::fs::read_to_string(file).unwrap()).unwrap();
@@ -249,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn the_committed_error_codes_are_the_codes() {
+    fn committed_error_codes_match_the_code() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../openapi/error-codes.json");
         let committed: Value =
             serde_json::from_str(&std::fs::read_to_string(file).unwrap()).unwrap();
@@ -260,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn every_operation_is_described_whole() {
+    fn every_operation_is_fully_described() {
         let mut document = spec();
         let tags: Vec<&str> = document["tags"]
             .as_array()
@@ -268,7 +271,7 @@ mod tests {
             .iter()
             .map(|tag| tag["name"].as_str().unwrap())
             .collect();
-        assert_eq!(tags, CHAPTERS);
+        assert_eq!(tags, TAG_ORDER);
         let known: BTreeSet<String> = examples().as_object().unwrap().keys().cloned().collect();
         let mut found = BTreeSet::new();
         for operation in operations_mut(&mut document) {
@@ -278,16 +281,16 @@ mod tests {
                 "{id}"
             );
             assert_eq!(operation["tags"].as_array().unwrap().len(), 1, "{id}");
-            let is_open = operation["security"].as_array().unwrap().is_empty();
-            assert_eq!(is_open, OPEN.contains(&id.as_str()), "{id}");
+            let is_public = operation["security"].as_array().unwrap().is_empty();
+            assert_eq!(is_public, PUBLIC_OPERATIONS.contains(&id.as_str()), "{id}");
             for parameter in operation["parameters"].as_array().into_iter().flatten() {
                 assert!(parameter["description"].is_string(), "{id} {}", parameter["name"]);
             }
-            for (status, answer) in operation["responses"].as_object().unwrap() {
-                let is_empty = answer["content"].as_object().is_none_or(Map::is_empty);
+            for (status, response) in operation["responses"].as_object().unwrap() {
+                let is_empty = response["content"].as_object().is_none_or(Map::is_empty);
                 let exempt =
                     (is_empty && status != "200") || status == "default" || status.starts_with('4');
-                let mut kinds = answer["content"].as_object().into_iter().flat_map(Map::values);
+                let mut kinds = response["content"].as_object().into_iter().flat_map(Map::values);
                 assert!(
                     exempt || kinds.any(|kind| kind["examples"].is_object()),
                     "{id} {status} has no example"
@@ -299,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn the_described_end_of_a_campaign_has_the_fields_that_are_sent() {
+    fn campaign_finished_schema_matches_the_sent_fields() {
         let facts = FinishedFacts {
             id: "RQ",
             run_of: Some("RQ"),
@@ -317,7 +320,7 @@ mod tests {
         let sent = FinishedCallback::new(&facts).to_value();
         let names =
             |value: &Value| value.as_object().unwrap().keys().cloned().collect::<BTreeSet<_>>();
-        let content = &parsed(WEBHOOKS)["campaignFinished"]["post"]["requestBody"]["content"]["application/json"];
+        let content = &parse_json(WEBHOOKS)["campaignFinished"]["post"]["requestBody"]["content"]["application/json"];
         let properties = &content["schema"]["properties"];
         assert_eq!(names(properties), names(&sent));
         assert_eq!(names(&properties["counts"]["properties"]), names(&sent["counts"]));
@@ -329,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn the_described_callback_has_the_fields_that_are_sent() {
+    fn result_callback_schema_matches_the_sent_fields() {
         let facts = ResultFacts {
             kind: ResultKind::Notice,
             request_id: "RQ",
@@ -348,16 +351,16 @@ mod tests {
         };
         let names =
             |value: &Value| value.as_object().unwrap().keys().cloned().collect::<BTreeSet<_>>();
-        let content =
-            &parsed(WEBHOOKS)["noticeResult"]["post"]["requestBody"]["content"]["application/json"];
+        let content = &parse_json(WEBHOOKS)["noticeResult"]["post"]["requestBody"]["content"]["application/json"];
         assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&facts)));
         for example in content["examples"].as_object().unwrap().values() {
-            let with_slip = names(&json!({ "answerime": "" }));
-            let shown: BTreeSet<_> = names(&example["value"]).union(&with_slip).cloned().collect();
-            assert_eq!(shown, names(&result_callback(&facts)));
+            let misspelt_field = names(&json!({ "answerime": "" }));
+            let example_fields: BTreeSet<_> =
+                names(&example["value"]).union(&misspelt_field).cloned().collect();
+            assert_eq!(example_fields, names(&result_callback(&facts)));
         }
         let captcha = ResultFacts { kind: ResultKind::Captcha, ..facts };
-        let content = &parsed(WEBHOOKS)["captchaResult"]["post"]["requestBody"]["content"]["application/json"];
+        let content = &parse_json(WEBHOOKS)["captchaResult"]["post"]["requestBody"]["content"]["application/json"];
         assert_eq!(names(&content["schema"]["properties"]), names(&result_callback(&captcha)));
     }
 }

@@ -1,11 +1,12 @@
-//! What poem-openapi's types don't tell of parameters and fields, by their names: bounds, and how texts
-//! look. The same name means the same on every operation. Read by makers of SDKs and by the tests that
-//! try each operation with what its description allows (openapi/tests).
+//! Adds the bounds and formats that poem-openapi's types lack to parameters and fields, by name. A
+//! name means the same in every operation. SDK generators use them, as do the tests that generate
+//! valid requests for each operation (openapi/tests).
 
 use serde_json::{Map, Value, json};
 
-/// What the admin API is sent, field by field. Not the published surface's: its fields take more.
-const REQUESTS: [&str; 10] = [
+/// The admin API's request schemas. The published API's are excluded, because its fields accept
+/// more.
+const REQUEST_SCHEMAS: [&str; 10] = [
     "CdrConditions",
     "CdrExportScheduleOrder",
     "CdrPush",
@@ -18,43 +19,43 @@ const REQUESTS: [&str; 10] = [
     "ZoneOfPrefix",
 ];
 
-/// Adds to the schema of each of an operation's parameters.
+/// Adds constraints to each of an operation's parameters.
 pub(super) fn complete(operation: &mut Value) {
     let parameters = operation.get_mut("parameters").and_then(Value::as_array_mut);
     for parameter in parameters.into_iter().flatten() {
-        let place = parameter["in"].as_str().unwrap_or_default();
+        let location = parameter["in"].as_str().unwrap_or_default();
         let name = parameter["name"].as_str().unwrap_or_default();
-        let told = of_parameter(place, name);
-        add(&mut parameter["schema"], told);
+        let constraints = parameter_constraints(location, name);
+        add_constraints(&mut parameter["schema"], constraints);
     }
 }
 
-/// Adds to the schemas of requests, and bounds to every number without a sign.
+/// Adds constraints to request schemas, and bounds to every unsigned integer.
 pub(super) fn complete_schemas(document: &mut Value) {
-    for name in REQUESTS {
+    for name in REQUEST_SCHEMAS {
         let properties = document["components"]["schemas"][name]["properties"].as_object_mut();
         for (field, schema) in properties.into_iter().flatten() {
-            let told = of_field(field);
+            let constraints = field_constraints(field);
             let items = schema.get("items").is_some();
-            add(if items { &mut schema["items"] } else { schema }, told);
+            add_constraints(if items { &mut schema["items"] } else { schema }, constraints);
         }
     }
     bound_numbers(document);
 }
 
-/// Only to plain types: what refers to another schema is told there.
-fn add(schema: &mut Value, told: Value) {
-    if let (Value::Object(schema), Value::Object(told)) = (schema, told)
+/// Skips references, because the referenced schema has its own constraints.
+fn add_constraints(schema: &mut Value, constraints: Value) {
+    if let (Value::Object(schema), Value::Object(constraints)) = (schema, constraints)
         && !schema.contains_key("$ref")
     {
-        schema.extend(told);
+        schema.extend(constraints);
     }
 }
 
-/// `format` is a name where no pattern says it: a telephone number may be written in many ways, and a
-/// cursor is nobody's to make up.
-fn of_parameter(place: &str, name: &str) -> Value {
-    match (place, name) {
+/// Uses a named `format` where no pattern fits: a phone number has many forms, and a cursor is
+/// opaque.
+fn parameter_constraints(location: &str, name: &str) -> Value {
+    match (location, name) {
         ("query", "limit") => json!({ "minimum": 1, "maximum": 500, "default": 50 }),
         ("query", "pageNo" | "pageSize") => json!({ "minimum": 1 }),
         ("query", "hours") => json!({ "minimum": 1, "maximum": 744 }),
@@ -66,12 +67,12 @@ fn of_parameter(place: &str, name: &str) -> Value {
             json!({ "format": "etag", "pattern": r#"^(\*|(W/)?"[0-9]{1,9}")$"# })
         }
         ("header", "If-None-Match") => json!({ "enum": ["*"] }),
-        ("query" | "path", _) => of_field(name),
+        ("query" | "path", _) => field_constraints(name),
         _ => Value::Null,
     }
 }
 
-fn of_field(name: &str) -> Value {
+fn field_constraints(name: &str) -> Value {
     let format = match name {
         "since" | "until" | "startsAt" | "endsAt" => "date-time",
         "to" | "from" | "number" => "phone-number",
@@ -86,13 +87,13 @@ fn of_field(name: &str) -> Value {
     json!({ "format": format })
 }
 
-/// poem-openapi names the type, `uint16`, which says nothing to a validator.
+/// poem-openapi emits only a format such as `uint16`, which validators ignore.
 fn bound_numbers(value: &mut Value) {
     match value {
         Value::Object(object) => {
-            if let Some(most) = most(object) {
+            if let Some(maximum) = format_maximum(object) {
                 object.entry("minimum").or_insert_with(|| json!(0));
-                object.entry("maximum").or_insert(most);
+                object.entry("maximum").or_insert(maximum);
             }
             object.values_mut().for_each(bound_numbers);
         }
@@ -101,7 +102,7 @@ fn bound_numbers(value: &mut Value) {
     }
 }
 
-fn most(schema: &Map<String, Value>) -> Option<Value> {
+fn format_maximum(schema: &Map<String, Value>) -> Option<Value> {
     match schema.get("format")?.as_str()? {
         "uint8" => Some(json!(u8::MAX)),
         "uint16" => Some(json!(u16::MAX)),
@@ -112,12 +113,12 @@ fn most(schema: &Map<String, Value>) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::{REQUESTS, complete, complete_schemas};
+    use super::{REQUEST_SCHEMAS, complete, complete_schemas};
     use crate::api::spec::spec;
     use serde_json::json;
 
     #[test]
-    fn parameters_and_fields_say_what_they_take() {
+    fn parameters_and_fields_get_constraints() {
         let mut operation = json!({ "parameters": [
             { "in": "query", "name": "limit", "schema": { "type": "integer", "format": "uint32" } },
             { "in": "query", "name": "state", "schema": { "$ref": "#/x" } },
@@ -135,13 +136,13 @@ mod tests {
         assert_eq!(bare, json!({}), "what has no parameters gets none");
 
         let mut document = spec();
-        for name in REQUESTS {
+        for name in REQUEST_SCHEMAS {
             assert!(document["components"]["schemas"][name].is_object(), "{name} is no schema");
         }
-        let whole = document.clone();
+        let original = document.clone();
         complete_schemas(&mut document);
-        assert!(document == whole, "a second time adds nothing");
-        let keys = &whole["components"]["schemas"]["NewApiKey"]["properties"];
+        assert!(document == original, "a second time adds nothing");
+        let keys = &original["components"]["schemas"]["NewApiKey"]["properties"];
         assert_eq!(keys["allowedAddresses"]["items"]["format"], "ip-range");
     }
 }

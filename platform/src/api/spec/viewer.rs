@@ -1,4 +1,4 @@
-//! The viewer of the description at `/docs`: Scalar, embedded, loading nothing from elsewhere.
+//! The API reference viewer at `/docs`. Scalar is embedded and loads nothing from other hosts.
 
 use std::sync::LazyLock;
 
@@ -8,27 +8,31 @@ use poem::{Endpoint, Request, Response};
 use yunling_domain::Lang;
 
 use super::{chinese, spec};
-use crate::api::language::language;
+use crate::api::language::user_language;
 
-/// Nothing from another host, and nobody may frame it.
-const POLICY: &str = "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
+/// Forbids other hosts and framing.
+const CSP: &str = "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
                       font-src 'self' data:; worker-src 'self' blob:; object-src 'none'; base-uri 'none'; \
                       frame-ancestors 'none'";
 
-/// `GET /docs`, in the language of `?lang=` or else of the browser.
+/// `GET /docs`, in the language of `?lang=`, or otherwise the browser's.
 pub(in crate::api) fn page() -> impl Endpoint<Output = Response> {
     make_sync(|request| {
-        let words = match chosen(&request).unwrap_or_else(|| language(request.headers())) {
-            Lang::Zh => ["zh", "接口文档", "en", "English"],
-            Lang::En => ["en", "API reference", "zh", "中文"],
-        };
-        let marks = ["{lang}", "{title}", "{other}", "{other name}"].into_iter().zip(words);
+        let labels =
+            match lang_from_query(&request).unwrap_or_else(|| user_language(request.headers())) {
+                Lang::Zh => ["zh", "接口文档", "en", "English"],
+                Lang::En => ["en", "API reference", "zh", "中文"],
+            };
+        let replacements = ["{lang}", "{title}", "{other}", "{other name}"].into_iter().zip(labels);
         let page = include_str!("viewer.html").to_owned();
         Response::builder()
             .content_type("text/html; charset=utf-8")
-            .header(CONTENT_SECURITY_POLICY, POLICY)
+            .header(CONTENT_SECURITY_POLICY, CSP)
             .header(VARY, "Accept-Language")
-            .body(marks.fold(page, |page, (mark, word)| page.replace(mark, word)))
+            .body(
+                replacements
+                    .fold(page, |page, (placeholder, label)| page.replace(placeholder, label)),
+            )
     })
 }
 
@@ -37,7 +41,7 @@ pub(in crate::api) fn document() -> impl Endpoint<Output = Response> {
     static ENGLISH: LazyLock<String> = LazyLock::new(|| document_text(Lang::En));
     static CHINESE: LazyLock<String> = LazyLock::new(|| document_text(Lang::Zh));
     make_sync(|request| {
-        let text = if chosen(&request) == Some(Lang::Zh) { &CHINESE } else { &ENGLISH };
+        let text = if lang_from_query(&request) == Some(Lang::Zh) { &CHINESE } else { &ENGLISH };
         Response::builder().content_type("application/json; charset=utf-8").body(text.as_str())
     })
 }
@@ -47,12 +51,12 @@ fn document_text(lang: Lang) -> String {
     if lang == Lang::Zh {
         chinese::translate(&mut document);
     }
-    // The viewer looks for callbacks where OpenAPI 3.1 has them.
+    // The viewer expects callbacks in `webhooks`, as in OpenAPI 3.1.
     document["webhooks"] = document["x-webhooks"].take();
     document.to_string()
 }
 
-fn chosen(request: &Request) -> Option<Lang> {
+fn lang_from_query(request: &Request) -> Option<Lang> {
     request.uri().query()?.split('&').find_map(|pair| match pair {
         "lang=zh" => Some(Lang::Zh),
         "lang=en" => Some(Lang::En),
@@ -71,13 +75,13 @@ pub(in crate::api) fn script() -> impl Endpoint<Output = Response> {
     })
 }
 
-/// `GET /docs/docs.css`: the look of the other pages.
+/// `GET /docs/docs.css`: the stylesheet of the other pages.
 pub(in crate::api) fn style() -> impl Endpoint<Output = Response> {
     file("text/css; charset=utf-8", include_str!("docs.css"))
 }
 
 /// `GET /docs/docs.js`: the buttons that copy a command.
-pub(in crate::api) fn copying() -> impl Endpoint<Output = Response> {
+pub(in crate::api) fn copy_script() -> impl Endpoint<Output = Response> {
     file("text/javascript; charset=utf-8", include_str!("docs.js"))
 }
 
@@ -87,8 +91,8 @@ fn file(kind: &'static str, text: &'static str) -> impl Endpoint<Output = Respon
     })
 }
 
-/// The script that poem-openapi carries; it gives it out only inside a page of its own, which would
-/// hold the description without what we add to it.
+/// Extracts the Scalar script from poem-openapi's own page, the only form in which it is exposed.
+/// That page would show the document without our additions.
 fn script_text() -> String {
     let page = crate::api::service().scalar_html();
     let (_, from_script) = page.rsplit_once("<script charset=\"UTF-8\">").unwrap_or_default();
@@ -101,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_script_is_found_whole() {
+    fn extracts_the_whole_script() {
         let script = script_text();
         assert!(script.len() > 1_000_000, "{} bytes", script.len());
         assert!(!script.contains("<!doctype html>\n<html>\n  <head>\n    <title>Scalar"));

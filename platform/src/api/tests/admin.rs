@@ -8,7 +8,7 @@ use yunling_domain::{AccountId, ApplicationId};
 use super::world::{ACCOUNT, APPID, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic, sample};
 
 #[tokio::test]
-async fn problems_say_what_where_and_what_to_do() {
+async fn problems_have_code_field_and_docs_link() {
     let world = World::open().await;
     let cases = [
         ("/api/v1/calls?limit=0", StatusCode::BAD_REQUEST, "bad_parameter", "limit"),
@@ -30,30 +30,33 @@ async fn problems_say_what_where_and_what_to_do() {
         ("/api/v1/apply", StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", ""),
     ];
     for (path, status, code, field) in cases {
-        let got = world.read(path).await;
+        let response = world.get(path).await;
         assert_eq!(
-            (got.status, got.body["code"].as_str()),
+            (response.status, response.body["code"].as_str()),
             (status, Some(code)),
             "{path}: {}",
-            got.text
+            response.text
         );
-        assert_eq!(got.header("content-type"), Some("application/problem+json"), "{path}");
-        assert_eq!(got.body["field"].as_str().unwrap_or(""), field, "{path}");
-        assert_eq!(got.body["status"], status.as_u16(), "{path}");
-        assert_eq!(got.body["docs"], format!("/docs/errors#{code}"), "{path}");
-        assert_eq!(got.body["requestId"].as_str(), got.header("x-request-id"), "{path}");
-        assert!(got.body["title"].is_string() && got.body["detail"].is_string(), "{path}");
+        assert_eq!(response.header("content-type"), Some("application/problem+json"), "{path}");
+        assert_eq!(response.body["field"].as_str().unwrap_or(""), field, "{path}");
+        assert_eq!(response.body["status"], status.as_u16(), "{path}");
+        assert_eq!(response.body["docs"], format!("/docs/errors#{code}"), "{path}");
+        assert_eq!(response.body["requestId"].as_str(), response.header("x-request-id"), "{path}");
+        assert!(
+            response.body["title"].is_string() && response.body["detail"].is_string(),
+            "{path}"
+        );
     }
 }
 
 #[tokio::test]
-async fn calls_and_their_story_are_read() {
+async fn reads_calls_and_their_events() {
     let world = World::open().await;
     let attempt = world.finished_notice().await;
-    let waiting = world.notice(&sample()).await.body;
+    let waiting = world.send_notice(&sample()).await.body;
 
-    let list = world.read("/api/v1/calls?to=13800100001&from=010-80001001&result=0").await.body;
-    let call = world.read(&format!("/api/v1/calls/{}", attempt.queued.call_id)).await.body;
+    let list = world.get("/api/v1/calls?to=13800100001&from=010-80001001&result=0").await.body;
+    let call = world.get(&format!("/api/v1/calls/{}", attempt.queued.call_id)).await.body;
     assert_eq!(list["calls"], json!([call]), "{list}");
     for (name, value) in [
         ("state", json!("ended")),
@@ -72,20 +75,20 @@ async fn calls_and_their_story_are_read() {
     assert_eq!(call.get("reason"), None, "what is not there is left out");
 
     let live =
-        world.read(&format!("/api/v1/calls/{}", waiting["callid"].as_str().unwrap())).await.body;
+        world.get(&format!("/api/v1/calls/{}", waiting["callid"].as_str().unwrap())).await.body;
     assert_eq!((&live["state"], live.get("result")), (&json!("queued"), None));
 
-    let story =
-        world.read(&format!("/api/v1/conversations/{}", attempt.queued.conversation_id)).await.body;
-    assert_eq!(story["events"][1]["kind"], "ringing");
-    assert_eq!(story["events"][1]["detail"], json!({ "code": 180, "early_media": false }));
+    let timeline =
+        world.get(&format!("/api/v1/conversations/{}", attempt.queued.conversation_id)).await.body;
+    assert_eq!(timeline["events"][1]["kind"], "ringing");
+    assert_eq!(timeline["events"][1]["detail"], json!({ "code": 180, "early_media": false }));
 }
 
 #[tokio::test]
 async fn deliveries_are_read_and_sent_again() {
     let world = World::open().await;
     let attempt = world.finished_notice().await;
-    let list = world.read("/api/v1/callback-deliveries?state=pending").await.body;
+    let list = world.get("/api/v1/callback-deliveries?state=pending").await.body;
     let delivery = &list["deliveries"][0];
     assert_eq!(delivery["conversationId"], attempt.queued.conversation_id.as_str());
     assert_eq!(
@@ -95,10 +98,10 @@ async fn deliveries_are_read_and_sent_again() {
     let body: Value = serde_json::from_str(delivery["body"].as_str().unwrap()).unwrap();
     assert_eq!(body["callid"], attempt.queued.call_id.as_str());
     let path = format!("/api/v1/callback-deliveries/{}", delivery["id"].as_str().unwrap());
-    assert_eq!(world.read(&path).await.body["attempts"], json!([]));
+    assert_eq!(world.get(&path).await.body["attempts"], json!([]));
 
     let post = async |path: &str, body: Value| {
-        world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await
+        world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await
     };
     assert_eq!(post(&format!("{path}/resend"), Value::Null).await.body, json!({ "resent": 1 }));
     let range = "/api/v1/callback-deliveries/resend";
@@ -113,9 +116,9 @@ async fn deliveries_are_read_and_sent_again() {
     for (body, field) in
         [(json!({}), "since"), (Value::Null, "since"), (json!({ "since": "x" }), "since")]
     {
-        let got = post(range, body.clone()).await;
+        let response = post(range, body.clone()).await;
         assert_eq!(
-            (got.status, &got.body["field"]),
+            (response.status, &response.body["field"]),
             (StatusCode::BAD_REQUEST, &json!(field)),
             "{body}"
         );
@@ -125,29 +128,39 @@ async fn deliveries_are_read_and_sent_again() {
 #[tokio::test]
 async fn a_key_is_minted_listed_and_revoked() {
     let world = World::open().await;
-    let (id, key) = world.key(&["calls:read", "keys:manage"]).await;
+    let (id, key) = world.create_key(&["calls:read", "keys:manage"]).await;
     let bearer = format!("Bearer {key}");
-    let list = async || world.ask(Method::GET, "/api/v1/api-keys", &bearer, Value::Null).await;
-    let got = list().await;
-    let listed = &got.body["apiKeys"][0];
+    let list = async || world.request(Method::GET, "/api/v1/api-keys", &bearer, Value::Null).await;
+    let response = list().await;
+    let listed = &response.body["apiKeys"][0];
     assert_eq!(
         (&listed["id"], &listed["scopes"]),
         (&json!(id), &json!(["calls:read", "keys:manage"]))
     );
-    assert!(!got.text.contains(&key), "the key itself is never shown again");
-    let (newer, _) = world.key(&["calls:read"]).await;
+    assert!(!response.text.contains(&key), "the key itself is never shown again");
+    let (newer, _) = world.create_key(&["calls:read"]).await;
     let mut path = "/api/v1/api-keys?limit=1".to_owned();
     for expected in [&newer, &id] {
-        let got = world.ask(Method::GET, &path, &bearer, Value::Null).await;
-        assert_eq!(got.body["apiKeys"][0]["id"], json!(expected), "newest first: {}", got.text);
-        assert_eq!(got.body["nextCursor"].is_string(), expected == &newer, "{}", got.text);
-        let next = got.body["nextCursor"].as_str().unwrap_or_default();
+        let response = world.request(Method::GET, &path, &bearer, Value::Null).await;
+        assert_eq!(
+            response.body["apiKeys"][0]["id"],
+            json!(expected),
+            "newest first: {}",
+            response.text
+        );
+        assert_eq!(
+            response.body["nextCursor"].is_string(),
+            expected == &newer,
+            "{}",
+            response.text
+        );
+        let next = response.body["nextCursor"].as_str().unwrap_or_default();
         path = format!("/api/v1/api-keys?limit=1&cursor={next}");
     }
 
     let revoke = async || {
         let path = format!("/api/v1/api-keys/{id}");
-        world.ask(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await.status
+        world.request(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await.status
     };
     assert_eq!((revoke().await, revoke().await), (StatusCode::NO_CONTENT, StatusCode::NO_CONTENT));
     assert_eq!(list().await.status, StatusCode::UNAUTHORIZED);
@@ -159,39 +172,42 @@ async fn a_key_is_minted_listed_and_revoked() {
         (json!({ "scopes": ["calls:read"] }), "bad_parameter"),
         (json!([]), "bad_parameter"),
     ] {
-        let got =
-            world.ask(Method::POST, "/api/v1/api-keys", &basic(ACCOUNT, TOKEN), body.clone()).await;
+        let response = world
+            .request(Method::POST, "/api/v1/api-keys", &basic(ACCOUNT, TOKEN), body.clone())
+            .await;
         assert_eq!(
-            (got.status, &got.body["code"]),
+            (response.status, &response.body["code"]),
             (StatusCode::BAD_REQUEST, &json!(code)),
             "{body}: {}",
-            got.text
+            response.text
         );
     }
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes())];
-    let got = world.send(Method::POST, "/api/v1/api-keys", &headers, b"{\"label\"".to_vec()).await;
-    assert_eq!(got.body["code"], "malformed_json");
-    let got = world.send(Method::POST, "/api/v1/api-keys", &headers, b" ".repeat(65 * 1024)).await;
+    let response =
+        world.send(Method::POST, "/api/v1/api-keys", &headers, b"{\"label\"".to_vec()).await;
+    assert_eq!(response.body["code"], "malformed_json");
+    let response =
+        world.send(Method::POST, "/api/v1/api-keys", &headers, b" ".repeat(65 * 1024)).await;
     assert_eq!(
-        (got.status, &got.body["code"]),
+        (response.status, &response.body["code"]),
         (StatusCode::PAYLOAD_TOO_LARGE, &json!("body_too_large"))
     );
 }
 
 #[tokio::test]
-async fn a_key_mints_no_higher_key_and_gets_no_token() {
+async fn key_cannot_gain_scopes_or_rotate_the_token() {
     let world = World::open().await;
-    let (_, key) = world.key(&["keys:manage"]).await;
+    let (_, key) = world.create_key(&["keys:manage"]).await;
     let bearer = format!("Bearer {key}");
     let higher = json!({ "label": "x", "scopes": ["notices:send"] });
     for (path, body) in [("/api/v1/api-keys", higher), ("/api/v1/token/rotate", Value::Null)] {
-        let got = world.ask(Method::POST, path, &bearer, body).await;
+        let response = world.request(Method::POST, path, &bearer, body).await;
         assert_eq!(
-            (got.status, &got.body["code"]),
+            (response.status, &response.body["code"]),
             (StatusCode::FORBIDDEN, &json!("scope_missing")),
             "{path}: {}",
-            got.text
+            response.text
         );
     }
 }
@@ -200,9 +216,9 @@ async fn a_key_mints_no_higher_key_and_gets_no_token() {
 async fn secrets_are_rotated_and_shown_once() {
     let world = World::open().await;
     let post = async |path: &str, token: &str| {
-        world.ask(Method::POST, path, &basic(ACCOUNT, token), Value::Null).await
+        world.request(Method::POST, path, &basic(ACCOUNT, token), Value::Null).await
     };
-    let of_application = format!("/api/v1/applications/{APPID}/webhook-secret");
+    let secret_path = format!("/api/v1/applications/{APPID}/webhook-secret");
     let active = || {
         let (account, appid) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
         let directory = world.app.directory();
@@ -210,17 +226,17 @@ async fn secrets_are_rotated_and_shown_once() {
         secrets.iter().map(|secret| secret.to_plain().expose().to_owned()).collect::<Vec<_>>()
     };
     let old = active().remove(0);
-    let got = post(&format!("{of_application}/rotate"), TOKEN).await;
-    assert_eq!(got.status, StatusCode::OK, "{}", got.text);
-    let fresh = got.body["secret"].as_str().unwrap().to_owned();
+    let response = post(&format!("{secret_path}/rotate"), TOKEN).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", response.text);
+    let fresh = response.body["secret"].as_str().unwrap().to_owned();
     assert_eq!(active(), [fresh.clone(), old]);
-    let again = post(&format!("{of_application}/rotate"), TOKEN).await;
+    let again = post(&format!("{secret_path}/rotate"), TOKEN).await;
     assert_eq!((again.status, &again.body["code"]), (StatusCode::CONFLICT, &json!("conflict")));
-    let retired = post(&format!("{of_application}/retire"), TOKEN).await;
+    let retired = post(&format!("{secret_path}/retire"), TOKEN).await;
     assert_eq!((retired.status, active()), (StatusCode::NO_CONTENT, vec![fresh]));
 
-    let got = post("/api/v1/token/rotate", TOKEN).await;
-    let token = got.body["token"].as_str().unwrap();
+    let response = post("/api/v1/token/rotate", TOKEN).await;
+    let token = response.body["token"].as_str().unwrap();
     assert_eq!(post("/api/v1/token/rotate", TOKEN).await.status, StatusCode::UNAUTHORIZED);
     assert_eq!(post("/api/v1/token/rotate", token).await.status, StatusCode::OK);
 }
@@ -232,7 +248,7 @@ async fn documents_are_planned_and_applied_by_the_operator() {
     let file = documents::read("tenants.yaml", &changed, world.folder.path(), &|_| None).unwrap();
     let body = json!({ "files": [file.to_wire()], "options": { "force": false, "prune": false } });
     let operator = format!("Bearer {}", world.operator_token());
-    let send = async |path: &str| world.ask(Method::POST, path, &operator, body.clone()).await;
+    let send = async |path: &str| world.request(Method::POST, path, &operator, body.clone()).await;
 
     let plan = send("/api/v1/apply?plan=true").await;
     assert_eq!(
@@ -256,23 +272,25 @@ async fn documents_are_planned_and_applied_by_the_operator() {
     );
 
     let pruning = json!({ "files": [file.to_wire()], "options": { "prune": true } });
-    let got = world.ask(Method::POST, "/api/v1/apply", &operator, pruning).await;
-    assert_eq!(got.status, StatusCode::BAD_REQUEST, "{}", got.text);
-    assert!(got.body["detail"].as_str().unwrap().contains("tenants.yaml: expected `set: NAME`"));
+    let response = world.request(Method::POST, "/api/v1/apply", &operator, pruning).await;
+    assert_eq!(response.status, StatusCode::BAD_REQUEST, "{}", response.text);
+    assert!(
+        response.body["detail"].as_str().unwrap().contains("tenants.yaml: expected `set: NAME`")
+    );
 
-    let wrong = json!({ "files": [{ "set": "x", "resources": 7 }] });
-    let got = world.ask(Method::POST, "/api/v1/apply", &operator, wrong).await;
+    let invalid = json!({ "files": [{ "set": "x", "resources": 7 }] });
+    let response = world.request(Method::POST, "/api/v1/apply", &operator, invalid).await;
     assert_eq!(
-        (got.status, &got.body["field"]),
+        (response.status, &response.body["field"]),
         (StatusCode::BAD_REQUEST, &json!("files[0]")),
         "{}",
-        got.text
+        response.text
     );
-    let got = world.ask(Method::GET, "/api/v1/calls", &operator, Value::Null).await;
-    assert_eq!(got.body["code"], "scope_missing", "the operator belongs to no account");
+    let response = world.request(Method::GET, "/api/v1/calls", &operator, Value::Null).await;
+    assert_eq!(response.body["code"], "scope_missing", "the operator belongs to no account");
     assert_eq!(
         world
-            .ask(Method::POST, "/api/v1/apply", &basic(OTHER, OTHER_TOKEN), body.clone())
+            .request(Method::POST, "/api/v1/apply", &basic(OTHER, OTHER_TOKEN), body.clone())
             .await
             .status,
         StatusCode::FORBIDDEN

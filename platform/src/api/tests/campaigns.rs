@@ -1,9 +1,9 @@
-//! Campaigns and the do-not-call list as their tenants meet them.
+//! Campaigns and the do-not-call list through the API.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use super::world::{ACCOUNT, APPID, Got, TOKEN, World, basic};
+use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 
 const CAMPAIGNS: &str = "/api/v1/campaigns";
 
@@ -19,25 +19,25 @@ fn definition(changes: &Value) -> Value {
     body
 }
 
-async fn post(world: &World, path: &str, body: Value) -> Got {
-    world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await
+async fn post(world: &World, path: &str, body: Value) -> HttpResponse {
+    world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await
 }
 
-async fn upload(world: &World, method: Method, path: &str, file: &str) -> Got {
+async fn upload(world: &World, method: Method, path: &str, file: &str) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes())];
     world.send(method, path, &headers, file.as_bytes().to_vec()).await
 }
 
-/// Makes a draft without numbers. Gives its id.
-pub(super) async fn made(world: &World) -> String {
-    let got = post(world, CAMPAIGNS, definition(&json!({}))).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    got.body["progress"]["campaignId"].as_str().unwrap().to_owned()
+/// Creates a draft without numbers and returns its ID.
+pub(super) async fn create_draft(world: &World) -> String {
+    let response = post(world, CAMPAIGNS, definition(&json!({}))).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    response.body["progress"]["campaignId"].as_str().unwrap().to_owned()
 }
 
 #[tokio::test]
-async fn a_campaign_is_made_given_its_list_tried_and_started() {
+async fn campaign_is_created_loaded_dry_run_and_started() {
     let world = World::open().await;
     let rules = json!({
         "windows": [{ "days": ["mon", "Sunday"], "from": "09:00", "to": "12:00" }],
@@ -48,9 +48,9 @@ async fn a_campaign_is_made_given_its_list_tried_and_started() {
         "callerIds": { "numbers": ["010-80001001"], "rotate": true,
                        "rest": { "belowPercent": 10, "overCalls": 50, "restMin": 120 } },
     });
-    let got = post(&world, CAMPAIGNS, definition(&rules)).await;
-    assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    let shown = &got.body["definition"];
+    let response = post(&world, CAMPAIGNS, definition(&rules)).await;
+    assert_eq!(response.status, StatusCode::CREATED, "{}", response.text);
+    let returned = &response.body["definition"];
     for (field, value) in [
         ("windows", json!([{ "days": ["mon", "sun"], "from": "09:00", "to": "12:00" }])),
         ("holidays", json!(["2026-10-01"])),
@@ -60,19 +60,19 @@ async fn a_campaign_is_made_given_its_list_tried_and_started() {
         ("caps", json!({ "aDay": 2 })),
         ("times", json!(2)),
     ] {
-        assert_eq!(shown[field], value, "{field}");
+        assert_eq!(returned[field], value, "{field}");
     }
-    assert_eq!(shown["callerIds"]["numbers"], json!(["01080001001"]));
-    let id = got.body["progress"]["campaignId"].as_str().unwrap();
+    assert_eq!(returned["callerIds"]["numbers"], json!(["01080001001"]));
+    let id = response.body["progress"]["campaignId"].as_str().unwrap();
     let path = |rest: &str| format!("{CAMPAIGNS}/{id}{rest}");
 
     let empty = post(&world, &path("/start"), Value::Null).await;
     assert_eq!((empty.status, &empty.body["code"]), (StatusCode::CONFLICT, &json!("conflict")));
     let list = "\u{feff}手机号,amount\r\n13800100001,12.50\r\n13800100002,much\r\n";
-    let got = upload(&world, Method::PUT, &path("/numbers"), list).await;
-    let taken = json!({ "total": 1, "added": 1, "rejected": 1, "duplicates": 0 });
-    assert_eq!(got.body, taken, "{}", got.text);
-    let rejected = world.read(&path("/rejected.csv")).await;
+    let response = upload(&world, Method::PUT, &path("/numbers"), list).await;
+    let expected_counts = json!({ "total": 1, "added": 1, "rejected": 1, "duplicates": 0 });
+    assert_eq!(response.body, expected_counts, "{}", response.text);
+    let rejected = world.get(&path("/rejected.csv")).await;
     assert_eq!(rejected.header("content-type"), Some("text/csv; charset=utf-8"));
     assert_eq!(
         rejected.header("content-disposition"),
@@ -81,24 +81,24 @@ async fn a_campaign_is_made_given_its_list_tried_and_started() {
     let expected = "\u{feff}手机号,amount,rejectedReason,rejectedLine\r\n13800100002,much,";
     assert!(rejected.text.starts_with(expected), "{}", rejected.text);
 
-    let plan = world.read(&path("/plan")).await.body;
+    let plan = world.get(&path("/plan")).await.body;
     assert_eq!(plan["waiting"], 1, "{plan}");
     let started = post(&world, &path("/start"), Value::Null).await;
     assert_eq!(started.body["progress"]["state"], "running", "{}", started.text);
-    let numbers = world.read(&path("/numbers")).await.body;
+    let numbers = world.get(&path("/numbers")).await.body;
     assert_eq!(numbers["numbers"][0]["number"], "13800100001", "{numbers}");
     assert_eq!(numbers["nextAfter"], Value::Null);
-    let numbers = world.read(&path("/numbers.csv")).await.text;
+    let numbers = world.get(&path("/numbers.csv")).await.text;
     assert!(numbers.ends_with("\r\n13800100001,,waiting,,,0,\r\n"), "{numbers}");
-    let report = world.read(&path("/report")).await.body;
+    let report = world.get(&path("/report")).await.body;
     assert_eq!((&report["calls"]["all"], &report["answerRate"]), (&json!(0), &json!(0.0)));
-    let report = world.read(&path("/report.csv")).await.text;
+    let report = world.get(&path("/report.csv")).await.text;
     assert!(report.ends_with("all,0,0,0,0\r\n"), "{report}");
-    let listed = world.read(CAMPAIGNS).await.body;
+    let listed = world.get(CAMPAIGNS).await.body;
     assert_eq!(listed["campaigns"][0]["campaignId"], id, "{listed}");
     for (verb, state) in [("pause", "paused"), ("resume", "running"), ("cancel", "cancelled")] {
-        let got = post(&world, &path(&format!("/{verb}")), Value::Null).await;
-        assert_eq!(got.body["progress"]["state"], state, "{}", got.text);
+        let response = post(&world, &path(&format!("/{verb}")), Value::Null).await;
+        assert_eq!(response.body["progress"]["state"], state, "{}", response.text);
     }
     let late = post(&world, &path("/resume"), Value::Null).await;
     assert_eq!(late.status, StatusCode::CONFLICT);
@@ -107,7 +107,7 @@ async fn a_campaign_is_made_given_its_list_tried_and_started() {
 #[tokio::test]
 async fn numbers_are_filtered_by_text_and_status() {
     let world = World::open().await;
-    let path = format!("{CAMPAIGNS}/{}/numbers", made(&world).await);
+    let path = format!("{CAMPAIGNS}/{}/numbers", create_draft(&world).await);
     let list = "number,amount,userdata\n13800100001,1,Order-41\n13800100002,2,50%\n";
     upload(&world, Method::PUT, &path, list).await;
     let cases: [(&str, &[&str]); 6] = [
@@ -119,8 +119,8 @@ async fn numbers_are_filtered_by_text_and_status() {
         ("status=busy", &[]),
     ];
     for (query, expected) in cases {
-        let got = world.read(&format!("{path}?{query}")).await.body;
-        let rows = got["numbers"].as_array().unwrap().iter();
+        let response = world.get(&format!("{path}?{query}")).await.body;
+        let rows = response["numbers"].as_array().unwrap().iter();
         let numbers: Vec<&str> = rows.map(|row| row["number"].as_str().unwrap()).collect();
         assert_eq!(numbers, expected, "{query}");
     }
@@ -129,23 +129,23 @@ async fn numbers_are_filtered_by_text_and_status() {
 #[tokio::test]
 async fn a_campaign_is_changed_by_sending_what_was_read() {
     let world = World::open().await;
-    let path = format!("{CAMPAIGNS}/{}", made(&world).await);
-    let mut definition = world.read(&path).await.body["definition"].clone();
+    let path = format!("{CAMPAIGNS}/{}", create_draft(&world).await);
+    let mut definition = world.get(&path).await.body["definition"].clone();
     definition["endsAt"] = json!("2026-12-24T16:00:00.000000Z");
     definition["windows"] = json!([{ "days": ["mon"], "from": "09:00", "to": "12:00" }]);
     let put = async |body: &Value| {
-        world.ask(Method::PUT, &path, &basic(ACCOUNT, TOKEN), body.clone()).await
+        world.request(Method::PUT, &path, &basic(ACCOUNT, TOKEN), body.clone()).await
     };
-    let got = put(&definition).await;
+    let response = put(&definition).await;
     assert_eq!(
-        (got.status, &got.body["definition"]),
+        (response.status, &response.body["definition"]),
         (StatusCode::OK, &definition),
         "{}",
-        got.text
+        response.text
     );
     definition["times"] = json!(3);
-    let got = put(&definition).await;
-    assert_eq!((got.status, &got.body["field"]), (StatusCode::CONFLICT, &json!("times")));
+    let response = put(&definition).await;
+    assert_eq!((response.status, &response.body["field"]), (StatusCode::CONFLICT, &json!("times")));
 }
 
 #[tokio::test]
@@ -153,16 +153,19 @@ async fn a_campaign_keeps_its_schedule_when_it_is_sent_back() {
     let world = World::open().await;
     let authorization = basic(ACCOUNT, TOKEN);
     let office = json!({ "name": "office", "hours": [{ "from": "09:00", "to": "18:00" }] });
-    let got = world.ask(Method::PUT, "/api/v1/schedules/office", &authorization, office).await;
-    assert!(got.status.is_success(), "{}", got.text);
-    let got = post(&world, CAMPAIGNS, definition(&json!({ "schedule": "office" }))).await;
-    let path = format!("{CAMPAIGNS}/{}", got.body["progress"]["campaignId"].as_str().unwrap());
-    let got = world.ask(Method::PUT, &path, &authorization, got.body["definition"].clone()).await;
-    assert_eq!(got.body["definition"]["schedule"], "office", "{}", got.text);
+    let response =
+        world.request(Method::PUT, "/api/v1/schedules/office", &authorization, office).await;
+    assert!(response.status.is_success(), "{}", response.text);
+    let response = post(&world, CAMPAIGNS, definition(&json!({ "schedule": "office" }))).await;
+    let path = format!("{CAMPAIGNS}/{}", response.body["progress"]["campaignId"].as_str().unwrap());
+    let response = world
+        .request(Method::PUT, &path, &authorization, response.body["definition"].clone())
+        .await;
+    assert_eq!(response.body["definition"]["schedule"], "office", "{}", response.text);
 }
 
 #[tokio::test]
-async fn what_is_wrong_is_told_by_field() {
+async fn errors_name_the_invalid_field() {
     let world = World::open().await;
     let cases = [
         (json!({ "name": "" }), "name"),
@@ -179,24 +182,24 @@ async fn what_is_wrong_is_told_by_field() {
         (json!({ "retries": [{ "on": "busy", "afterMin": ["5"] }] }), "retries[0].afterMin[0]"),
     ];
     for (changes, field) in cases {
-        let got = post(&world, CAMPAIGNS, definition(&changes)).await;
-        assert_eq!(got.status, StatusCode::BAD_REQUEST, "{changes}: {}", got.text);
-        assert_eq!(got.body["field"], field, "{changes}: {}", got.text);
+        let response = post(&world, CAMPAIGNS, definition(&changes)).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{changes}: {}", response.text);
+        assert_eq!(response.body["field"], field, "{changes}: {}", response.text);
     }
-    let id = made(&world).await;
+    let id = create_draft(&world).await;
     let path = format!("{CAMPAIGNS}/{id}/numbers");
-    let got = upload(&world, Method::PUT, &path, "number\n13800100001\n").await;
-    assert_eq!(got.body["field"], "body", "{}", got.text);
+    let response = upload(&world, Method::PUT, &path, "number\n13800100001\n").await;
+    assert_eq!(response.body["field"], "body", "{}", response.text);
     let long = "x".repeat(16 * 1024 * 1024 + 1);
-    let got = upload(&world, Method::PUT, &path, &long).await;
-    assert_eq!(got.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", got.text);
-    assert_eq!(world.read(&format!("{path}?limit=501")).await.body["field"], "limit");
+    let response = upload(&world, Method::PUT, &path, &long).await;
+    assert_eq!(response.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", response.text);
+    assert_eq!(world.get(&format!("{path}?limit=501")).await.body["field"], "limit");
 }
 
 #[tokio::test]
 async fn misspelt_fields_are_refused_and_other_unknown_ones_reported() {
     let world = World::open().await;
-    let path = format!("{CAMPAIGNS}/{}", made(&world).await);
+    let path = format!("{CAMPAIGNS}/{}", create_draft(&world).await);
     let authorization = basic(ACCOUNT, TOKEN);
     let window = json!({ "day": ["mon"], "from": "10:17", "to": "11:00" });
     let rest = json!({ "belowPercent": 10, "overCalls": 50, "rest_min": 120 });
@@ -208,39 +211,48 @@ async fn misspelt_fields_are_refused_and_other_unknown_ones_reported() {
         (json!({ "callerIds": { "rest": rest } }), "callerIds.rest.rest_min", "`restMin`"),
     ];
     for (method, path) in [(Method::POST, CAMPAIGNS), (Method::PUT, path.as_str())] {
-        for (changes, field, right) in &misspelt {
-            let got = world.ask(method.clone(), path, &authorization, definition(changes)).await;
-            assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!(field)));
-            assert!(got.body["detail"].as_str().unwrap().contains(right), "{}", got.text);
+        for (changes, field, suggestion) in &misspelt {
+            let response =
+                world.request(method.clone(), path, &authorization, definition(changes)).await;
+            assert_eq!(
+                (response.status, &response.body["field"]),
+                (StatusCode::BAD_REQUEST, &json!(field))
+            );
+            assert!(
+                response.body["detail"].as_str().unwrap().contains(suggestion),
+                "{}",
+                response.text
+            );
         }
         let extra = definition(&json!({ "caps": { "owner": "x" }, "workdays": [] }));
-        let got = world.ask(method, path, &authorization, extra).await;
+        let response = world.request(method, path, &authorization, extra).await;
         let warnings =
             ["caps.owner", "workdays"].map(|at| format!("unknown field `{at}` was ignored"));
-        assert_eq!(got.body["warnings"], json!(warnings), "{}", got.text);
+        assert_eq!(response.body["warnings"], json!(warnings), "{}", response.text);
     }
-    assert_eq!(world.read(&path).await.body.get("warnings"), None);
+    assert_eq!(world.get(&path).await.body.get("warnings"), None);
 }
 
 #[tokio::test]
-async fn the_do_not_call_list_is_kept() {
+async fn do_not_call_numbers_are_added_listed_and_removed() {
     let world = World::open().await;
     let path = "/api/v1/do-not-call";
     for (number, added) in [("138 0010 0001", true), ("+8613800100001", false)] {
-        let got = post(&world, path, json!({ "number": number, "note": "by mail" })).await;
-        assert_eq!(got.body, json!({ "added": added }), "{}", got.text);
+        let response = post(&world, path, json!({ "number": number, "note": "by mail" })).await;
+        assert_eq!(response.body, json!({ "added": added }), "{}", response.text);
     }
     let file = "number\n13800100002,by post\n13800100001\n";
-    let got = upload(&world, Method::POST, &format!("{path}/upload"), file).await;
-    let told = ["added", "known", "rejected"].map(|name| got.body[name].as_u64().unwrap());
-    assert_eq!(told, [1, 1, 1], "{}", got.text);
-    let listed = world.read(&format!("{path}?number=13800100002")).await.body;
+    let response = upload(&world, Method::POST, &format!("{path}/upload"), file).await;
+    let counts = ["added", "known", "rejected"].map(|name| response.body[name].as_u64().unwrap());
+    assert_eq!(counts, [1, 1, 1], "{}", response.text);
+    let listed = world.get(&format!("{path}?number=13800100002")).await.body;
     assert_eq!(listed["numbers"][0]["note"], "by post", "{listed}");
     let authorization = basic(ACCOUNT, TOKEN);
-    let gone = format!("{path}/13800100001");
+    let entry_path = format!("{path}/13800100001");
     for status in [StatusCode::NO_CONTENT, StatusCode::NOT_FOUND] {
-        let got = world.ask(Method::DELETE, &gone, &authorization, Value::Null).await;
-        assert_eq!(got.status, status, "{}", got.text);
+        let response =
+            world.request(Method::DELETE, &entry_path, &authorization, Value::Null).await;
+        assert_eq!(response.status, status, "{}", response.text);
     }
-    assert_eq!(world.read(path).await.body["numbers"].as_array().unwrap().len(), 1);
+    assert_eq!(world.get(path).await.body["numbers"].as_array().unwrap().len(), 1);
 }

@@ -1,4 +1,4 @@
-//! What RESOLUTIONS.md settles of voice captchas, row by row.
+//! The voice captcha rules in RESOLUTIONS.md.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
@@ -7,14 +7,14 @@ use yunling_store::attempts::{self, AttemptLane};
 use yunling_store::requests;
 
 use super::world::{
-    ACCOUNT, APPID, Got, OTHER, OTHER_TOKEN, SEMANTIC_APPID, TOKEN, World, basic, sample,
+    ACCOUNT, APPID, HttpResponse, OTHER, OTHER_TOKEN, SEMANTIC_APPID, TOKEN, World, basic, sample,
 };
 
 fn path() -> String {
     format!("/Accounts/{ACCOUNT}/VoiceCaptchas")
 }
 
-/// The published document's sample, with other fields.
+/// Returns the published sample request with `changes` applied.
 fn captcha(changes: &Value) -> Value {
     let mut body =
         json!({ "appid": APPID, "from": "01080001001", "to": "13800100001", "code": "123235" });
@@ -22,12 +22,12 @@ fn captcha(changes: &Value) -> Value {
     body
 }
 
-async fn send(world: &World, changes: &Value) -> Got {
-    world.ask(Method::POST, &path(), &basic(ACCOUNT, TOKEN), captcha(changes)).await
+async fn send(world: &World, changes: &Value) -> HttpResponse {
+    world.request(Method::POST, &path(), &basic(ACCOUNT, TOKEN), captcha(changes)).await
 }
 
 #[tokio::test]
-async fn an_accepted_captcha_is_answered_as_the_sample_and_waits_in_its_own_lane() {
+async fn accepted_captcha_matches_sample_response_and_queues_in_its_own_lane() {
     let world = World::open().await;
     let got = send(&world, &json!({ "code": "12aB", "lang": "en", "userdata": "ud" })).await;
     let fields: Vec<&String> = got.body.as_object().unwrap().keys().collect();
@@ -64,13 +64,13 @@ async fn scalars_are_strings_or_numbers_and_empty_means_absent() {
 }
 
 #[tokio::test]
-async fn every_refusal_has_its_code_its_words_and_an_empty_identifier() {
+async fn every_error_has_its_code_message_and_an_empty_request_id() {
     let world = World::open().await;
     let missing = "缺少必要参数";
     let cases = [
         (json!({ "code": null }), "-2", missing, "12001"),
         (json!({ "to": "" }), "-2", missing, "12001"),
-        (json!({ "code": "", "to": "x" }), "-2", missing, "12001"), // missing before wrong
+        (json!({ "code": "", "to": "x" }), "-2", missing, "12001"), // missing fields are reported first
         (json!({ "appid": null }), "-3", "appid 错误", "12003"),
         (json!({ "appid": "no", "code": null }), "-3", "appid 错误", "12004"),
         (json!({ "code": "123" }), "-4", "参数错误", "12002"),
@@ -93,27 +93,30 @@ async fn every_refusal_has_its_code_its_words_and_an_empty_identifier() {
         assert_eq!(got.body["requestid"], "", "{changes}");
         assert_eq!(got.status, StatusCode::OK);
     }
-    let unread = world.send(Method::POST, &path(), &[], b"{".to_vec()).await;
-    assert_eq!(unread.envelope()[..2], ["-1", "鉴权失败"], "{}", unread.text);
+    let unauthenticated = world.send(Method::POST, &path(), &[], b"{".to_vec()).await;
+    assert_eq!(unauthenticated.envelope()[..2], ["-1", "鉴权失败"], "{}", unauthenticated.text);
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes())];
-    let broken = world.send(Method::POST, &path(), &headers, b"{".to_vec()).await;
-    assert_eq!(broken.envelope()[..2], ["-2", "JSON 解析失败"], "{}", broken.text);
-    assert_eq!((&unread.body["requestid"], &broken.body["requestid"]), (&json!(""), &json!("")));
+    let malformed = world.send(Method::POST, &path(), &headers, b"{".to_vec()).await;
+    assert_eq!(malformed.envelope()[..2], ["-2", "JSON 解析失败"], "{}", malformed.text);
+    assert_eq!(
+        (&unauthenticated.body["requestid"], &malformed.body["requestid"]),
+        (&json!(""), &json!(""))
+    );
     let foreign = basic(OTHER, OTHER_TOKEN);
-    let foreign = world.ask(Method::POST, &path(), &foreign, captcha(&json!({}))).await;
+    let foreign = world.request(Method::POST, &path(), &foreign, captcha(&json!({}))).await;
     assert_eq!(foreign.envelope()[0], "-1");
     let semantic = send(&world, &json!({ "appid": SEMANTIC_APPID, "code": null })).await;
     assert_eq!((semantic.status, semantic.envelope()[0]), (StatusCode::BAD_REQUEST, "-2"));
 }
 
 #[tokio::test]
-async fn a_queue_full_of_notices_takes_captchas() {
+async fn full_notice_queue_does_not_block_captchas() {
     let world = World::open().await;
     for _ in 0..3 {
-        assert_eq!(world.notice(&sample()).await.envelope()[0], "0");
+        assert_eq!(world.send_notice(&sample()).await.envelope()[0], "0");
     }
-    assert_eq!(world.notice(&sample()).await.envelope()[2], "21002");
+    assert_eq!(world.send_notice(&sample()).await.envelope()[2], "21002");
     for _ in 0..3 {
         assert_eq!(send(&world, &json!({})).await.envelope()[0], "0");
     }
@@ -127,7 +130,7 @@ async fn a_queue_full_of_notices_takes_captchas() {
 }
 
 #[tokio::test]
-async fn a_key_is_for_captchas_alone_and_its_answer_is_replayed() {
+async fn idempotency_key_is_scoped_to_captchas_and_replays_response() {
     let world = World::open().await;
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes()), ("idempotency-key", &b"k"[..])];
@@ -140,7 +143,12 @@ async fn a_key_is_for_captchas_alone_and_its_answer_is_replayed() {
     let other = world.send(Method::POST, &path(), &headers, other).await;
     assert_eq!(other.envelope()[0], "-4", "{}", other.text);
     let notice = world
-        .send(Method::POST, &super::world::notices(), &headers, sample().to_string().into_bytes())
+        .send(
+            Method::POST,
+            &super::world::notices_path(),
+            &headers,
+            sample().to_string().into_bytes(),
+        )
         .await;
     assert_eq!(notice.envelope()[0], "0", "{}", notice.text);
 }

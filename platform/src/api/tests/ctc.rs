@@ -1,4 +1,4 @@
-//! What the tests of click-to-call share.
+//! Shared helpers for the click-to-call tests.
 
 use std::sync::Arc;
 
@@ -9,40 +9,40 @@ use yunling_app::config::documents;
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::ports::{ConversationPhase, ConversationState, LiveLeg};
-use yunling_app::provisioning::apply::{Options, apply};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, CallId, ConversationId, Fault};
-use yunling_store::clicks::{self, Click};
+use yunling_store::conversation_starts::{self, ConversationStart};
 
-use super::talks::FakeConversations;
-use super::world::{ACCOUNT, APPID, Got, TENANTS, TOKEN, World, basic};
+use super::fake_conversations::FakeConversations;
+use super::world::{ACCOUNT, APPID, HttpResponse, TENANTS, TOKEN, World, basic};
 
-/// A page's origin that the sample application allows.
+/// A web origin that the sample application allows.
 pub(super) const ORIGIN: &str = "https://crm.example.com";
 
-/// A world with somebody who carries conversations, and pages that may dial.
+/// Opens a world with a fake conversation runtime, in which pages from `ORIGIN` may dial.
 pub(super) async fn open() -> (World, Arc<FakeConversations>) {
     let world = World::open().await;
-    let more = format!(
+    let extra_settings = format!(
         "notice_url: \"http://127.0.0.1:9000/cdr\"\n        cdr_url: \"http://127.0.0.1:9000/ctc-cdr\"\n        \
          status_url: \"http://127.0.0.1:9000/status\"\n        origins: [\"{ORIGIN}\"]"
     );
-    let text = TENANTS.replace("notice_url: \"http://127.0.0.1:9000/cdr\"", &more);
+    let text = TENANTS.replace("notice_url: \"http://127.0.0.1:9000/cdr\"", &extra_settings);
     let document = documents::read("tenants.yaml", &text, world.folder.path(), &|_| None).unwrap();
-    let operator = Operator::proven("test");
-    apply(&world.app, &operator, &[document], Options::default()).await.unwrap();
-    let talks = FakeConversations::of(&world.app);
-    (world, talks)
+    let operator = Operator::authenticated("test");
+    apply(&world.app, &operator, &[document], PlanOptions::default()).await.unwrap();
+    let conversations = FakeConversations::install(&world.app);
+    (world, conversations)
 }
 
 pub(super) fn path() -> String {
-    of(APPID)
+    application_path(APPID)
 }
 
-pub(super) fn of(application: &str) -> String {
+pub(super) fn application_path(application: &str) -> String {
     format!("/Accounts/{ACCOUNT}/Applications/{application}/ctc/Conversations")
 }
 
@@ -50,42 +50,42 @@ pub(super) fn sample() -> Value {
     json!({ "action": "click2call", "caller": "13800100001", "callee": "13800100002" })
 }
 
-pub(super) fn with(changes: &Value) -> Value {
+pub(super) fn sample_with(changes: &Value) -> Value {
     let mut body = sample();
     body.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
     body
 }
 
 /// POSTs as the sample account.
-pub(super) async fn post(world: &World, path: &str, body: &Value) -> Got {
-    world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body.clone()).await
+pub(super) async fn post(world: &World, path: &str, body: &Value) -> HttpResponse {
+    world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body.clone()).await
 }
 
-/// A click2call that is taken; gives its `conversationSid`.
-pub(super) async fn clicked(world: &World, changes: &Value) -> String {
-    let got = post(world, &path(), &with(changes)).await;
+/// Sends a click2call that must be accepted, and returns its `conversationSid`.
+pub(super) async fn start_click(world: &World, changes: &Value) -> String {
+    let got = post(world, &path(), &sample_with(changes)).await;
     assert_eq!(got.body["statusCode"], "00000", "{}", got.text);
     got.body["conversationSid"].as_str().unwrap().to_owned()
 }
 
-/// `statusCode`, `statusMsg`, `errorDetail`.
-pub(super) fn told(got: &Got) -> [&str; 3] {
+/// Returns `statusCode`, `statusMsg` and `errorDetail`.
+pub(super) fn envelope(got: &HttpResponse) -> [&str; 3] {
     ["statusCode", "statusMsg", "errorDetail"].map(|name| got.body[name].as_str().unwrap_or(""))
 }
 
-/// The row of a click.
-pub(super) async fn click(world: &World, sid: &str) -> Click {
+/// Reads a click-to-call's stored row.
+pub(super) async fn stored_click(world: &World, sid: &str) -> ConversationStart {
     let (account, id) = (AccountId::new(ACCOUNT), ConversationId::new(sid));
-    clicks::get(world.app.store().reader(), &account, &id).await.unwrap().unwrap()
+    conversation_starts::get(world.app.store().reader(), &account, &id).await.unwrap().unwrap()
 }
 
-/// Lets a conversation be connected, as whoever carries it would say.
-pub(super) async fn connected(
+/// Makes the fake runtime report the conversation as connected.
+pub(super) async fn mark_connected(
     world: &World,
-    talks: &FakeConversations,
+    conversations: &FakeConversations,
     sid: &str,
 ) -> ConversationState {
-    let click = click(world, sid).await;
+    let click = stored_click(world, sid).await;
     let at = click.created_at;
     let leg = |party, call: &str, number: &str| LiveLeg {
         party,
@@ -117,20 +117,20 @@ pub(super) async fn connected(
             event(2, None, EventBody::Connected { parties: vec![Party::CALLER, Party::CALLEE] }),
         ],
     };
-    let story = world.app.live_stories().begin(&click.account, &click.conversation);
+    let event_log = world.app.live_event_logs().begin(&click.account, &click.conversation);
     for event in &state.events {
-        story.add(event.at, event.party, event.body.clone());
+        event_log.add(event.at, event.party, event.body.clone());
     }
-    talks.stories.lock().push(story);
-    talks.states.lock().push((ACCOUNT.to_owned(), state.clone()));
+    conversations.event_logs.lock().push(event_log);
+    conversations.states.lock().push((ACCOUNT.to_owned(), state.clone()));
     state
 }
 
-/// Lets a conversation end, both having talked.
-pub(super) async fn finished(world: &World, sid: &str) {
-    let click = click(world, sid).await;
+/// Ends the conversation, with both parties having answered.
+pub(super) async fn finish_click(world: &World, sid: &str) {
+    let click = stored_click(world, sid).await;
     let at = click.created_at;
-    let attempt = yunling_store::attempts::of_call(
+    let attempt = yunling_store::attempts::for_call(
         world.app.store().reader(),
         &click.account,
         &click.caller_call,
@@ -153,7 +153,7 @@ pub(super) async fn finished(world: &World, sid: &str) {
         fault: Fault::Nobody,
         hangup_reason: "hung_up",
         termination: None,
-        figures: None,
+        media_stats: None,
         no_media: false,
         mos: None,
         rule: None,
@@ -162,7 +162,7 @@ pub(super) async fn finished(world: &World, sid: &str) {
     let facts = ConversationFacts {
         attempt: attempt.clone(),
         dispositions: Default::default(),
-        summary: Summary::ClickToCall {
+        summary: Summary::MultiLeg {
             ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
             hangup_reason: "hung_up",
         },

@@ -1,9 +1,9 @@
-//! Every field of click2call and addCall, good and bad.
+//! Valid and invalid values for every field of click2call and addCall.
 
 use serde_json::json;
-use yunling_domain::conversation::{Record, Ringback};
+use yunling_domain::conversation::{RecordMode, Ringback};
 
-use super::ctc::{click, clicked, open, path, post, told, with};
+use super::ctc::{envelope, open, path, post, sample_with, start_click, stored_click};
 use super::world::ACCOUNT;
 use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::AccountId;
@@ -11,7 +11,7 @@ use yunling_store::requests;
 
 #[tokio::test]
 async fn every_bad_field_is_refused_by_its_name() {
-    let (world, talks) = open().await;
+    let (world, conversations) = open().await;
     let cases = [
         (json!({ "caller": null }), "12001", "missing caller"),
         (json!({ "callee": "" }), "12001", "missing callee"),
@@ -46,64 +46,69 @@ async fn every_bad_field_is_refused_by_its_name() {
         (json!({ "action": "hangUp" }), "12002", "invalid action"),
         (json!({ "userData": "a\u{0}b" }), "12002", "bad parameter"),
     ];
-    for (changes, code, said) in cases {
-        let got = post(&world, &path(), &with(&changes)).await;
-        assert_eq!(told(&got)[..2], [code, said], "{changes}: {}", got.text);
-        assert!(!told(&got)[2].is_empty(), "{changes} says what was expected");
+    for (changes, code, message) in cases {
+        let got = post(&world, &path(), &sample_with(&changes)).await;
+        assert_eq!(envelope(&got)[..2], [code, message], "{changes}: {}", got.text);
+        assert!(!envelope(&got)[2].is_empty(), "{changes} says what was expected");
     }
-    let got = post(&world, &path(), &with(&json!({ "callee": "110" }))).await;
-    assert!(told(&got)[2].contains("callee"), "the field is named: {}", got.text);
-    assert!(talks.reserved.lock().is_empty());
-    assert_eq!(world.waiting().await, 0);
+    let got = post(&world, &path(), &sample_with(&json!({ "callee": "110" }))).await;
+    assert!(envelope(&got)[2].contains("callee"), "the field is named: {}", got.text);
+    assert!(conversations.reserved.lock().is_empty());
+    assert_eq!(world.queued_calls().await, 0);
 }
 
 #[tokio::test]
-async fn every_field_is_taken_as_generously_as_the_resolutions_say() {
+async fn fields_are_parsed_as_leniently_as_resolutions_require() {
     let (world, _) = open().await;
     let cases = [
-        (json!({}), Ringback::PassThrough, Record::Off, None),
+        (json!({}), Ringback::PassThrough, RecordMode::Off, None),
         (
             json!({ "ringbackMode": "1", "record": "1" }),
             Ringback::Custom,
-            Record::FromRinging,
+            RecordMode::FromRinging,
             None,
         ),
         (
             json!({ "ringbackMode": 0, "ringback_mode": 1 }),
             Ringback::PassThrough,
-            Record::Off,
+            RecordMode::Off,
             None,
         ),
         (
             json!({ "record": true, "maxDuration": 61 }),
             Ringback::PassThrough,
-            Record::FromAnswer,
+            RecordMode::FromAnswer,
             Some(61),
         ),
-        (json!({ "record": "false", "maxDuration": 0 }), Ringback::PassThrough, Record::Off, None),
+        (
+            json!({ "record": "false", "maxDuration": 0 }),
+            Ringback::PassThrough,
+            RecordMode::Off,
+            None,
+        ),
         (
             json!({ "caller": 13_800_100_001_u64, "callee": "+86 138 0010 0002" }),
             Ringback::PassThrough,
-            Record::Off,
+            RecordMode::Off,
             None,
         ),
         (
             json!({ "record": null, "maxDuration": "", "userData": null, "greetVoice": "" }),
             Ringback::PassThrough,
-            Record::Off,
+            RecordMode::Off,
             None,
         ),
         (
             json!({ "userData": "x".repeat(256), "unknown": { "is": "passed over" } }),
             Ringback::PassThrough,
-            Record::Off,
+            RecordMode::Off,
             None,
         ),
-        (json!({ "action": " CLICK2call " }), Ringback::PassThrough, Record::Off, None),
+        (json!({ "action": " CLICK2call " }), Ringback::PassThrough, RecordMode::Off, None),
     ];
     for (changes, ringback, record, max_duration_s) in cases {
-        let sid = clicked(&world, &changes).await;
-        let (account, id) = (AccountId::new(ACCOUNT), click(&world, &sid).await.request);
+        let sid = start_click(&world, &changes).await;
+        let (account, id) = (AccountId::new(ACCOUNT), stored_click(&world, &sid).await.request);
         let request =
             requests::get(world.app.store().reader(), &account, &id).await.unwrap().unwrap();
         let spec: ClickSpec = serde_json::from_value(request.accepted.spec).unwrap();
@@ -119,8 +124,8 @@ async fn every_field_is_taken_as_generously_as_the_resolutions_say() {
 
 #[tokio::test]
 async fn every_bad_field_of_add_call_is_refused_by_its_name() {
-    let (world, talks) = open().await;
-    let sid = clicked(&world, &json!({})).await;
+    let (world, conversations) = open().await;
+    let sid = start_click(&world, &json!({})).await;
     let cases = [
         (json!({ "callee": null }), "12001", "missing callee"),
         (json!({ "callee": "119" }), "20005", "emergency number"),
@@ -131,11 +136,11 @@ async fn every_bad_field_of_add_call_is_refused_by_its_name() {
         (json!({ "timeout": "soon" }), "12002", "invalid timeout"),
         (json!({ "greetVoice": "no.wav" }), "13001", "invalid greetVoice"),
     ];
-    for (changes, code, said) in cases {
+    for (changes, code, message) in cases {
         let mut body = json!({ "action": "addCall", "callee": "13800100003" });
         body.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let got = post(&world, &format!("{}/{sid}", path()), &body).await;
-        assert_eq!(told(&got)[..2], [code, said], "{changes}: {}", got.text);
+        assert_eq!(envelope(&got)[..2], [code, message], "{changes}: {}", got.text);
     }
-    assert!(talks.added.lock().is_empty());
+    assert!(conversations.added.lock().is_empty());
 }

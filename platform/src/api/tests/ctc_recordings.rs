@@ -1,4 +1,4 @@
-//! Recordings: by their links, and by the admin API.
+//! Access to recordings through signed links and the admin API.
 
 use std::time::Duration;
 
@@ -6,38 +6,40 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
-use yunling_app::provisioning::apply::{Options, apply};
-use yunling_app::recordings::{self, End};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
+use yunling_app::recordings::{self, RecordingOutcome};
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
 
-use super::world::{ACCOUNT, APPID, Got, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic};
+use super::world::{
+    ACCOUNT, APPID, HttpResponse, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic,
+};
 
-/// A recording of 1,000 bytes; gives its identifier and its link's path and query.
-pub(super) async fn recorded(world: &World) -> (String, String) {
+/// Creates a 1,000-byte recording. Returns its ID and its link's path and query.
+pub(super) async fn create_recording(world: &World) -> (String, String) {
     let (account, application) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
     let conversation = ConversationId::new("CV1");
-    let place =
+    let location =
         recordings::begin(&world.app, &account, &application, &conversation, None).await.unwrap();
     let bytes: Vec<u8> = (0..1_000_u16).map(|n| n as u8).collect();
-    std::fs::write(&place.file, &bytes).unwrap();
-    let end = End { duration_ms: 14_000, octets: 1_000, lost_ms: 0, failure: None };
-    let facts =
-        recordings::publish(&world.app, &account, &place.recording, end).await.unwrap().unwrap();
-    let link = facts.url.unwrap().strip_prefix("http://127.0.0.1:8080").unwrap().to_owned();
-    (place.recording.to_string(), link)
+    std::fs::write(&location.file, &bytes).unwrap();
+    let end = RecordingOutcome { duration_ms: 14_000, bytes: 1_000, lost_ms: 0, failure: None };
+    let published =
+        recordings::publish(&world.app, &account, &location.recording, end).await.unwrap().unwrap();
+    let link = published.url.unwrap().strip_prefix("http://127.0.0.1:8080").unwrap().to_owned();
+    (location.recording.to_string(), link)
 }
 
-async fn get(world: &World, link: &str, range: &str) -> Got {
+async fn get(world: &World, link: &str, range: &str) -> HttpResponse {
     let headers = [("range", range.as_bytes())];
     world.send(Method::GET, link, if range.is_empty() { &[] } else { &headers }, Vec::new()).await
 }
 
 #[tokio::test]
-async fn a_link_is_heard_whole_and_in_parts_without_credentials() {
+async fn link_serves_whole_file_and_ranges_without_credentials() {
     let world = World::open().await;
-    let (id, link) = recorded(&world).await;
+    let (id, link) = create_recording(&world).await;
     assert!(link.contains(&format!("/{id}_D_2_")), "{link}");
-    let (kind, bytes) = world.bytes(&link, &[]).await;
+    let (kind, bytes) = world.get_bytes(&link, &[]).await;
     assert_eq!((kind.as_str(), bytes.len()), ("audio/wav", 1_000));
     let cases = [
         ("", StatusCode::OK, "1000", None),
@@ -65,15 +67,15 @@ async fn a_link_is_heard_whole_and_in_parts_without_credentials() {
 }
 
 #[tokio::test]
-async fn what_was_changed_is_gone_or_is_not_there_is_said_in_plain_words() {
+async fn tampered_expired_or_missing_recording_gets_plain_text_error() {
     let world = World::open().await;
-    let (id, link) = recorded(&world).await;
+    let (id, link) = create_recording(&world).await;
     let (path, query) = link.split_once('?').unwrap();
     let (expires, signature) = query.split_once('&').unwrap();
-    let longer = format!("{path}?expires=99999999999&{signature}");
+    let extended_expiry = format!("{path}?expires=99999999999&{signature}");
     let other = format!("{}?{query}", path.replace(&id, "RE0"));
     let cases = [
-        (Method::GET, longer, StatusCode::FORBIDDEN, "link_invalid"),
+        (Method::GET, extended_expiry, StatusCode::FORBIDDEN, "link_invalid"),
         (Method::GET, other, StatusCode::FORBIDDEN, "link_invalid"),
         (Method::GET, format!("{path}?{expires}"), StatusCode::FORBIDDEN, "link_invalid"),
         (Method::GET, path.to_owned(), StatusCode::FORBIDDEN, "link_invalid"),
@@ -97,8 +99,10 @@ async fn what_was_changed_is_gone_or_is_not_there_is_said_in_plain_words() {
         "notice_url: \"http://127.0.0.1:9000/cdr\"\n        recording_link_s: 1",
     );
     let document = documents::read("tenants.yaml", &short, world.folder.path(), &|_| None).unwrap();
-    apply(&world.app, &Operator::proven("test"), &[document], Options::default()).await.unwrap();
-    let (_, link) = recorded(&world).await;
+    apply(&world.app, &Operator::authenticated("test"), &[document], PlanOptions::default())
+        .await
+        .unwrap();
+    let (_, link) = create_recording(&world).await;
     let expired = tokio::time::timeout(Duration::from_secs(10), async {
         loop {
             let got = get(&world, &link, "").await;
@@ -114,14 +118,15 @@ async fn what_was_changed_is_gone_or_is_not_there_is_said_in_plain_words() {
 }
 
 #[tokio::test]
-async fn the_admin_api_lists_shows_and_plays_an_accounts_own() {
+async fn admin_api_serves_only_the_accounts_own_recordings() {
     let world = World::open().await;
-    let (id, _) = recorded(&world).await;
-    let (_, listener) = world.key(&["recordings:read"]).await;
-    let (_, reader) = world.key(&["calls:read"]).await;
+    let (id, _) = create_recording(&world).await;
+    let (_, listener) = world.create_key(&["recordings:read"]).await;
+    let (_, reader) = world.create_key(&["calls:read"]).await;
     let own = format!("Bearer {listener}");
-    let list =
-        world.ask(Method::GET, "/api/v1/recordings?conversationId=CV1", &own, Value::Null).await;
+    let list = world
+        .request(Method::GET, "/api/v1/recordings?conversationId=CV1", &own, Value::Null)
+        .await;
     let row = &list.body["recordings"][0];
     assert_eq!(
         (&row["recordingId"], &row["state"]),
@@ -132,14 +137,15 @@ async fn the_admin_api_lists_shows_and_plays_an_accounts_own() {
     assert_eq!((&row["durationMs"], &row["octets"]), (&json!(14_000), &json!(1_000)));
     assert!(row["url"].as_str().unwrap().contains("/record/10000/"));
     for (query, count) in [("?application=33", 0), ("?until=2020-01-01T00:00:00Z", 0), ("", 1)] {
-        let got =
-            world.ask(Method::GET, &format!("/api/v1/recordings{query}"), &own, Value::Null).await;
+        let got = world
+            .request(Method::GET, &format!("/api/v1/recordings{query}"), &own, Value::Null)
+            .await;
         assert_eq!(got.body["recordings"].as_array().unwrap().len(), count, "{query}");
     }
-    let there = format!("/api/v1/recordings/{id}");
-    let got = world.ask(Method::GET, &there, &own, Value::Null).await;
+    let recording_path = format!("/api/v1/recordings/{id}");
+    let got = world.request(Method::GET, &recording_path, &own, Value::Null).await;
     assert_eq!(got.body["conversationId"], "CV1");
-    let audio = format!("{there}/audio");
+    let audio = format!("{recording_path}/audio");
     let headers = [("authorization", own.as_bytes()), ("range", &b"bytes=100-103"[..])];
     let got = world.send(Method::GET, &audio, &headers, Vec::new()).await;
     assert_eq!((got.status, got.text.as_str()), (StatusCode::PARTIAL_CONTENT, "defg"));
@@ -156,8 +162,8 @@ async fn the_admin_api_lists_shows_and_plays_an_accounts_own() {
         (basic(OTHER, OTHER_TOKEN), StatusCode::NOT_FOUND),
         (basic(ACCOUNT, TOKEN), StatusCode::OK),
     ] {
-        for path in [&there, &audio] {
-            let got = world.ask(Method::GET, path, &login, Value::Null).await;
+        for path in [&recording_path, &audio] {
+            let got = world.request(Method::GET, path, &login, Value::Null).await;
             assert_eq!(got.status, status, "{path} {login}: {}", got.text);
         }
     }

@@ -1,38 +1,39 @@
-//! What every exchange has, whatever was asked.
+//! Behaviour common to all HTTP responses.
 
 use poem::http::{Method, StatusCode};
 use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, UNKNOWN_PATH};
 
-use super::world::{World, notices, sample};
+use super::world::{World, notices_path, sample};
 
 #[tokio::test]
-async fn every_answer_names_its_exchange_and_is_not_sniffed() {
+async fn every_response_has_unique_request_id_and_nosniff() {
     let world = World::open().await;
     let mut seen = std::collections::BTreeSet::new();
-    for path in ["/docs", "/openapi.json", "/nothing", "/api/v1/calls", &notices(), "/panics"] {
-        let got = world.read(path).await;
+    for path in ["/docs", "/openapi.json", "/nothing", "/api/v1/calls", &notices_path(), "/panics"]
+    {
+        let got = world.get(path).await;
         assert_eq!(got.header("x-content-type-options"), Some("nosniff"), "{path}");
         assert!(seen.insert(got.header("x-request-id").unwrap().to_owned()), "{path}");
     }
 }
 
 #[tokio::test]
-async fn a_panic_is_a_500_that_says_nothing_of_the_inside() {
+async fn panic_returns_500_without_internal_details() {
     let world = World::open().await;
-    let got = world.read("/panics").await;
+    let got = world.get("/panics").await;
     assert_eq!(got.status, StatusCode::INTERNAL_SERVER_ERROR);
     assert_eq!(got.body["requestId"].as_str(), got.header("x-request-id"));
     assert_eq!((got.body.get("detail"), got.body.get("field")), (None, None));
     assert!(!got.text.contains("panic"), "{}", got.text);
-    assert_eq!(world.notice(&sample()).await.envelope()[0], "0", "the next one is answered");
+    assert_eq!(world.send_notice(&sample()).await.envelope()[0], "0", "the next one is answered");
 }
 
 #[tokio::test]
-async fn a_panic_on_the_published_surface_is_answered_in_its_envelope() {
+async fn panic_in_published_api_returns_its_envelope() {
     let world = World::open().await;
     for path in ["/Accounts/panics/now", "/2013-12-26/Accounts/panics/now"] {
-        let got = world.read(path).await;
+        let got = world.get(path).await;
         let [status_code, statusmsg, error_code, detail] = got.envelope();
         assert_eq!((got.status, status_code, statusmsg), (StatusCode::OK, "-5", "call failed"));
         assert_eq!(error_code.len(), 5, "{}", got.text);
@@ -41,12 +42,12 @@ async fn a_panic_on_the_published_surface_is_answered_in_its_envelope() {
 }
 
 #[tokio::test]
-async fn what_nobody_serves_is_a_404_problem() {
+async fn unknown_path_returns_404_problem() {
     let world = World::open().await;
     for path in
         ["/nothing", "/accounts/x/VoiceNotices", "/Accounts", "/docs/nothing", "/api/v1", "/%ff"]
     {
-        let got = world.ask(Method::POST, path, "", json!({})).await;
+        let got = world.request(Method::POST, path, "", json!({})).await;
         assert_eq!(
             (got.status, &got.body["code"]),
             (StatusCode::NOT_FOUND, &json!("unknown_path")),
@@ -59,7 +60,7 @@ async fn what_nobody_serves_is_a_404_problem() {
 async fn problem_titles_follow_accept_language() {
     let world = World::open().await;
     let (zh, en) = (UNKNOWN_PATH.zh, UNKNOWN_PATH.en);
-    for (wanted, title) in [
+    for (accept_language, title) in [
         ("zh", zh),
         ("ZH-cn,zh;q=0.9,en;q=0.8", zh),
         ("fr, en;q=0.5, zh-TW; q=0.8", zh),
@@ -69,14 +70,14 @@ async fn problem_titles_follow_accept_language() {
         ("fr", en),
         ("*", en),
     ] {
-        let headers = [("accept-language", wanted.as_bytes())];
+        let headers = [("accept-language", accept_language.as_bytes())];
         let got = world.send(Method::GET, "/api/v1/nothing", &headers, Vec::new()).await;
-        assert_eq!(got.body["title"], title, "{wanted}");
-        assert_eq!(got.body["detail"], title, "{wanted}");
-        assert_eq!(got.body["code"], "unknown_path", "{wanted}");
-        assert_eq!(got.header("vary"), Some("Accept-Language"), "{wanted}");
+        assert_eq!(got.body["title"], title, "{accept_language}");
+        assert_eq!(got.body["detail"], title, "{accept_language}");
+        assert_eq!(got.body["code"], "unknown_path", "{accept_language}");
+        assert_eq!(got.header("vary"), Some("Accept-Language"), "{accept_language}");
     }
-    assert_eq!(world.read("/api/v1/nothing").await.body["title"], en);
+    assert_eq!(world.get("/api/v1/nothing").await.body["title"], en);
 
     let headers = [("accept-language", "zh".as_bytes())];
     let got = world.send(Method::GET, "/panics", &headers, Vec::new()).await;
@@ -86,9 +87,10 @@ async fn problem_titles_follow_accept_language() {
 #[tokio::test]
 async fn details_follow_accept_language_and_fixed_messages_do_not() {
     let world = World::open().await;
-    for (wanted, detail) in [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")]
+    for (accept_language, detail) in
+        [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")]
     {
-        let headers = [("accept-language", wanted.as_bytes())];
+        let headers = [("accept-language", accept_language.as_bytes())];
         let got = world.send(Method::GET, "/api/v1/calls?to=%00", &headers, Vec::new()).await;
         assert_eq!(got.body["detail"], detail);
         let got = world.send(Method::GET, "/Accounts/x/Calls?to=%00", &headers, Vec::new()).await;
@@ -98,16 +100,16 @@ async fn details_follow_accept_language_and_fixed_messages_do_not() {
 }
 
 #[tokio::test]
-async fn a_database_that_is_gone_is_our_fault_and_told_without_our_inside() {
+async fn database_outage_is_server_error_without_internal_details() {
     let world = World::open().await;
     world.app.store().clone().close().await.unwrap();
-    let got = world.notice(&sample()).await;
+    let got = world.send_notice(&sample()).await;
     assert_eq!((got.status, got.envelope()[0]), (StatusCode::OK, "-5"), "{}", got.text);
-    let got = world.read("/api/v1/calls").await;
+    let got = world.get("/api/v1/calls").await;
     assert!(got.status.is_server_error(), "{}", got.text);
     let fields: Vec<&String> = got.body.as_object().unwrap().keys().collect();
     assert_eq!(fields, ["code", "errorCode", "requestId", "status", "title", "type"]);
-    for inside in ["sql", "sqlite", "store", "pool"] {
-        assert!(!got.text.to_lowercase().contains(inside), "{}", got.text);
+    for internal_term in ["sql", "sqlite", "store", "pool"] {
+        assert!(!got.text.to_lowercase().contains(internal_term), "{}", got.text);
     }
 }

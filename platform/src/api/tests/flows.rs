@@ -3,10 +3,10 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use super::world::{ACCOUNT, Got, TOKEN, World, basic};
+use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
-async fn send(world: &World, method: Method, path: &str, body: Value) -> Got {
-    world.ask(method, &format!("/api/v1/{path}"), &basic(ACCOUNT, TOKEN), body).await
+async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpResponse {
+    world.request(method, &format!("/api/v1/{path}"), &basic(ACCOUNT, TOKEN), body).await
 }
 
 fn flow(name: &str, step: Value) -> Value {
@@ -31,7 +31,7 @@ async fn the_last_50_versions_can_be_restored_until_the_flow_is_deleted() {
         document["title"] = json!(format!("v{version}"));
         save(&world, document.clone()).await;
     }
-    let versions = async || world.read("/api/v1/flows/f/versions").await;
+    let versions = async || world.get("/api/v1/flows/f/versions").await;
     assert_eq!(
         column(&versions().await.body["versions"], "version"),
         (2..=51).rev().collect::<Value>()
@@ -42,7 +42,7 @@ async fn the_last_50_versions_can_be_restored_until_the_flow_is_deleted() {
     };
     assert_eq!(restore(1).await.status, StatusCode::NOT_FOUND);
     assert_eq!(restore(2).await.body["version"], 52);
-    assert_eq!(world.read("/api/v1/flows/f").await.body["document"]["title"], "v2");
+    assert_eq!(world.get("/api/v1/flows/f").await.body["document"]["title"], "v2");
 
     send(&world, Method::DELETE, "flows/f", Value::Null).await;
     assert_eq!(versions().await.status, StatusCode::NOT_FOUND);
@@ -75,13 +75,13 @@ async fn validation_lists_every_problem_and_saves_nothing() {
 
     draft["steps"] = json!({ "a": { "play": {} }, "b": { "queue": {} } });
     assert_eq!(column(&problems(&draft).await, "field"), json!(["steps.a.play", "steps.b.queue"]));
-    assert_eq!(world.read("/api/v1/flows/f").await.body["version"], 1);
+    assert_eq!(world.get("/api/v1/flows/f").await.body["version"], 1);
 }
 
 #[tokio::test]
 async fn a_draft_is_simulated_through_stored_flows_and_queues() {
     let world = World::open().await;
-    super::resources::made(&world).await;
+    super::resources::create_examples(&world).await;
     let (open, closed) = ("2027-01-04T10:00:00+08:00", "2027-01-04T22:00:00+08:00");
     let simulate = async |step: Value, at: &str, inputs: Value| {
         let body = json!({ "document": flow("draft", step), "at": at, "inputs": inputs });

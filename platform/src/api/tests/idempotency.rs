@@ -1,37 +1,40 @@
-//! `Idempotency-Key`.
+//! The `Idempotency-Key` header on voice notices.
 
 use poem::http::Method;
 use serde_json::{Value, json};
 
-use super::world::{ACCOUNT, Got, OTHER, OTHER_TOKEN, TOKEN, World, basic, notices, sample, with};
+use super::world::{
+    ACCOUNT, HttpResponse, OTHER, OTHER_TOKEN, TOKEN, World, basic, notices_path, sample,
+    sample_with,
+};
 
-async fn send(world: &World, key: &[u8], body: &Value) -> Got {
+async fn send(world: &World, key: &[u8], body: &Value) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes()), ("idempotency-key", key)];
-    world.send(Method::POST, &notices(), &headers, body.to_string().into_bytes()).await
+    world.send(Method::POST, &notices_path(), &headers, body.to_string().into_bytes()).await
 }
 
 #[tokio::test]
-async fn the_same_request_gets_the_same_answer_and_no_second_call() {
+async fn repeated_request_gets_same_response_and_no_second_call() {
     let world = World::open().await;
     let first = send(&world, b"order 8731", &sample()).await;
     assert_eq!((first.envelope()[0], first.header("idempotent-replayed")), ("0", None));
     let again = send(&world, b"order 8731", &sample()).await;
     assert_eq!((&again.body, again.header("idempotent-replayed")), (&first.body, Some("true")));
-    assert_eq!(world.waiting().await, 1);
+    assert_eq!(world.queued_calls().await, 1);
     let other = send(&world, b"order 8732", &sample()).await;
     assert_ne!(other.body["requestid"], first.body["requestid"]);
-    assert_eq!(world.waiting().await, 2);
+    assert_eq!(world.queued_calls().await, 2);
 }
 
 #[tokio::test]
 async fn the_same_key_with_another_body_is_refused() {
     let world = World::open().await;
     assert_eq!(send(&world, b"k", &sample()).await.envelope()[0], "0");
-    let got = send(&world, b"k", &with(&json!({ "to": "13800100002" }))).await;
+    let got = send(&world, b"k", &sample_with(&json!({ "to": "13800100002" }))).await;
     let [status_code, _, error_code, _] = got.envelope();
     assert_eq!([status_code, error_code], ["-4", "11007"]);
-    assert_eq!(world.waiting().await, 1);
+    assert_eq!(world.queued_calls().await, 1);
 }
 
 #[tokio::test]
@@ -64,7 +67,7 @@ async fn keys_have_1_to_255_characters_of_utf_8() {
 }
 
 #[tokio::test]
-async fn of_requests_at_the_same_moment_one_causes_a_call() {
+async fn concurrent_duplicates_cause_one_call() {
     let world = World::open().await;
     let body = sample();
     let (a, b, c) = tokio::join!(
@@ -72,21 +75,21 @@ async fn of_requests_at_the_same_moment_one_causes_a_call() {
         send(&world, b"k", &body),
         send(&world, b"k", &body)
     );
-    assert_eq!(world.waiting().await, 1);
+    assert_eq!(world.queued_calls().await, 1);
     for got in [&b, &c] {
         assert_eq!(got.body, a.body);
     }
 }
 
 #[tokio::test]
-async fn another_accounts_key_is_another_key() {
+async fn keys_are_scoped_to_the_account() {
     let world = World::open().await;
     assert_eq!(send(&world, b"k", &sample()).await.envelope()[0], "0");
     let authorization = basic(OTHER, OTHER_TOKEN);
     let headers = [("authorization", authorization.as_bytes()), ("idempotency-key", &b"k"[..])];
-    let body = with(&json!({ "appid": "33" })).to_string().into_bytes();
+    let body = sample_with(&json!({ "appid": "33" })).to_string().into_bytes();
     let got =
         world.send(Method::POST, &format!("/Accounts/{OTHER}/VoiceNotices"), &headers, body).await;
-    // Not the sample account's answer, and not its conflict: this account has no such file.
+    // Neither a replay nor a conflict: the request fails because this account lacks the audio file.
     assert_eq!(got.envelope()[2], "13001", "{}", got.text);
 }

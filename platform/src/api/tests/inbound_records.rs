@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::cdrs::exports::{Pace, write_due};
+use yunling_app::cdrs::exports::{ExportPace, write_due};
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_domain::centre::PhoneType;
@@ -16,7 +16,7 @@ use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::voicemails::{self, NewVoicemail};
 use yunling_store::centre::{agents, retention, visits};
-use yunling_store::clicks::{self, Click};
+use yunling_store::conversation_starts::{self, ConversationStart};
 use yunling_store::requests::{self, NewRequest};
 use yunling_store::{Lane, RequestKind, StoreError, TimeRange, call_counts};
 
@@ -25,7 +25,8 @@ use super::world::{ACCOUNT, APPID, TOKEN, World, basic};
 
 const CALLER: &str = "13912345678";
 
-/// The caller, three agents who were only rung, and agent 1004, who answered.
+/// Builds leg `n`: 0 is the caller, 1 to 3 are agents who were only rung, and 4 is agent 1004, who
+/// answered.
 fn leg(n: u16, at: Micros) -> NewAttempt {
     let (to, info) = match n {
         0 => ("+861080001001".to_owned(), LegInfo::customer(true)),
@@ -44,7 +45,7 @@ fn leg(n: u16, at: Micros) -> NewAttempt {
         request_id: RequestId::new("RQ1"),
         account: AccountId::new(ACCOUNT),
         application: ApplicationId::new(APPID),
-        lane: AttemptLane::Talk,
+        lane: AttemptLane::Interactive,
         to_number: to.clone(),
         to_shown: to,
         from_number: (n == 0).then(|| format!("+86{CALLER}")),
@@ -56,7 +57,7 @@ fn leg(n: u16, at: Micros) -> NewAttempt {
     }
 }
 
-async fn call_in(world: &World) {
+async fn start_inbound_call(world: &World) {
     let (at, node) = (world.app.clock().now(), world.app.settings().node.0);
     let first = leg(0, at);
     let request = NewRequest {
@@ -72,7 +73,7 @@ async fn call_in(world: &World) {
         api_version: String::new(),
         created_at: at,
     };
-    let click = Click {
+    let start = ConversationStart {
         conversation: first.conversation_id,
         account: first.account,
         application: first.application,
@@ -88,7 +89,7 @@ async fn call_in(world: &World) {
             for n in 0..5 {
                 attempts::insert_started(tx, &leg(n, at), (node, at), None, None).await?;
             }
-            clicks::insert(tx, &click).await
+            conversation_starts::insert(tx, &start).await
         })
     });
     written.await.unwrap();
@@ -102,7 +103,7 @@ async fn hang_up(world: &World) {
         ..LegRecord::undialled(&leg(n, at), Party(n), at, Fault::Nobody)
     });
     let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
-    let summary = Summary::ClickToCall { ending, hangup_reason: "remote_bye" };
+    let summary = Summary::MultiLeg { ending, hangup_reason: "remote_bye" };
     let facts = ConversationFacts {
         is_masked: true,
         ..ConversationFacts::new(first, summary, legs.collect())
@@ -113,44 +114,50 @@ async fn hang_up(world: &World) {
 #[tokio::test]
 async fn a_masked_caller_is_shown_and_found_only_with_the_scope() {
     let world = World::open().await;
-    let reader = basic(ACCOUNT, &world.key(&["calls:read"]).await.1);
+    let reader = basic(ACCOUNT, &world.create_key(&["calls:read"]).await.1);
     let check = async |path: &str| {
-        let text = world.ask(Method::GET, path, &reader, Value::Null).await.text;
+        let text = world.request(Method::GET, path, &reader, Value::Null).await.text;
         assert!(text.contains("139****5678") && !text.contains(CALLER), "{path}: {text}");
-        assert!(world.read(path).await.text.contains(CALLER), "{path}");
+        assert!(world.get(path).await.text.contains(CALLER), "{path}");
     };
     let request = format!("/Accounts/{ACCOUNT}/VoiceNotices/RQ1");
-    let always = ["/api/v1/calls/CA0", "/api/v1/conversations/CV1/timeline", &request];
-    call_in(&world).await;
-    for path in always.into_iter().chain(["/api/v1/live-conversations?limit=1"]) {
+    let common_paths = ["/api/v1/calls/CA0", "/api/v1/conversations/CV1/timeline", &request];
+    start_inbound_call(&world).await;
+    for path in common_paths.into_iter().chain(["/api/v1/live-conversations?limit=1"]) {
         check(path).await;
     }
     hang_up(&world).await;
-    for path in always.into_iter().chain(["/api/v1/calls", "/api/v1/cdrs", "/api/v1/cdrs/CV1"]) {
+    for path in
+        common_paths.into_iter().chain(["/api/v1/calls", "/api/v1/cdrs", "/api/v1/cdrs/CV1"])
+    {
         check(path).await;
     }
     for list in ["calls", "cdrs"] {
         let path = format!("/api/v1/{list}?from={CALLER}");
-        assert_eq!(world.ask(Method::GET, &path, &reader, Value::Null).await.body[list], json!([]));
-        assert_eq!(world.read(&path).await.body[list].as_array().unwrap().len(), 1, "{path}");
+        assert_eq!(
+            world.request(Method::GET, &path, &reader, Value::Null).await.body[list],
+            json!([])
+        );
+        assert_eq!(world.get(&path).await.body[list].as_array().unwrap().len(), 1, "{path}");
     }
-    let sip = world.ask(Method::GET, "/api/v1/conversations/CV1/sip", &reader, Value::Null).await;
+    let sip =
+        world.request(Method::GET, "/api/v1/conversations/CV1/sip", &reader, Value::Null).await;
     assert_eq!(sip.body["code"], "scope_missing");
 }
 
 #[tokio::test]
 async fn an_export_has_the_agents_and_queue_and_masks_the_caller_without_the_scope() {
     let world = World::open().await;
-    call_in(&world).await;
+    start_inbound_call(&world).await;
     hang_up(&world).await;
-    let reader = basic(ACCOUNT, &world.key(&["calls:read"]).await.1);
+    let reader = basic(ACCOUNT, &world.create_key(&["calls:read"]).await.1);
     for (authorization, caller) in [(reader, "139****5678"), (basic(ACCOUNT, TOKEN), CALLER)] {
-        let order = json!({ "format": "csv" });
-        let got = world.ask(Method::POST, "/api/v1/cdr-exports", &authorization, order).await;
+        let export = json!({ "format": "csv" });
+        let got = world.request(Method::POST, "/api/v1/cdr-exports", &authorization, export).await;
         assert_eq!(got.status, StatusCode::ACCEPTED, "{}", got.text);
-        write_due(&world.app, &Pace::default()).await.unwrap();
+        write_due(&world.app, &ExportPace::default()).await.unwrap();
         let path = format!("/api/v1/cdr-exports/{}/file", got.body["id"].as_str().unwrap());
-        let file = world.ask(Method::GET, &path, &authorization, Value::Null).await.text;
+        let file = world.request(Method::GET, &path, &authorization, Value::Null).await.text;
 
         let rows: Vec<Vec<&str>> = file.lines().map(|line| line.split(',').collect()).collect();
         let column = |name: &str| {
@@ -169,7 +176,7 @@ async fn an_export_has_the_agents_and_queue_and_masks_the_caller_without_the_sco
 #[tokio::test]
 async fn a_call_that_rang_several_agents_is_one_answered_call() {
     let world = World::open().await;
-    call_in(&world).await;
+    start_inbound_call(&world).await;
     hang_up(&world).await;
     for (query, records, legs) in [
         ("callType=inbound", 1, 5),
@@ -178,11 +185,11 @@ async fn a_call_that_rang_several_agents_is_one_answered_call() {
         ("agent=1004", 1, 1),
     ] {
         for (list, count) in [("cdrs", records), ("calls", legs)] {
-            let got = world.read(&format!("/api/v1/{list}?{query}")).await;
+            let got = world.get(&format!("/api/v1/{list}?{query}")).await;
             assert_eq!(got.body[list].as_array().map(Vec::len), Some(count), "{list}?{query}");
         }
     }
-    let timeline = world.read("/api/v1/conversations/CV1/timeline").await.body;
+    let timeline = world.get("/api/v1/conversations/CV1/timeline").await.body;
     assert_eq!(timeline["conversation"]["result"], "answered");
     assert_eq!(timeline["legs"][0]["party"], "caller");
     assert_eq!(
@@ -193,16 +200,16 @@ async fn a_call_that_rang_several_agents_is_one_answered_call() {
     let (reader, account) = (world.app.store().reader(), AccountId::new(ACCOUNT));
     let counts = call_counts::list(reader, &account, TimeRange::default()).await.unwrap();
     assert_eq!((counts[0].calls, counts[0].answered), (1, 1));
-    let overview = world.read("/api/v1/overview").await;
+    let overview = world.get("/api/v1/overview").await;
     assert_eq!((overview.status, overview.text.contains("CV1")), (StatusCode::OK, false));
 
-    assert_eq!(world.read(&ctc::path()).await.body["conversations"], json!([]));
-    let got = world.read(&format!("{}/CV1", ctc::path())).await;
+    assert_eq!(world.get(&ctc::path()).await.body["conversations"], json!([]));
+    let got = world.get(&format!("{}/CV1", ctc::path())).await;
     assert!(got.text.contains("not found"), "{}", got.text);
 }
 
 #[tokio::test]
-async fn retention_takes_old_history_and_keeps_the_current_agent_state() {
+async fn retention_purges_old_history_and_keeps_current_agent_state() {
     let world = World::open().await;
     let purged = world.app.store().writer().write(Lane::Live, |tx| {
         Box::pin(async move {
@@ -220,7 +227,7 @@ async fn retention_takes_old_history_and_keeps_the_current_agent_state() {
                 shares: Vec::new(),
             };
             visits::put(tx, &account, &conversation, &visit).await?;
-            visits::wrap_up(tx, &account, (&conversation, 0), "1001", 1).await?;
+            visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 1).await?;
             let call =
                 AnsweredCall { conversation: conversation.clone(), visit: None, at: Micros(5) };
             dispositions::set(tx, &account, "1001", &call, "Solved").await?;

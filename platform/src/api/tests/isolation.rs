@@ -1,10 +1,10 @@
-//! Every operation of the description, tried with every credential that must not open it. The list
-//! of operations comes from the description itself: a new one is tried without being named here.
+//! Tries every operation with every credential that it must reject. Operations come from the
+//! OpenAPI document, so new ones are covered automatically.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::cdrs::exports;
-use yunling_app::cdrs::exports::Pace;
+use yunling_app::cdrs::exports::ExportPace;
 use yunling_app::config::documents::ResourceKind;
 
 use super::operations::{self, Operation, outcome};
@@ -15,7 +15,7 @@ use super::world::{
 use super::{ctc, ctc_recordings};
 
 /// Operations of the admin API that need the scope `notices:send`.
-const SENDING: [&str; 18] = [
+const SEND_OPERATIONS: [&str; 18] = [
     "previewBatchNumbers",
     "previewCampaignMessage",
     "pauseBatch",
@@ -36,12 +36,12 @@ const SENDING: [&str; 18] = [
     "removeDoNotCall",
 ];
 
-/// Operations that ask a user for their password or code once more: `users` tries those.
-const WITH_A_SECRET: [&str; 4] =
+/// Operations that require the user's password or code again. The `users` tests cover them.
+const REAUTH_OPERATIONS: [&str; 4] =
     ["changeMyPassword", "beginSecondFactor", "confirmSecondFactor", "removeSecondFactor"];
 
 /// Operations that need the scope `calls:dial`.
-const DIALLING: [&str; 10] = [
+const DIAL_OPERATIONS: [&str; 10] = [
     "createFlowCall",
     "startMediaStream",
     "stopMediaStream",
@@ -53,21 +53,22 @@ const DIALLING: [&str; 10] = [
     "actOnConversation",
     "mintBrowserToken",
 ];
-/// Numbers are lent: only the operator takes them back.
-const LENT: [&str; 4] =
+/// Operations that remove a number. Numbers are lent to accounts, so only the operator may do this.
+const NUMBER_REMOVALS: [&str; 4] =
     ["detachCallerId", "deleteCallerId", "detachInboundNumber", "deleteInboundNumber"];
 
-/// What every account may read: the platform's rules and voices.
-const FOR_EVERYBODY: [&str; 2] = ["getPolicy", "listPromptPacks"];
+/// Operations that every account may read: the platform's policy and prompt packs.
+const SHARED_READS: [&str; 2] = ["getPolicy", "listPromptPacks"];
 
-/// The other account's own application, which it may see.
+/// The other account's own application.
 const OTHER_APPID: &str = "33";
 
-/// Those that need a credential, in an order in which each can succeed.
+/// Returns the operations that need a credential, ordered so that each can succeed.
 fn operations() -> Vec<Operation> {
     let mut operations = operations::all();
-    // Last, for after them the account's token is another, the recording, the export's file and its
-    // schedule are gone, and the batch cannot be paused. A campaign goes through its life.
+    // These run last: they rotate the account's token, delete the recording, the export file and
+    // its schedule, and leave a batch that cannot be paused. Campaign operations follow its life
+    // cycle.
     let order = [
         "uploadCampaignNumbers",
         "startCampaign",
@@ -80,7 +81,7 @@ fn operations() -> Vec<Operation> {
         "deleteMedia",
         "deleteVoicemail",
         "removeUser",
-        // Whoever refers to others goes before them, and a file set lets its own go first.
+        // Delete a resource before those it refers to. File-managed resources are detached earlier.
         "deleteInboundNumber",
         "deleteFlow",
         "deleteAgent",
@@ -95,56 +96,62 @@ fn operations() -> Vec<Operation> {
     ];
     operations.sort_by_key(|operation| order.iter().position(|id| *id == operation.id));
     assert!(operations.len() >= 21);
-    operations.retain(|operation| !operation.is_before_a_session());
-    let operators = operations.iter().filter(|operation| operation.is_the_operators());
+    operations.retain(|operation| !operation.is_sign_in_step());
+    let operators = operations.iter().filter(|operation| operation.is_operator_only());
     assert!(operators.count() >= 5, "apply, and those of the trunks");
     operations
 }
 
-/// An export whose file can be had, and a schedule.
-async fn exported(world: &World) -> (String, String) {
-    let ordered = async |path: &str, body: Value| {
-        let got = world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
+/// Creates a downloadable export and an export schedule, and returns their IDs.
+async fn create_export_and_schedule(world: &World) -> (String, String) {
+    let create = async |path: &str, body: Value| {
+        let got = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
         got.body["id"].as_str().unwrap_or_else(|| panic!("{}", got.text)).to_owned()
     };
-    let export = ordered("/api/v1/cdr-exports", json!({ "format": "csv" })).await;
-    exports::write_due(&world.app, &Pace::default()).await.unwrap();
+    let export = create("/api/v1/cdr-exports", json!({ "format": "csv" })).await;
+    exports::write_due(&world.app, &ExportPace::default()).await.unwrap();
     let wanted = json!({ "format": "csv", "cron": "0 2 * * *" });
-    (export, ordered("/api/v1/cdr-export-schedules", wanted).await)
+    (export, create("/api/v1/cdr-export-schedules", wanted).await)
 }
 
 #[tokio::test]
-async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
-    let world = World::with_people_and(super::world::SPEECH).await;
+async fn every_operation_rejects_unauthorised_credentials() {
+    let world = World::with_users_and_settings(super::world::SPEECH).await;
     let attempt = world.finished_notice().await;
     let delivery = format!("msg_{}", attempt.queued.call_id);
     world.trace_sip(&attempt);
-    let talk = ctc::clicked(&world, &json!({})).await;
-    ctc::finished(&world, &talk).await;
-    let recorded = ctc_recordings::recorded(&world).await.0;
-    let voicemail = super::voicemails::left(&world).await.recording.to_string();
+    let click = ctc::start_click(&world, &json!({})).await;
+    ctc::finish_click(&world, &click).await;
+    let recording_id = ctc_recordings::create_recording(&world).await.0;
+    let voicemail = super::voicemails::leave_voicemail(&world).await.recording.to_string();
     let (revoked_id, revoked) = world
-        .key(&["notices:send", "calls:read", "deliveries:read", "deliveries:resend", "keys:manage"])
+        .create_key(&[
+            "notices:send",
+            "calls:read",
+            "deliveries:read",
+            "deliveries:resend",
+            "keys:manage",
+        ])
         .await;
     let path = format!("/api/v1/api-keys/{revoked_id}");
-    world.ask(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await;
-    let (key_id, _) = world.key(&["calls:read"]).await;
+    world.request(Method::DELETE, &path, &basic(ACCOUNT, TOKEN), Value::Null).await;
+    let (key_id, _) = world.create_key(&["calls:read"]).await;
     let recording = format!("/api/v1/applications/{APPID}/media/own.wav");
     world.upload(&recording, &basic(ACCOUNT, TOKEN)).await;
     let own_media = format!("{APPID}%2Fown.wav");
-    let media_document = world.read(&format!("/api/v1/media-documents/{own_media}")).await;
+    let media_document = world.get(&format!("/api/v1/media-documents/{own_media}")).await;
     let path = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
-    let sent = world.ask(Method::POST, &path, &basic(ACCOUNT, TOKEN), sample()).await;
+    let sent = world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), sample()).await;
     let batch = sent.body["requestid"].as_str().unwrap().to_owned();
-    let campaign = super::campaigns::made(&world).await;
-    let campaign_now = world.read(&format!("/api/v1/campaigns/{campaign}")).await;
-    let (export, schedule) = exported(&world).await;
-    let invitation = world.invited("li@example.com").await;
-    super::resources::made(&world).await;
-    super::resources::made_branch(&world).await;
+    let campaign = super::campaigns::create_draft(&world).await;
+    let current_campaign = world.get(&format!("/api/v1/campaigns/{campaign}")).await;
+    let (export, schedule) = create_export_and_schedule(&world).await;
+    let invitation = world.add_user_and_invitation("li@example.com").await;
+    super::resources::create_examples(&world).await;
+    super::resources::create_sub_account(&world).await;
     crate::calls::Hub::without_calls(&world.app);
     let send = async |method: Method, path: &str, body: Value| {
-        let got = world.ask(method, path, &basic(ACCOUNT, TOKEN), body).await;
+        let got = world.request(method, path, &basic(ACCOUNT, TOKEN), body).await;
         assert!(got.status.is_success(), "{}", got.text);
         got
     };
@@ -155,8 +162,8 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
         json!({ "appSid": APPID, "queue": "support", "to": "13900100002" }),
     )
     .await;
-    let (_, lower_reader) = world.key(&["notices:send"]).await;
-    let (_, lower_sender) = world.key(&["calls:read"]).await;
+    let (_, send_only_key) = world.create_key(&["notices:send"]).await;
+    let (_, read_only_key) = world.create_key(&["calls:read"]).await;
     let (expired, ended) = (world.expired_bearer(OWNER).await, world.ended_bearer(OWNER).await);
     let (agent, analyst) = (world.bearer(AGENT).await, world.bearer(ANALYST).await);
     let (foreign_user, operator) = (world.bearer(FOREIGN).await, world.bearer(OPERATOR).await);
@@ -168,13 +175,14 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             super::test_events::save_url(&world, &receiver.url("ok"), "").await;
         }
         if operation.id == "putMediaDocument" {
-            // The example's file is none of the account's.
+            // The example refers to a file that the account does not have.
             operation.body = media_document.body["document"].clone();
         }
         if operation.id == "changeCampaign" {
-            operation.body = campaign_now.body["definition"].clone();
+            operation.body = current_campaign.body["definition"].clone();
         }
-        let recorded = if operation.id.ends_with("Voicemail") { &voicemail } else { &recorded };
+        let recording_id =
+            if operation.id.ends_with("Voicemail") { &voicemail } else { &recording_id };
         let ids = [
             ("requestid", attempt.queued.request_id.as_str()),
             ("callid", attempt.queued.call_id.as_str()),
@@ -190,8 +198,8 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             ("exportId", export.as_str()),
             ("scheduleId", schedule.as_str()),
             ("applicationSid", APPID),
-            ("conversationSid", talk.as_str()),
-            ("recordingId", recorded.as_str()),
+            ("conversationSid", click.as_str()),
+            ("recordingId", recording_id.as_str()),
             ("name", "carrier-a"),
             ("mediaName", "own.wav"),
             ("recording", own_media.as_str()),
@@ -241,28 +249,28 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
 
         let sends = operation.id.starts_with("createVoice")
             || operation.id == "createBatchVoiceNotice"
-            || SENDING.contains(&operation.id.as_str());
-        let lower = if sends { &lower_sender } else { &lower_reader };
-        let found = outcome(&world, &operation, &own, &basic(ACCOUNT, lower)).await;
+            || SEND_OPERATIONS.contains(&operation.id.as_str());
+        let underprivileged = if sends { &read_only_key } else { &send_only_key };
+        let found = outcome(&world, &operation, &own, &basic(ACCOUNT, underprivileged)).await;
         assert_eq!(found, "lower", "{} with a lower key", operation.id);
 
-        if operation.is_a_users() {
-            if WITH_A_SECRET.contains(&operation.id.as_str()) {
+        if operation.is_user_only() {
+            if REAUTH_OPERATIONS.contains(&operation.id.as_str()) {
                 continue;
             }
             let own = outcome(&world, &operation, &own, &world.bearer(AGENT).await).await;
             assert_eq!(own, "done", "{} with a user's own session", operation.id);
             continue;
         }
-        // Agents make calls, and analysts look.
-        let dials = DIALLING.contains(&operation.id.as_str());
-        let lower = if dials { &analyst } else { &agent };
-        let found = outcome(&world, &operation, &own, lower).await;
+        // Agents may dial, and analysts may read.
+        let dials = DIAL_OPERATIONS.contains(&operation.id.as_str());
+        let underprivileged = if dials { &analyst } else { &agent };
+        let found = outcome(&world, &operation, &own, underprivileged).await;
         assert_eq!(found, "lower", "{} with a lower role", operation.id);
 
-        // Another account, with its own sound credential.
+        // Another account, with its own valid credential.
         let foreign = basic(OTHER, OTHER_TOKEN);
-        if operation.is_the_operators() {
+        if operation.is_operator_only() {
             assert_eq!(outcome(&world, &operation, &own, &foreign).await, "lower");
             assert_eq!(outcome(&world, &operation, &own, &foreign_user).await, "lower");
             assert_eq!(outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await, "lower");
@@ -278,8 +286,8 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
         }
         if operation.is_published() || operation.path.contains('{') {
             let found = outcome(&world, &operation, &own, &foreign_user).await;
-            let elsewhere = if operation.is_published() { "refused" } else { "not found" };
-            assert_eq!(found, elsewhere, "{} with another account's owner", operation.id);
+            let foreign_outcome = if operation.is_published() { "refused" } else { "not found" };
+            assert_eq!(found, foreign_outcome, "{} with another account's owner", operation.id);
         }
         if !operation.is_published() {
             let found = outcome(&world, &operation, &own, &operator).await;
@@ -290,41 +298,48 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             let found = outcome(&world, &operation, &path_in(OTHER), &foreign).await;
             assert_eq!(found, "not found", "{} of another account", operation.id);
         } else if operation.path.ends_with(".csv") {
-            let got = world.ask(Method::GET, &own, &foreign, Value::Null).await;
+            let got = world.request(Method::GET, &own, &foreign, Value::Null).await;
             assert_eq!(
                 (got.status, got.text.lines().count()),
                 (StatusCode::OK, 1),
                 "only the header: {}",
                 got.text
             );
-        } else if operation.method == Method::GET && !FOR_EVERYBODY.contains(&&*operation.id) {
-            let got = world.ask(Method::GET, &path_in(OTHER), &foreign, Value::Null).await;
+        } else if operation.method == Method::GET && !SHARED_READS.contains(&&*operation.id) {
+            let got = world.request(Method::GET, &path_in(OTHER), &foreign, Value::Null).await;
             let rows = got.body.as_object().unwrap().values().find_map(Value::as_array).unwrap();
-            // The other account has an application that it may see, and a user of its own, whose address
-            // is not of this domain.
+            // The other account has its own application, and its own user in a different email
+            // domain.
             let is_empty = match operation.id.as_str() {
                 "listUsers" | "listUserDocuments" => !got.text.contains("@example.com"),
-                // Every hour is shown, with calls or without.
+                // The overview lists every hour, even without calls.
                 "getOverview" => got.body["today"]["calls"] == 0,
                 "getUsage" => got.body["total"]["calls"] == 0 && got.body["callTypes"] == json!([]),
-                // Its own documents were applied; only the first account has minted keys.
+                // Its log has entries for its own documents, but only the first account has created
+                // keys.
                 "listAudit" => !got.text.contains("api_key.mint"),
                 _ => rows.iter().all(|row| row["key"] == OTHER_APPID),
             };
             assert!(is_empty, "{} shows another account's rows: {}", operation.id, got.text);
         }
 
-        // And it does open to the right one, so that the refusals above mean something.
+        // The right credential must succeed, or the rejections above prove nothing.
         let found = outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await;
         if operation.id.ends_with("MediaStream") {
             // The conversation has ended. The `streams` suite tests live ones.
             assert!(found.starts_with("409"), "{} with the account's token: {found}", operation.id);
             continue;
         }
-        let expected = if LENT.contains(&operation.id.as_str()) { "lower" } else { "done" };
+        let expected =
+            if NUMBER_REMOVALS.contains(&operation.id.as_str()) { "lower" } else { "done" };
         assert_eq!(found, expected, "{} with the account's token", operation.id);
         if operation.id == "deleteInboundNumber" {
-            super::resources::take_back(&world, ResourceKind::InboundNumber, "01080002000").await;
+            super::resources::delete_as_operator(
+                &world,
+                ResourceKind::InboundNumber,
+                "01080002000",
+            )
+            .await;
         }
     }
 }

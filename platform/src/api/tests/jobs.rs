@@ -2,78 +2,83 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::jobs::{self, Trouble};
-use yunling_store::jobs::Work;
+use yunling_app::jobs::{self, JobError};
+use yunling_store::jobs::JobInfo;
 use yunling_workers::tables;
 
-use super::world::{ACCOUNT, Got, TOKEN, World, basic};
+use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
-async fn ask(world: &World, method: Method, path: &str) -> Got {
+async fn send_as_operator(world: &World, method: Method, path: &str) -> HttpResponse {
     let bearer = format!("Bearer {}", world.operator_token());
-    world.ask(method, path, &bearer, Value::Null).await
+    world.request(method, path, &bearer, Value::Null).await
 }
 
 async fn queue(world: &World, name: &str) -> Value {
-    let body = ask(world, Method::GET, "/api/v1/jobs").await.body;
+    let body = send_as_operator(world, Method::GET, "/api/v1/jobs").await.body;
     let queues = body["queues"].as_array().unwrap().clone();
     queues.into_iter().find(|queue| queue["name"] == name).unwrap()
 }
 
 #[tokio::test]
-async fn a_job_is_run_now_where_workers_have_been() {
+async fn job_runs_on_demand_once_worker_tables_exist() {
     let world = World::open().await;
     assert_eq!(queue(&world, "retention").await["everyS"], 3_600);
     let run = "/api/v1/jobs/retention/run";
-    let early = ask(&world, Method::POST, run).await;
+    let early = send_as_operator(&world, Method::POST, run).await;
     assert_eq!(
         (early.status, &early.body["code"]),
         (503.try_into().unwrap(), &json!("no_workers"))
     );
     tables::migrate(world.app.store()).await.unwrap();
-    assert_eq!(ask(&world, Method::POST, run).await.status, StatusCode::ACCEPTED);
+    assert_eq!(send_as_operator(&world, Method::POST, run).await.status, StatusCode::ACCEPTED);
     let waiting = queue(&world, "retention").await;
     assert_eq!((&waiting["waiting"], &waiting["running"]), (&json!(1), &json!(0)));
     assert!(waiting["oldestWaitingS"].as_u64() < Some(60), "{waiting}");
-    let unknown = ask(&world, Method::POST, "/api/v1/jobs/nonsense/run").await;
+    let unknown = send_as_operator(&world, Method::POST, "/api/v1/jobs/nonsense/run").await;
     assert_eq!(unknown.status, StatusCode::NOT_FOUND);
     assert!(unknown.body["detail"].as_str().unwrap().contains("retention"), "{}", unknown.text);
 }
 
 #[tokio::test]
-async fn a_dead_letter_is_looked_at_run_again_and_deleted() {
+async fn dead_letter_is_listed_rerun_and_deleted() {
     let world = World::open().await;
     tables::migrate(world.app.store()).await.unwrap();
     for subject in ["a", "b"] {
-        let work = Work {
+        let work = JobInfo {
             queue: "retention".to_owned(),
             subject: subject.to_owned(),
             payload: json!({ "id": subject }),
-            mark: String::new(),
+            checkpoint: String::new(),
         };
-        let doing = async { Err::<(), _>(Trouble::ForGood("the disk is gone".to_owned())) };
-        jobs::attempt(&world.app, work, doing).await.unwrap_err();
+        let failing_job =
+            async { Err::<(), _>(JobError::Permanent("the disk is gone".to_owned())) };
+        jobs::attempt(&world.app, work, failing_job).await.unwrap_err();
     }
     let path = "/api/v1/jobs/dead-letters";
-    let first = ask(&world, Method::GET, &format!("{path}?limit=1")).await.body;
+    let first = send_as_operator(&world, Method::GET, &format!("{path}?limit=1")).await.body;
     let next = first["nextCursor"].as_str().unwrap();
-    let second = ask(&world, Method::GET, &format!("{path}?limit=1&cursor={next}")).await.body;
+    let second =
+        send_as_operator(&world, Method::GET, &format!("{path}?limit=1&cursor={next}")).await.body;
     let [b, a] = [&first, &second].map(|page| &page["deadLetters"][0]);
     assert_eq!((&b["payload"], &a["payload"]), (&json!({ "id": "b" }), &json!({ "id": "a" })));
     assert_eq!((&a["queue"], &a["attempts"]), (&json!("retention"), &json!(1)));
     assert_eq!((&a["error"], &a["held"]), (&json!("the disk is gone"), &json!(false)));
     assert_eq!(queue(&world, "retention").await["lastError"], "the disk is gone");
 
-    let [a, b] = [a, b].map(|letter| letter["id"].as_str().unwrap());
-    let again = ask(&world, Method::POST, &format!("{path}/{a}/run")).await;
+    let [a, b] = [a, b].map(|dead_letter| dead_letter["id"].as_str().unwrap());
+    let again = send_as_operator(&world, Method::POST, &format!("{path}/{a}/run")).await;
     assert_eq!(again.status, StatusCode::ACCEPTED);
     assert_eq!(queue(&world, "retention").await["waiting"], 1);
-    let deleted = ask(&world, Method::DELETE, &format!("{path}/{b}")).await;
+    let deleted = send_as_operator(&world, Method::DELETE, &format!("{path}/{b}")).await;
     assert_eq!(deleted.status, StatusCode::NO_CONTENT);
-    assert_eq!(ask(&world, Method::GET, path).await.body, json!({ "deadLetters": [] }));
+    assert_eq!(
+        send_as_operator(&world, Method::GET, path).await.body,
+        json!({ "deadLetters": [] })
+    );
     for (method, path) in
         [(Method::POST, format!("{path}/{a}/run")), (Method::DELETE, format!("{path}/{b}"))]
     {
-        assert_eq!(ask(&world, method, &path).await.status, StatusCode::NOT_FOUND);
+        assert_eq!(send_as_operator(&world, method, &path).await.status, StatusCode::NOT_FOUND);
     }
 }
 
@@ -82,10 +87,10 @@ async fn schedules_of_all_accounts_are_shown() {
     let world = World::open().await;
     let wanted = json!({ "format": "csv", "cron": "0 2 * * *" });
     let path = "/api/v1/cdr-export-schedules";
-    let made = world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), wanted).await.body;
-    let shown = ask(&world, Method::GET, "/api/v1/jobs/schedules").await.body;
+    let created = world.request(Method::POST, path, &basic(ACCOUNT, TOKEN), wanted).await.body;
+    let shown = send_as_operator(&world, Method::GET, "/api/v1/jobs/schedules").await.body;
     let schedule = &shown["schedules"][0];
-    assert_eq!((&schedule["id"], &schedule["kind"]), (&made["id"], &json!("cdr_export")));
+    assert_eq!((&schedule["id"], &schedule["kind"]), (&created["id"], &json!("cdr_export")));
     assert_eq!(
         (&schedule["accountSid"], &schedule["cron"]),
         (&json!(ACCOUNT), &json!("0 2 * * *"))

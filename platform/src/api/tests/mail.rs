@@ -1,4 +1,4 @@
-//! Links that come by mail, from the request to the server that takes them.
+//! Emailed links, from the API request to the SMTP server.
 
 use std::sync::Arc;
 
@@ -9,17 +9,17 @@ use serde_json::{Value, json};
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::mail;
-use yunling_app::provisioning::apply::{Options, apply};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
 
 use super::mail_sink::MailSink;
 use super::people::{ADMIN, AGENT, OPERATOR};
-use super::world::{ACCOUNT, Got, OTHER, World};
+use super::world::{ACCOUNT, HttpResponse, OTHER, World};
 use crate::smtp::Smtp;
 
 const RESETS: &str = "/api/v1/password-resets";
 
-/// The agent as a user of another account, and of one that is closed.
-const MORE: &str = r#"
+/// Makes the agent a user of two more accounts, one of which is closed.
+const EXTRA_ACCOUNTS: &str = r#"
 set: more
 accounts:
   - { sid: other, existing: true, users: [{ email: agent@example.com, role: agent }] }
@@ -32,16 +32,16 @@ async fn open() -> (World, MailSink) {
         "mail: {{ server: \"smtp://us:p%40ss@{}\", from: \"云铃 <voice@example.com>\" }}\n",
         sink.address
     );
-    let world = World::with_people_and(&settings).await;
+    let world = World::with_users_and_settings(&settings).await;
     let smtp =
         Smtp::new(world.app.settings().mail.as_ref().unwrap(), world.app.settings()).unwrap();
-    world.app.send_mail_by(Arc::new(smtp));
-    tokio::spawn(mail::keep(world.app.clone()));
+    world.app.set_mailer(Arc::new(smtp));
+    tokio::spawn(mail::run_sender(world.app.clone()));
     (world, sink)
 }
 
-/// A POST of somebody who reads English.
-async fn post(world: &World, path: &str, authorization: &str, body: &Value) -> Got {
+/// POSTs with `Accept-Language: en` and a fixed idempotency key.
+async fn post(world: &World, path: &str, authorization: &str, body: &Value) -> HttpResponse {
     let headers = [
         ("accept-language", &b"en"[..]),
         ("idempotency-key", &b"one"[..]),
@@ -51,15 +51,15 @@ async fn post(world: &World, path: &str, authorization: &str, body: &Value) -> G
     world.send(Method::POST, path, headers, body.to_string().into_bytes()).await
 }
 
-async fn forgot(world: &World, email: &str) -> Got {
+async fn request_reset(world: &World, email: &str) -> HttpResponse {
     post(world, RESETS, "", &json!({ "email": email })).await
 }
 
-/// Sets a password by the link in a letter.
-async fn accept(world: &World, text: &str, password: &str) -> Got {
+/// Sets a password using the link in an email.
+async fn accept(world: &World, text: &str, password: &str) -> HttpResponse {
     let (_, token) = text.split_once("#token=").unwrap();
     let body = json!({ "token": token.lines().next().unwrap(), "password": password });
-    world.ask(Method::POST, "/api/v1/invitations/accept", "", body).await
+    world.request(Method::POST, "/api/v1/invitations/accept", "", body).await
 }
 
 #[tokio::test]
@@ -67,89 +67,92 @@ async fn the_doctor_signs_in_and_sends_nothing() {
     let (world, sink) = open().await;
     let smtp =
         Smtp::new(world.app.settings().mail.as_ref().unwrap(), world.app.settings()).unwrap();
-    assert_eq!(smtp.sign_in().await, Ok(()));
+    assert_eq!(smtp.check_connection().await, Ok(()));
     assert!(sink.is_empty());
 }
 
 #[tokio::test]
-async fn whoever_is_invited_gets_the_link_by_mail() {
+async fn invitee_gets_the_link_by_email() {
     let (world, mut sink) = open().await;
     let admin = world.bearer(ADMIN).await;
-    let wish = json!({ "email": "li@example.com", "role": "agent" });
+    let invitation = json!({ "email": "li@example.com", "role": "agent" });
     for _ in 0..2 {
-        // The repeat sends nothing: what comes next is another letter.
-        let got = post(&world, "/api/v1/invitations", &admin, &wish).await;
+        // The repeated request sends no second email.
+        let got = post(&world, "/api/v1/invitations", &admin, &invitation).await;
         assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     }
-    let letter = sink.next().await;
+    let message = sink.next().await;
     let login = format!("AUTH PLAIN {}\n", BASE64.encode("\0us\0p@ss"));
     for part in [login.as_str(), "MAIL FROM:<voice@example.com>", "RCPT TO:<li@example.com>"] {
-        assert!(letter.head.contains(part), "{part} in {}", letter.head);
+        assert!(message.head.contains(part), "{part} in {}", message.head);
     }
-    assert!(letter.text.starts_with("admin@example.com has invited you"), "{}", letter.text);
-    assert!(letter.text.contains("(Asia/Shanghai)"), "{}", letter.text);
-    let got = accept(&world, &letter.text, "correct horse").await;
+    assert!(message.text.starts_with("admin@example.com has invited you"), "{}", message.text);
+    assert!(message.text.contains("(Asia/Shanghai)"), "{}", message.text);
+    let got = accept(&world, &message.text, "correct horse").await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
 
     let path = format!("/api/v1/users/{AGENT}/password-reset");
-    let got = world.ask(Method::POST, &path, &admin, Value::Null).await;
+    let got = world.request(Method::POST, &path, &admin, Value::Null).await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    let letter = sink.next().await;
-    assert!(letter.text.starts_with("admin@example.com 申请重设您在云铃"), "{}", letter.text);
-    assert!(letter.text.contains(got.body["url"].as_str().unwrap()), "{}", letter.text);
+    let message = sink.next().await;
+    assert!(message.text.starts_with("admin@example.com 申请重设您在云铃"), "{}", message.text);
+    assert!(message.text.contains(got.body["url"].as_str().unwrap()), "{}", message.text);
     assert!(sink.is_empty());
 }
 
 #[tokio::test]
-async fn whoever_forgot_the_password_sets_another_and_signs_in() {
+async fn user_resets_forgotten_password_and_signs_in() {
     let (world, mut sink) = open().await;
-    let more = documents::read("more.yaml", MORE, world.folder.path(), &|_| None).unwrap();
-    apply(&world.app, &Operator::proven("test"), &[more], Options::default()).await.unwrap();
-    let options = world.ask(Method::GET, "/api/v1/sign-in-options", "", Value::Null).await;
+    let extra_accounts =
+        documents::read("more.yaml", EXTRA_ACCOUNTS, world.folder.path(), &|_| None).unwrap();
+    apply(&world.app, &Operator::authenticated("test"), &[extra_accounts], PlanOptions::default())
+        .await
+        .unwrap();
+    let options = world.request(Method::GET, "/api/v1/sign-in-options", "", Value::Null).await;
     assert_eq!(options.body["mail"], true);
 
     for email in ["nobody@example.com", OPERATOR, "Agent@Example.com"] {
-        let got = forgot(&world, email).await;
+        let got = request_reset(&world, email).await;
         assert_eq!((got.status, got.text.as_str()), (StatusCode::ACCEPTED, ""), "{email}");
     }
     let mut texts = Vec::new();
     for _ in [ACCOUNT, OTHER] {
-        let letter = sink.next().await;
-        assert!(letter.head.contains("RCPT TO:<agent@example.com>"), "{}", letter.head);
-        texts.push(letter.text);
+        let message = sink.next().await;
+        assert!(message.head.contains("RCPT TO:<agent@example.com>"), "{}", message.head);
+        texts.push(message.text);
     }
-    let of = |account: &str| {
+    let text_for = |account: &str| {
         let named = format!("the account {account} ");
         texts.iter().find(|text| text.contains(&named)).unwrap_or_else(|| panic!("{texts:?}"))
     };
-    assert!(of(OTHER).starts_with("Somebody requested a password reset"), "{texts:?}");
-    let got = accept(&world, of(ACCOUNT), "correct horse").await;
+    assert!(text_for(OTHER).starts_with("Somebody requested a password reset"), "{texts:?}");
+    let got = accept(&world, text_for(ACCOUNT), "correct horse").await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     assert_eq!(world.sign_in(AGENT, "correct horse").await.status, StatusCode::CREATED);
     assert!(sink.is_empty(), "nobody, operators and closed accounts get no link");
 }
 
 #[tokio::test]
-async fn links_are_not_asked_for_without_end_nor_where_none_can_be_sent() {
+async fn reset_requests_are_rate_limited_and_need_mail_configured() {
     let (world, _sink) = open().await;
     for email in [AGENT, "nobody@example.com"] {
         let mut accepted = 0;
         let refused = loop {
-            let got = forgot(&world, email).await;
+            let got = request_reset(&world, email).await;
             if got.status != StatusCode::ACCEPTED {
                 break got;
             }
             accepted += 1;
-            // Each further one waits twice as long, however slow this machine is.
+            // The wait doubles with each request, so even a slow machine reaches the limit.
             assert!(accepted < 12, "{email}");
         };
         assert!(accepted >= 3, "{email}: {accepted}");
         assert_eq!(refused.status, StatusCode::TOO_MANY_REQUESTS, "{email}: {}", refused.text);
         assert!(refused.header("retry-after").is_some());
     }
-    assert_eq!(forgot(&world, "no address").await.body["field"], "email");
+    assert_eq!(request_reset(&world, "no address").await.body["field"], "email");
 
-    let without = World::with_people().await;
-    let got = forgot(&without, AGENT).await;
+    let without_mail = World::with_users().await;
+    let got = request_reset(&without_mail, AGENT).await;
     assert_eq!((got.status, &got.body["code"]), (StatusCode::NOT_FOUND, &json!("mail_not_set_up")));
 }

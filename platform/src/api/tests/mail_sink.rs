@@ -1,4 +1,4 @@
-//! A mail server that takes whatever it is sent and keeps it for the test.
+//! A test SMTP server that accepts and stores every email.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -9,17 +9,16 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
-/// Longer than a letter takes on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// Long enough for delivery on a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) struct MailSink {
     pub(super) address: SocketAddr,
-    letters: UnboundedReceiver<String>,
+    emails: UnboundedReceiver<String>,
 }
 
-/// A letter as it came.
-pub(super) struct Posted {
-    /// What the client said before it, and its headers.
+pub(super) struct ReceivedEmail {
+    /// The SMTP commands that preceded the email, followed by its headers.
     pub(super) head: String,
     pub(super) text: String,
 }
@@ -28,36 +27,35 @@ impl MailSink {
     pub(super) async fn open() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let (sender, letters) = unbounded_channel();
+        let (sender, emails) = unbounded_channel();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 tokio::spawn(serve(stream, sender.clone()));
             }
         });
-        Self { address, letters }
+        Self { address, emails }
     }
 
-    /// The next letter.
-    pub(super) async fn next(&mut self) -> Posted {
-        let letter = tokio::time::timeout(PATIENCE, self.letters.recv()).await;
-        let letter = letter.expect("no letter came").unwrap();
-        let (head, body) = letter.split_once("\n\n").unwrap();
+    /// Waits for the next email.
+    pub(super) async fn next(&mut self) -> ReceivedEmail {
+        let email = tokio::time::timeout(TIMEOUT, self.emails.recv()).await;
+        let email = email.expect("no letter came").unwrap();
+        let (head, body) = email.split_once("\n\n").unwrap();
         let text = if head.contains("Transfer-Encoding: base64") {
             BASE64.decode(body.replace('\n', "")).unwrap()
         } else {
-            unquoted(&body.replace("=\n", ""))
+            decode_quoted_printable(&body.replace("=\n", ""))
         };
-        Posted { head: head.to_owned(), text: String::from_utf8(text).unwrap() }
+        ReceivedEmail { head: head.to_owned(), text: String::from_utf8(text).unwrap() }
     }
 
-    /// Whether no other has come.
     pub(super) fn is_empty(&self) -> bool {
-        self.letters.is_empty()
+        self.emails.is_empty()
     }
 }
 
-/// RFC 2045 §6.7: `=` and two digits are a byte. A text of seven bits without `=` means itself.
-fn unquoted(text: &str) -> Vec<u8> {
+/// RFC 2045 §6.7: `=` and two hex digits encode a byte. 7-bit text without `=` is unchanged.
+fn decode_quoted_printable(text: &str) -> Vec<u8> {
     let mut parts = text.split('=');
     let mut bytes = parts.next().unwrap().as_bytes().to_vec();
     for part in parts {
@@ -67,29 +65,29 @@ fn unquoted(text: &str) -> Vec<u8> {
     bytes
 }
 
-async fn serve(mut stream: TcpStream, letters: UnboundedSender<String>) -> std::io::Result<()> {
+async fn serve(mut stream: TcpStream, emails: UnboundedSender<String>) -> std::io::Result<()> {
     let (reader, mut writer) = stream.split();
     let mut lines = BufReader::new(reader).lines();
-    let mut letter = String::new();
+    let mut email = String::new();
     writer.write_all(b"220 sink\r\n").await?;
     while let Some(line) = lines.next_line().await? {
-        letter += &format!("{line}\n");
-        let answer = match line.split(' ').next() {
+        email += &format!("{line}\n");
+        let response = match line.split(' ').next() {
             Some("EHLO") => "250-sink\r\n250 AUTH PLAIN\r\n",
             Some("AUTH") => "235 welcome\r\n",
             Some("DATA") => {
                 writer.write_all(b"354 go on\r\n").await?;
                 while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
-                    // RFC 5321 §4.5.2: a dot more is in front of one that begins a line.
-                    letter += &format!("{}\n", line.strip_prefix('.').unwrap_or(&line));
+                    // Undo dot-stuffing (RFC 5321 §4.5.2).
+                    email += &format!("{}\n", line.strip_prefix('.').unwrap_or(&line));
                 }
-                let _ = letters.send(std::mem::take(&mut letter));
+                let _ = emails.send(std::mem::take(&mut email));
                 "250 taken\r\n"
             }
             Some("QUIT") => "221 bye\r\n",
             _ => "250 fine\r\n",
         };
-        writer.write_all(answer.as_bytes()).await?;
+        writer.write_all(response.as_bytes()).await?;
     }
     Ok(())
 }

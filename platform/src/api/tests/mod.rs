@@ -1,4 +1,4 @@
-//! The interfaces as their callers meet them, over a real database and without a telephone network.
+//! Tests of the HTTP APIs, with a real database and no phone network.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
@@ -18,7 +18,7 @@ mod ctc_privacy;
 mod ctc_recordings;
 mod ctc_rules;
 mod exchange;
-mod families;
+mod fake_conversations;
 mod flows;
 mod hostile;
 mod idempotency;
@@ -37,13 +37,13 @@ mod pages;
 mod people;
 mod reading;
 mod reports;
+mod resource_limits;
 mod resources;
 mod roles;
-mod room;
 mod saved_files;
 mod sign_in;
 mod speech;
-mod talks;
+mod sub_accounts;
 mod test_events;
 mod timelines;
 mod trunks;

@@ -1,16 +1,16 @@
-//! Everything that can be wrong with a request for a notice: exact codes, messages and places.
+//! Invalid notice requests, with their exact error codes, messages and positions.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
 use super::world::{
-    ACCOUNT, APPID, OTHER, OTHER_TOKEN, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World, basic, notices,
-    sample, with,
+    ACCOUNT, APPID, OTHER, OTHER_TOKEN, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World, basic,
+    notices_path, sample, sample_with,
 };
 
-/// Bodies that are no JSON object in UTF-8.
+/// Bodies that are not a UTF-8 JSON object.
 #[tokio::test]
-async fn what_is_no_json_object_is_minus_2_and_the_detail_says_where() {
+async fn non_object_body_is_minus_2_with_position_in_detail() {
     let world = World::open().await;
     let large = format!("{{\"userdata\": \"{}\"}}", "x".repeat(64 * 1024));
     let cases: [(&[u8], [&str; 3], &str); 12] = [
@@ -27,10 +27,10 @@ async fn what_is_no_json_object_is_minus_2_and_the_detail_says_where() {
         (b"\xff\xfe{\x00}\x00", ["-2", "invalid json", "11001"], "line 1 column 1"),
         (large.as_bytes(), ["-2", "body too large", "11002"], "at most 65536 bytes"),
     ];
-    for (body, [status_code, statusmsg, error_code], place) in cases {
+    for (body, [status_code, statusmsg, error_code], position) in cases {
         let authorization = basic(ACCOUNT, TOKEN);
         let headers = [("authorization", authorization.as_bytes())];
-        let got = world.send(Method::POST, &notices(), &headers, body.to_vec()).await;
+        let got = world.send(Method::POST, &notices_path(), &headers, body.to_vec()).await;
         let shown = String::from_utf8_lossy(&body[..body.len().min(40)]).into_owned();
         assert_eq!(got.status, StatusCode::OK, "{shown}");
         let [found_code, found_msg, found_error, detail] = got.envelope();
@@ -39,14 +39,14 @@ async fn what_is_no_json_object_is_minus_2_and_the_detail_says_where() {
             [status_code, statusmsg, error_code],
             "{shown}: {detail}"
         );
-        assert!(detail.contains(place), "{shown}: {detail}");
-        assert_minted(&got.body);
+        assert!(detail.contains(position), "{shown}: {detail}");
+        assert_has_request_id(&got.body);
         assert_eq!(got.body.get("callid"), None);
     }
-    assert_eq!(world.waiting().await, 0);
+    assert_eq!(world.queued_calls().await, 0);
 }
 
-/// Fields, in the order of the document.
+/// Fields are in the order of the published document.
 #[tokio::test]
 async fn every_wrong_field_is_named_with_its_code() {
     let world = World::open().await;
@@ -125,7 +125,7 @@ async fn every_wrong_field_is_named_with_its_code() {
         (json!({ "from": "01080009999" }), "-5", "call failed", "20001"),
     ];
     for (changes, status_code, statusmsg, error_code) in cases {
-        let got = world.notice(&with(&changes)).await;
+        let got = world.send_notice(&sample_with(&changes)).await;
         let [found_code, found_msg, found_error, detail] = got.envelope();
         assert_eq!(
             [found_code, found_msg, found_error],
@@ -134,14 +134,14 @@ async fn every_wrong_field_is_named_with_its_code() {
         );
         assert_eq!(got.status, StatusCode::OK, "{changes}");
         assert!(!detail.is_empty(), "{changes}");
-        assert_minted(&got.body);
+        assert_has_request_id(&got.body);
     }
-    assert_eq!(world.waiting().await, 0, "what was refused waits for nothing");
+    assert_eq!(world.queued_calls().await, 0, "what was refused waits for nothing");
 }
 
-/// -1 before -2 before -3 before -4 before -5: each request has every later fault too.
+/// Errors are reported in the order -1 to -5. Each request also has every later error.
 #[tokio::test]
-async fn the_first_fault_in_the_order_of_the_codes_is_told() {
+async fn first_error_in_status_code_order_is_reported() {
     let world = World::open().await;
     let cases = [
         (basic(ACCOUNT, "wrong"), "{", "-1"),
@@ -153,21 +153,22 @@ async fn the_first_fault_in_the_order_of_the_codes_is_told() {
         ),
         (
             basic(ACCOUNT, TOKEN),
-            &with(&json!({ "times": 9, "from": "01080009999" })).to_string(),
+            &sample_with(&json!({ "times": 9, "from": "01080009999" })).to_string(),
             "-4",
         ),
-        (basic(ACCOUNT, TOKEN), &with(&json!({ "from": "01080009999" })).to_string(), "-5"),
+        (basic(ACCOUNT, TOKEN), &sample_with(&json!({ "from": "01080009999" })).to_string(), "-5"),
         (basic(ACCOUNT, TOKEN), &sample().to_string(), "0"),
     ];
     for (authorization, body, status_code) in cases {
         let headers = [("authorization", authorization.as_bytes())];
-        let got = world.send(Method::POST, &notices(), &headers, body.as_bytes().to_vec()).await;
+        let got =
+            world.send(Method::POST, &notices_path(), &headers, body.as_bytes().to_vec()).await;
         assert_eq!(got.envelope()[0], status_code, "{body}: {}", got.text);
     }
 }
 
 #[tokio::test]
-async fn only_the_paths_account_with_its_own_token_gets_in() {
+async fn only_the_paths_account_with_its_own_token_is_authorised() {
     let world = World::open().await;
     let path = |account: &str| format!("/Accounts/{account}/VoiceNotices");
     let cases = [
@@ -183,7 +184,7 @@ async fn only_the_paths_account_with_its_own_token_gets_in() {
         (path(SUSPENDED), basic(SUSPENDED, SUSPENDED_TOKEN), "10003"),
     ];
     for (path, authorization, error_code) in cases {
-        let got = world.ask(Method::POST, &path, &authorization, sample()).await;
+        let got = world.request(Method::POST, &path, &authorization, sample()).await;
         assert_eq!(got.status, StatusCode::OK, "{authorization:?}");
         let [status_code, statusmsg, found, _] = got.envelope();
         assert_eq!(
@@ -191,21 +192,23 @@ async fn only_the_paths_account_with_its_own_token_gets_in() {
             ["-1", "authorization failed", error_code],
             "{authorization:?}"
         );
-        assert_minted(&got.body);
+        assert_has_request_id(&got.body);
     }
-    // Not even UTF-8.
+    // A header that is not UTF-8.
     let got = world
-        .send(Method::POST, &notices(), &[("authorization", b"Basic \xff\xfe")], Vec::new())
+        .send(Method::POST, &notices_path(), &[("authorization", b"Basic \xff\xfe")], Vec::new())
         .await;
     assert_eq!(got.envelope()[0], "-1");
-    // The misprints of the document's formulas are generously read.
+    // The misprints in the published document's formulas (spaces, case) are tolerated.
     let spaced =
         basic(&format!(" {ACCOUNT} "), &format!(" {TOKEN} ")).replacen("Basic", "BASIC", 1);
-    let got = world.ask(Method::POST, &notices(), &spaced, with(&json!({ "appid": APPID }))).await;
+    let got = world
+        .request(Method::POST, &notices_path(), &spaced, sample_with(&json!({ "appid": APPID })))
+        .await;
     assert_eq!(got.envelope()[0], "0", "{}", got.text);
 }
 
-fn assert_minted(body: &Value) {
+fn assert_has_request_id(body: &Value) {
     let requestid = body["requestid"].as_str().unwrap_or_default();
     assert!(requestid.len() == 34 && requestid.starts_with("RQ"), "{body}");
 }

@@ -1,4 +1,4 @@
-//! The operations of the OpenAPI document, and how to try one with its example.
+//! Lists the operations of the OpenAPI document and sends their example requests.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
@@ -15,9 +15,7 @@ pub(super) struct Operation {
     pub(super) path: String,
     pub(super) body: Value,
     security: Value,
-    /// Whether its body is an audio file.
     takes_audio: bool,
-    /// Whether its body is a CSV file.
     takes_csv: bool,
 }
 
@@ -26,21 +24,21 @@ impl Operation {
         self.path.starts_with("/Accounts/")
     }
 
-    pub(super) fn is_the_operators(&self) -> bool {
+    pub(super) fn is_operator_only(&self) -> bool {
         self.security.to_string().contains("operatorToken")
     }
 
-    /// Whether it is about the signed-in user, and so for no other credential.
-    pub(super) fn is_a_users(&self) -> bool {
+    /// Whether the operation concerns the signed-in user, and so accepts no other credential.
+    pub(super) fn is_user_only(&self) -> bool {
         self.security == json!([{ "session": [] }])
     }
 
-    /// Whether it begins a session, or goes on with one: `sign_in` tries those.
-    pub(super) fn is_before_a_session(&self) -> bool {
+    /// Whether the operation starts or refreshes a session. The `sign_in` tests cover these.
+    pub(super) fn is_sign_in_step(&self) -> bool {
         self.security == json!([]) || self.security == json!([{ "refreshCookie": [] }])
     }
 
-    /// The path with these values of its parameters.
+    /// Returns the path with its parameters filled in.
     pub(super) fn path(&self, values: &[(&str, &str)]) -> String {
         let path = values.iter().fold(self.path.clone(), |path, (name, value)| {
             path.replace(&format!("{{{name}}}"), value)
@@ -72,7 +70,7 @@ pub(super) fn all() -> Vec<Operation> {
     operations
 }
 
-/// What became of an exchange, alike for both surfaces.
+/// Sends the example request and classifies the response, in the same way for both APIs.
 pub(super) async fn outcome(
     world: &World,
     operation: &Operation,
@@ -83,7 +81,7 @@ pub(super) async fn outcome(
     outcome_with(world, operation, path, if authorization.is_empty() { &[] } else { &header }).await
 }
 
-/// The same with any headers.
+/// Like `outcome`, with arbitrary headers.
 pub(super) async fn outcome_with(
     world: &World,
     operation: &Operation,
@@ -96,7 +94,7 @@ pub(super) async fn outcome_with(
     } else if operation.takes_csv {
         CSV.to_vec()
     } else if operation.method == Method::PUT {
-        // Without it, a PUT creates what does not exist.
+        // Without `If-Match`, a PUT creates a missing resource.
         headers.push(("if-match", b"*"));
         operation.body.to_string().into_bytes()
     } else if operation.body.is_null() {
@@ -107,9 +105,10 @@ pub(super) async fn outcome_with(
     let got = world.send(operation.method.clone(), path, &headers, body).await;
     if operation.is_published() {
         assert_eq!(got.status, StatusCode::OK, "{} {}", operation.id, got.text);
-        // What is followed is told as events.
-        let followed = got.header("content-type") == Some("text/event-stream");
-        match got.body["statusCode"].as_str().unwrap_or(if followed { "0" } else { "none" }) {
+        // An event stream has no envelope.
+        let is_event_stream = got.header("content-type") == Some("text/event-stream");
+        match got.body["statusCode"].as_str().unwrap_or(if is_event_stream { "0" } else { "none" })
+        {
             "0" | "00000" => "done".to_owned(),
             "10004" => "lower".to_owned(),
             "11005" | "12004" => "not found".to_owned(),

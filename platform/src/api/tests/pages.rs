@@ -1,4 +1,4 @@
-//! The description and its pages.
+//! The OpenAPI document and the documentation pages.
 
 use poem::http::{Method, StatusCode};
 
@@ -6,28 +6,28 @@ use super::world::World;
 use crate::api::spec;
 
 #[tokio::test]
-async fn the_description_is_served_as_it_is_committed() {
+async fn served_openapi_document_matches_spec() {
     let world = World::open().await;
-    let got = world.read("/openapi.json").await;
+    let got = world.get("/openapi.json").await;
     assert!(got.body == spec());
 }
 
 #[tokio::test]
-async fn pages_are_html_that_nobody_frames_and_load_nothing_from_elsewhere() {
+async fn docs_pages_forbid_framing_and_load_no_external_resources() {
     let world = World::open().await;
     for path in ["/docs", "/docs/errors"] {
-        let got = world.read(path).await;
+        let got = world.get(path).await;
         assert_eq!(got.status, StatusCode::OK, "{path}");
         assert!(got.header("content-type").unwrap().starts_with("text/html"), "{path}");
         assert!(
             got.header("content-security-policy").unwrap().contains("frame-ancestors 'none'"),
             "{path}"
         );
-        for outside in ["src=\"http", "href=\"http", "src=\"//", "url(http"] {
-            assert!(!got.text.contains(outside), "{path} has {outside}");
+        for external in ["src=\"http", "href=\"http", "src=\"//", "url(http"] {
+            assert!(!got.text.contains(external), "{path} has {external}");
         }
     }
-    let script = world.read("/docs/scalar.js").await;
+    let script = world.get("/docs/scalar.js").await;
     assert!(script.header("content-type").unwrap().starts_with("text/javascript"));
 }
 
@@ -45,17 +45,17 @@ async fn the_reference_is_in_the_chosen_language_or_else_the_browsers() {
         let headers = [("accept-language", browser.as_bytes())];
         let page = world.send(Method::GET, path, &headers, Vec::new()).await.text;
         let url = page.split("data-url=\"").nth(1).unwrap().split('"').next().unwrap();
-        let document = world.read(url).await.body;
+        let document = world.get(url).await.body;
         let notice = &document["paths"]["/Accounts/{accountSid}/VoiceNotices"]["post"];
         assert_eq!(notice["summary"], summary, "{path} {browser}");
     }
 }
 
 #[tokio::test]
-async fn the_interfaces_leave_the_other_routes_alone() {
+async fn api_routes_do_not_shadow_other_routes() {
     let world = World::open().await;
     for path in ["/", "/api/v1/calls", "/Accounts/x/Calls"] {
-        assert_eq!(world.read(path).await.status, StatusCode::OK, "{path}");
+        assert_eq!(world.get(path).await.status, StatusCode::OK, "{path}");
     }
-    assert_eq!(world.read("/").await.text, "home");
+    assert_eq!(world.get("/").await.text, "home");
 }

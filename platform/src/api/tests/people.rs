@@ -1,16 +1,16 @@
-//! Users who sign in.
+//! Test users and sign-in helpers.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
-use yunling_app::provisioning::apply::{Options, apply};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
 
-use super::world::{ACCOUNT, Got, TOKEN, World, basic};
+use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
-/// Everybody's password.
+/// The password of every test user.
 pub(super) const PASSWORD: &str = "open sesame";
-/// One of each kind in the sample account, and others elsewhere.
+/// One user per role in the sample account, then an operator and another account's owner.
 pub(super) const OWNER: &str = "owner@example.com";
 pub(super) const ADMIN: &str = "admin@example.com";
 pub(super) const ANALYST: &str = "analyst@example.com";
@@ -18,7 +18,7 @@ pub(super) const AGENT: &str = "agent@example.com";
 pub(super) const OPERATOR: &str = "operator@example.com";
 pub(super) const FOREIGN: &str = "owner@other.example";
 
-const PEOPLE: &str = r#"
+const USERS: &str = r#"
 set: people
 operators: [{ email: operator@example.com, password: "open sesame" }]
 accounts:
@@ -34,48 +34,49 @@ accounts:
 "#;
 
 impl World {
-    /// The same, with people.
-    pub(super) async fn with_people() -> Self {
-        Self::with_people_and("").await
+    /// Opens a world with the test users.
+    pub(super) async fn with_users() -> Self {
+        Self::with_users_and_settings("").await
     }
 
-    /// The same, with more settings.
-    pub(super) async fn with_people_and(settings: &str) -> Self {
+    pub(super) async fn with_users_and_settings(settings: &str) -> Self {
         let world = Self::open_with(settings).await;
-        let file = documents::read("people.yaml", PEOPLE, world.folder.path(), &|_| None).unwrap();
-        apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
+        let file = documents::read("people.yaml", USERS, world.folder.path(), &|_| None).unwrap();
+        apply(&world.app, &Operator::authenticated("test"), &[file], PlanOptions::default())
+            .await
+            .unwrap();
         world
     }
 
-    /// Signs somebody in.
-    pub(super) async fn sign_in(&self, email: &str, password: &str) -> Got {
+    pub(super) async fn sign_in(&self, email: &str, password: &str) -> HttpResponse {
         let body = json!({ "email": email, "password": password });
-        self.ask(Method::POST, "/api/v1/sessions", "", body).await
+        self.request(Method::POST, "/api/v1/sessions", "", body).await
     }
 
-    /// Has somebody join the sample account, and invites somebody else. Gives that invitation's id.
-    pub(super) async fn invited(&self, email: &str) -> String {
+    /// Adds `email` to the sample account and invites a second user. Returns the pending
+    /// invitation's ID.
+    pub(super) async fn add_user_and_invitation(&self, email: &str) -> String {
         let invite = async |email: &str| {
             let body = json!({ "email": email, "role": "agent" });
             let own = basic(ACCOUNT, TOKEN);
-            self.ask(Method::POST, "/api/v1/invitations", &own, body).await.body
+            self.request(Method::POST, "/api/v1/invitations", &own, body).await.body
         };
         let url = invite(email).await["url"].as_str().unwrap().to_owned();
         let (_, token) = url.split_once("#token=").unwrap();
         let body = json!({ "token": token, "password": PASSWORD });
-        let got = self.ask(Method::POST, "/api/v1/invitations/accept", "", body).await;
+        let got = self.request(Method::POST, "/api/v1/invitations/accept", "", body).await;
         assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
         invite("wang@example.com").await["id"].as_str().unwrap().to_owned()
     }
 
-    /// The `Authorization` header of somebody who has signed in.
+    /// Signs the user in and returns their `Authorization` header.
     pub(super) async fn bearer(&self, email: &str) -> String {
         let got = self.sign_in(email, PASSWORD).await;
         assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
         format!("Bearer {}", got.body["accessToken"].as_str().unwrap())
     }
 
-    /// The same for a token that has expired by now.
+    /// Returns an `Authorization` header whose token has expired.
     pub(super) async fn expired_bearer(&self, email: &str) -> String {
         self.clock.shift_ms(-601_000);
         let bearer = self.bearer(email).await;
@@ -83,11 +84,11 @@ impl World {
         bearer
     }
 
-    /// The same for a session that was ended.
+    /// Returns an `Authorization` header whose session has ended.
     pub(super) async fn ended_bearer(&self, email: &str) -> String {
         let bearer = self.bearer(email).await;
         let path = "/api/v1/sessions/current";
-        let got = self.ask(Method::DELETE, path, &bearer, Value::Null).await;
+        let got = self.request(Method::DELETE, path, &bearer, Value::Null).await;
         assert_eq!(got.status, StatusCode::NO_CONTENT, "{}", got.text);
         bearer
     }

@@ -1,15 +1,16 @@
-//! What can be read of notices and calls on the published surface.
+//! Reading notices and calls through the published API.
 
 use serde_json::json;
 
-use super::world::{ACCOUNT, APPID, World, notices, sample, with};
+use super::world::{ACCOUNT, APPID, World, notices_path, sample, sample_with};
 
 #[tokio::test]
 async fn a_waiting_notice_is_shown_with_its_call() {
     let world = World::open().await;
-    let accepted = world.notice(&with(&json!({ "userdata": "ud", "from": "" }))).await.body;
+    let accepted =
+        world.send_notice(&sample_with(&json!({ "userdata": "ud", "from": "" }))).await.body;
     let got =
-        world.read(&format!("{}/{}", notices(), accepted["requestid"].as_str().unwrap())).await;
+        world.get(&format!("{}/{}", notices_path(), accepted["requestid"].as_str().unwrap())).await;
     assert_eq!(got.envelope()[..2], ["0", "succ"], "{}", got.text);
     let request = &got.body["request"];
     assert_eq!(request["requestid"], accepted["requestid"]);
@@ -24,17 +25,17 @@ async fn a_waiting_notice_is_shown_with_its_call() {
     assert_eq!(call["callid"], accepted["callid"]);
     assert_eq!([&call["state"], &call["from"], &call["endtime"]], ["queued", "01080001001", ""]);
     let calls = world
-        .read(&format!("/Accounts/{ACCOUNT}/Calls/{}", accepted["callid"].as_str().unwrap()))
+        .get(&format!("/Accounts/{ACCOUNT}/Calls/{}", accepted["callid"].as_str().unwrap()))
         .await;
     assert_eq!(calls.body["call"], *call);
 }
 
 #[tokio::test]
-async fn a_call_that_is_over_is_shown_in_the_words_of_its_callback() {
+async fn ended_call_is_shown_with_its_callback_fields() {
     let world = World::open().await;
     let attempt = world.finished_notice().await;
     let call = world
-        .read(&format!("/Accounts/{ACCOUNT}/Calls/{}", attempt.queued.call_id))
+        .get(&format!("/Accounts/{ACCOUNT}/Calls/{}", attempt.queued.call_id))
         .await
         .body["call"]
         .clone();
@@ -52,21 +53,21 @@ async fn a_call_that_is_over_is_shown_in_the_words_of_its_callback() {
         assert_eq!(call[name], value, "{name}");
     }
     assert!(call.as_object().unwrap().values().all(serde_json::Value::is_string), "{call}");
-    let request = world.read(&format!("{}/{}", notices(), attempt.queued.request_id)).await;
+    let request = world.get(&format!("{}/{}", notices_path(), attempt.queued.request_id)).await;
     assert_eq!(request.body["request"]["state"], "finished");
     assert_eq!(request.body["calls"][0], call);
 }
 
 #[tokio::test]
-async fn what_the_account_does_not_have_is_not_found() {
+async fn unknown_ids_are_not_found() {
     let world = World::open().await;
     let long = "x".repeat(200);
     for path in [
-        format!("{}/RQ0", notices()),
-        format!("{}/{long}", notices()),
+        format!("{}/RQ0", notices_path()),
+        format!("{}/{long}", notices_path()),
         format!("/Accounts/{ACCOUNT}/Calls/CA0"),
     ] {
-        let got = world.read(&path).await;
+        let got = world.get(&path).await;
         let [status_code, statusmsg, error_code, _] = got.envelope();
         assert_eq!([status_code, statusmsg, error_code], ["-4", "not found", "11005"], "{path}");
         assert_eq!(got.body.get("requestid"), None);
@@ -82,17 +83,17 @@ async fn calls_are_listed_by_filter_and_page() {
     }
     ids.reverse();
     let list =
-        async |query: &str| world.read(&format!("/Accounts/{ACCOUNT}/Calls?{query}")).await.body;
-    let listed = |body: &serde_json::Value| -> Vec<String> {
+        async |query: &str| world.get(&format!("/Accounts/{ACCOUNT}/Calls?{query}")).await.body;
+    let call_ids = |body: &serde_json::Value| -> Vec<String> {
         let calls = body["calls"].as_array().unwrap_or_else(|| panic!("{body}"));
         calls.iter().map(|call| call["callid"].as_str().unwrap().to_owned()).collect()
     };
-    assert_eq!(listed(&list("").await), ids, "newest first");
+    assert_eq!(call_ids(&list("").await), ids, "newest first");
 
     let first = list("limit=2").await;
-    assert_eq!(listed(&first), ids[..2]);
+    assert_eq!(call_ids(&first), ids[..2]);
     let rest = list(&format!("limit=2&cursor={}", first["nextCursor"].as_str().unwrap())).await;
-    assert_eq!(listed(&rest), ids[2..]);
+    assert_eq!(call_ids(&rest), ids[2..]);
     assert_eq!(rest.get("nextCursor"), None);
 
     for (query, found) in [
@@ -103,7 +104,7 @@ async fn calls_are_listed_by_filter_and_page() {
         ("starttime=20000101000000", 3),
         ("endtime=20000101000000", 0),
     ] {
-        assert_eq!(listed(&list(query).await).len(), found, "{query}");
+        assert_eq!(call_ids(&list(query).await).len(), found, "{query}");
     }
     for (query, statusmsg) in [
         ("limit=0", "invalid limit"),
@@ -118,9 +119,9 @@ async fn calls_are_listed_by_filter_and_page() {
 }
 
 #[tokio::test]
-async fn a_path_of_a_waiting_notice_is_not_a_list() {
+async fn queued_call_is_not_listed() {
     let world = World::open().await;
-    world.notice(&sample()).await;
-    let got = world.read(&format!("/Accounts/{ACCOUNT}/Calls")).await;
+    world.send_notice(&sample()).await;
+    let got = world.get(&format!("/Accounts/{ACCOUNT}/Calls")).await;
     assert_eq!(got.body["calls"], json!([]), "what waits is no record yet");
 }

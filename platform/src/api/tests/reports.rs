@@ -23,7 +23,7 @@ fn share(agent: &str, talk_ms: i64, hold_ms: i64) -> Share {
 
 async fn busy_day() -> World {
     let world = World::open().await;
-    super::resources::made(&world).await;
+    super::resources::create_examples(&world).await;
     let rows = [
         (0, Some(Exit::Answered), 20_000),
         (1, Some(Exit::Answered), 30_000),
@@ -61,7 +61,7 @@ async fn busy_day() -> World {
                 };
                 visits::put(tx, &account, &conversation, &visit).await?;
             }
-            visits::wrap_up(tx, &account, (&conversation, 0), "1001", 10_000).await?;
+            visits::add_wrap_up(tx, &account, (&conversation, 0), "1001", 10_000).await?;
             let call =
                 AnsweredCall { conversation, visit: Some(("support".into(), 0)), at: minute(0) };
             dispositions::set(tx, &account, "1001", &call, "=Solved").await?;
@@ -87,7 +87,7 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
     for (interval, count, last_level) in
         [("half_hour", 3, Value::Null), ("hour", 2, Value::Null), ("day", 1, json!(0.25))]
     {
-        let got = world.read(&format!("/api/v1/reports/queues?{DAY}&interval={interval}")).await;
+        let got = world.get(&format!("/api/v1/reports/queues?{DAY}&interval={interval}")).await;
         assert_eq!(got.body["total"], total, "{}", got.text);
         let queue = &got.body["queues"][0];
         assert_eq!(queue["intervals"].as_array().unwrap().len(), count);
@@ -95,29 +95,29 @@ async fn queue_metrics_follow_their_definitions_in_the_accounts_zone() {
         assert_eq!(queue["intervals"][count - 1]["metrics"].get("serviceLevel"), Some(&last_level));
         assert_eq!(queue["dispositions"], json!({ "=Solved": 1 }));
     }
-    let csv = world.read(&format!("/api/v1/reports/queues.csv?{DAY}&queue=support")).await.text;
+    let csv = world.get(&format!("/api/v1/reports/queues.csv?{DAY}&queue=support")).await.text;
     let row =
         "support,total,7,2,1,2,1,2,1,1,60000,100000,10000,10000,0.2500,0.2500,25000,60000,80,20,";
     assert!(csv.contains(row) && csv.contains("'=Solved: 1"), "{csv}");
     assert_eq!(
-        world.read(&format!("/api/v1/reports/queues?{DAY}&queue=sales")).await.body["queues"],
+        world.get(&format!("/api/v1/reports/queues?{DAY}&queue=sales")).await.body["queues"],
         json!([])
     );
 
     let month = "/api/v1/reports/queues?interval=half_hour&since=2025-01-01T00:00:00Z";
     assert_eq!(
-        world.read(&format!("{month}&until=2025-02-01T00:00:00Z")).await.body["total"]["offered"],
+        world.get(&format!("{month}&until=2025-02-01T00:00:00Z")).await.body["total"]["offered"],
         8
     );
     assert_eq!(
-        world.read(&format!("{month}&until=2025-02-02T00:00:00Z")).await.body["field"],
+        world.get(&format!("{month}&until=2025-02-02T00:00:00Z")).await.body["field"],
         "since"
     );
 
     for report in ["queues", "agents"] {
         let path = format!("/api/v1/reports/{report}?{DAY}");
         let got = world
-            .ask(poem::http::Method::GET, &path, &basic(OTHER, OTHER_TOKEN), Value::Null)
+            .request(poem::http::Method::GET, &path, &basic(OTHER, OTHER_TOKEN), Value::Null)
             .await;
         assert_eq!(got.body[report], json!([]), "another account sees nothing");
     }
@@ -143,17 +143,17 @@ async fn agent_time_is_clipped_to_the_range_and_a_withdrawn_offer_is_no_miss() {
         });
         written.await.unwrap();
     }
-    let got = world.read(&format!("/api/v1/reports/agents?{DAY}")).await;
+    let got = world.get(&format!("/api/v1/reports/agents?{DAY}")).await;
     assert_eq!(got.body["agents"][0]["activityMs"]["paused"], 180_000, "{}", got.text);
-    let csv = world.read(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
+    let csv = world.get(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
     assert!(csv.ends_with(",1,1,2,100000,10000,10000,60000,60000,180000,0,120000,0\r\n"), "{csv}");
 
     let history = "/api/v1/agents/1001/history?limit=2";
-    let first = world.read(history).await.body;
+    let first = world.get(history).await.body;
     assert_eq!(first["periods"][0]["activity"], "paused");
     assert_eq!(first["periods"][1]["durationMs"], 120_000);
     let second = world
-        .read(&format!("{history}&cursor={}", first["nextCursor"].as_str().unwrap()))
+        .get(&format!("{history}&cursor={}", first["nextCursor"].as_str().unwrap()))
         .await
         .body;
     assert_eq!(
@@ -184,7 +184,7 @@ async fn agents_are_charged_their_own_part_of_a_visit() {
             visits::put(tx, &account, &id, &visit(1, "1004", Vec::new())).await?;
             // 1002 wraps up before their share is stored. 1003 was only consulted.
             for agent in ["1001", "1002", "1003"] {
-                visits::wrap_up(tx, &account, (&id, 0), agent, 1_000).await?;
+                visits::add_wrap_up(tx, &account, (&id, 0), agent, 1_000).await?;
             }
             for talk_ms in [3_000, 6_000] {
                 let shares = vec![share("1001", 2_000, 500), share("1002", talk_ms, 0)];
@@ -194,7 +194,7 @@ async fn agents_are_charged_their_own_part_of_a_visit() {
         })
     });
     written.await.unwrap();
-    let csv = world.read(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
+    let csv = world.get(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
     let rows: Vec<_> =
         csv.lines().skip(1).filter_map(|row| row.strip_suffix(",0,0,0,0,0")).collect();
     let expected = [
@@ -204,6 +204,6 @@ async fn agents_are_charged_their_own_part_of_a_visit() {
         "1004,,0,0,1,0,0,0,0",
     ];
     assert_eq!(rows, expected, "{csv}");
-    let total = world.read(&format!("/api/v1/reports/queues?{DAY}")).await.body["total"].take();
+    let total = world.get(&format!("/api/v1/reports/queues?{DAY}")).await.body["total"].take();
     assert_eq!([&total["answered"], &total["talkMs"], &total["wrapUpMs"]], [2, 8_000, 3_000]);
 }

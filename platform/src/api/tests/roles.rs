@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
-use yunling_app::provisioning::apply::{Options, apply};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
 
 use super::operations::{self, Operation, outcome_with};
 use super::world::{ACCOUNT, APPID, SPEECH, World};
 
 const ROLES: [&str; 6] = ["agent", "analyst", "supervisor", "admin", "owner", "operator"];
-/// The row of an operation that comes before a session.
+/// The `roles.txt` entry of an operation that needs no session.
 const ANYONE: &str = "anyone";
 
-const MORE: &str = r#"
+const EXTRA_USERS: &str = r#"
 set: more
 accounts:
   - sid: abcdefghijklmnopqrstuvwxyz012345
@@ -26,33 +26,35 @@ accounts:
 fn table() -> BTreeMap<&'static str, Vec<&'static str>> {
     let rows = include_str!("roles.txt").lines().filter(|line| !line.starts_with('#'));
     let mut table = BTreeMap::new();
-    for mut words in rows.map(str::split_whitespace) {
-        let id = words.next().unwrap();
-        assert_eq!(table.insert(id, words.collect()), None, "{id} has two rows");
+    for mut columns in rows.map(str::split_whitespace) {
+        let id = columns.next().unwrap();
+        assert_eq!(table.insert(id, columns.collect()), None, "{id} has two rows");
     }
     table
 }
 
-/// A path to objects that do not exist: a role must be refused before it learns that.
+/// Returns a path to objects that do not exist. A role must be rejected before it can learn that.
 fn path(operation: &Operation) -> String {
-    let fill = |part| match part {
+    let fill = |segment| match segment {
         "{accountSid}" => ACCOUNT,
         "{applicationSid}" => APPID,
         // Only the operator may remove these, which is checked after the lookup.
         "{callerId}" => "01080001001",
         "{inboundNumber}" => "01080002000",
         "{email}" => "nobody@example.com",
-        _ if str::starts_with(part, '{') => "9999",
-        _ => part,
+        _ if str::starts_with(segment, '{') => "9999",
+        _ => segment,
     };
     operation.path.split('/').map(fill).collect::<Vec<_>>().join("/")
 }
 
 #[tokio::test]
 async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
-    let world = World::with_people_and(SPEECH).await;
-    let file = documents::read("more.yaml", MORE, world.folder.path(), &|_| None).unwrap();
-    apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
+    let world = World::with_users_and_settings(SPEECH).await;
+    let file = documents::read("more.yaml", EXTRA_USERS, world.folder.path(), &|_| None).unwrap();
+    apply(&world.app, &Operator::authenticated("test"), &[file], PlanOptions::default())
+        .await
+        .unwrap();
     crate::calls::Hub::without_calls(&world.app);
     let mut sessions = Vec::new();
     for role in ROLES {
@@ -66,18 +68,18 @@ async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
             wrong.push(format!("{id} has no row"));
             continue;
         };
-        assert_eq!(allowed == [ANYONE], operation.is_before_a_session(), "{id}");
+        assert_eq!(allowed == [ANYONE], operation.is_sign_in_step(), "{id}");
         if allowed == [ANYONE] {
             continue;
         }
         for (role, session) in &sessions {
             let mut headers = vec![("authorization", session.as_bytes())];
-            if *role == "operator" && !operation.is_the_operators() {
+            if *role == "operator" && !operation.is_operator_only() {
                 headers.push(("yunling-account", ACCOUNT.as_bytes()));
             }
             let found = outcome_with(&world, &operation, &path(&operation), &headers).await;
             // Operations on the user's own secrets refuse the example's password.
-            let is_signed_out = found == "refused" && !operation.is_a_users();
+            let is_signed_out = found == "refused" && !operation.is_user_only();
             if is_signed_out || (found != "lower") != allowed.contains(role) {
                 wrong.push(format!("{id} as {role}: {found}"));
             }

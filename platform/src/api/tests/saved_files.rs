@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::requests;
 
-use super::world::{ACCOUNT, APPID, Got, TOKEN, World, basic, notices};
+use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic, notices_path};
 
 const CAMPAIGNS: &str = "/api/v1/campaigns";
 
@@ -13,18 +13,24 @@ fn fixture(name: &str) -> Vec<u8> {
     std::fs::read(format!("{}/app/fixtures/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-async fn send(world: &World, method: Method, path: &str, kind: &str, body: Vec<u8>) -> Got {
+async fn send(
+    world: &World,
+    method: Method,
+    path: &str,
+    kind: &str,
+    body: Vec<u8>,
+) -> HttpResponse {
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes()), ("content-type", kind.as_bytes())];
     world.send(method, path, &headers, body).await
 }
 
-async fn post(world: &World, path: &str, name: &str) -> Got {
+async fn post(world: &World, path: &str, name: &str) -> HttpResponse {
     send(world, Method::POST, path, "application/octet-stream", fixture(name)).await
 }
 
-/// Makes a campaign that says these columns, and gives the path of its numbers.
-async fn campaign(world: &World, columns: &[&str]) -> String {
+/// Creates a campaign that speaks these columns, and returns the path of its number list.
+async fn create_campaign(world: &World, columns: &[&str]) -> String {
     let content = |column: &&str| {
         let kind = if *column == "日期" { "time" } else { "money" };
         json!({ "type": kind, "content": format!("{{{column}}}") })
@@ -32,17 +38,17 @@ async fn campaign(world: &World, columns: &[&str]) -> String {
     let mut contents = vec![json!({ "type": "voice", "content": "prompt1.wav" })];
     contents.extend(columns.iter().map(content));
     let body = json!({ "name": "list", "appid": APPID, "contents": contents });
-    let got = world.ask(Method::POST, CAMPAIGNS, &basic(ACCOUNT, TOKEN), body).await;
+    let got = world.request(Method::POST, CAMPAIGNS, &basic(ACCOUNT, TOKEN), body).await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     format!("{CAMPAIGNS}/{}/numbers", got.body["progress"]["campaignId"].as_str().unwrap())
 }
 
-fn each(list: &Value, field: &str) -> Vec<Value> {
+fn field_values(list: &Value, field: &str) -> Vec<Value> {
     list.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
 }
 
 #[tokio::test]
-async fn a_saved_list_is_imported_as_its_preview_says() {
+async fn saved_list_import_matches_its_preview() {
     let world = World::open().await;
     // File, spoken columns, numbers imported, rows rejected, and their cause.
     let cases: &[(&str, &[&str], u64, u64, &str)] = &[
@@ -73,20 +79,24 @@ async fn a_saved_list_is_imported_as_its_preview_says() {
         ("workbook.xlsx", &["金额", "日期"], 2, 0, ""),
     ];
     for &(name, columns, added, rejected, cause) in cases {
-        let (path, name) = (campaign(&world, columns).await, format!("list-{name}"));
+        let (path, name) = (create_campaign(&world, columns).await, format!("list-{name}"));
         let preview = post(&world, &format!("{path}/preview"), &name).await.body;
         let counts = (preview["numbers"].as_u64(), preview["rejected"].as_u64());
         assert_eq!(counts, (Some(added), Some(rejected)), "{name}: {preview}");
-        for reason in each(&preview["reasons"], "reason") {
+        for reason in field_values(&preview["reasons"], "reason") {
             assert!(reason.as_str().unwrap().contains(cause), "{name}: {reason}");
         }
-        assert_eq!(world.read(&path).await.body["numbers"], json!([]), "a preview stores nothing");
+        assert_eq!(world.get(&path).await.body["numbers"], json!([]), "a preview stores nothing");
         let got = send(&world, Method::PUT, &path, "text/csv", fixture(&name)).await;
         let expected =
             json!({ "total": added, "added": added, "rejected": rejected, "duplicates": 0 });
         assert_eq!(got.body, expected, "{name}");
-        let stored = world.read(&path).await.body;
-        assert_eq!(each(&stored["numbers"], "number"), each(&preview["rows"], "number"), "{name}");
+        let stored = world.get(&path).await.body;
+        assert_eq!(
+            field_values(&stored["numbers"], "number"),
+            field_values(&preview["rows"], "number"),
+            "{name}"
+        );
     }
 }
 
@@ -101,48 +111,52 @@ async fn saved_amounts_and_dates_are_spoken_as_clean_ones() {
         ("workbook.xlsx", &["金额", "日期"], &["1234.50,2026-01-05", "8,2026-11-30"]),
     ];
     for (name, columns, values) in cases {
-        let path = format!("{}/preview", campaign(&world, columns).await);
+        let path = format!("{}/preview", create_campaign(&world, columns).await);
         let mut clean = format!("number,{}\n", columns.join(","));
         for (n, values) in values.iter().enumerate() {
             clean += &format!("1380010000{n},{values}\n");
         }
         let clean = send(&world, Method::POST, &path, "text/csv", clean.into_bytes()).await.body;
         let saved = post(&world, &path, &format!("list-{name}")).await.body;
-        assert_eq!(each(&saved["rows"], "texts"), each(&clean["rows"], "texts"), "{name}");
+        assert_eq!(
+            field_values(&saved["rows"], "texts"),
+            field_values(&clean["rows"], "texts"),
+            "{name}"
+        );
     }
-    let path = format!("{}/preview", campaign(&world, &["金额"]).await);
+    let path = format!("{}/preview", create_campaign(&world, &["金额"]).await);
     let preview = post(&world, &path, "list-workbook.xlsx").await.body;
     assert_eq!(preview["rows"][0]["texts"], json!(["prompt1.wav", "一千二百三十四元五角"]));
-    assert_eq!(each(&preview["columns"], "role"), ["number", "content", "ignored"]);
+    assert_eq!(field_values(&preview["columns"], "role"), ["number", "content", "ignored"]);
 }
 
 #[tokio::test]
 async fn userdata_keeps_its_column_and_its_charset() {
     let world = World::open().await;
-    let path = campaign(&world, &[]).await;
+    let path = create_campaign(&world, &[]).await;
     for (name, kind, expected) in [
         ("list-header-userdata-case.csv", "text/csv", ["order-1", "order-2"]),
         ("list-gbk-like-utf8.csv", "text/csv; charset=GBK", ["小谢", "小学"]),
     ] {
         send(&world, Method::PUT, &path, kind, fixture(name)).await;
-        assert_eq!(each(&world.read(&path).await.body["numbers"], "userdata"), expected);
+        assert_eq!(field_values(&world.get(&path).await.body["numbers"], "userdata"), expected);
     }
 }
 
 #[tokio::test]
 async fn a_bare_column_loses_no_row() {
     let world = World::open().await;
-    let path = format!("{}/preview", campaign(&world, &[]).await);
+    let path = format!("{}/preview", create_campaign(&world, &[]).await);
     let file = "2026年1月名单\n1380010000\n13800100001\n13800100002,13800100003\n";
     let preview = send(&world, Method::POST, &path, "text/csv", file.into()).await.body;
-    assert_eq!(each(&preview["rows"], "number"), ["13800100001"]);
-    assert_eq!(each(&preview["reasons"], "line"), [2, 4]);
+    assert_eq!(field_values(&preview["rows"], "number"), ["13800100001"]);
+    assert_eq!(field_values(&preview["reasons"], "line"), [2, 4]);
 }
 
 #[tokio::test]
-async fn a_file_that_cannot_be_imported_is_refused_for_its_cause() {
+async fn unimportable_file_is_rejected_with_its_cause() {
     let world = World::open().await;
-    let path = campaign(&world, &[]).await;
+    let path = create_campaign(&world, &[]).await;
     let got = post(&world, &path, "list-workbook-97.xls").await;
     assert!(got.status == StatusCode::BAD_REQUEST && got.text.contains(".xls "), "{}", got.text);
     // The declared length is enough: the body is not read.
@@ -153,32 +167,32 @@ async fn a_file_that_cannot_be_imported_is_refused_for_its_cause() {
 }
 
 #[tokio::test]
-async fn a_do_not_call_file_is_previewed_without_listing_anybody() {
+async fn do_not_call_preview_stores_nothing() {
     let world = World::open().await;
     let preview = post(&world, "/api/v1/do-not-call/preview", "dnc-workbook.xlsx").await.body;
-    assert_eq!(each(&preview["columns"], "role"), ["number", "note"]);
+    assert_eq!(field_values(&preview["columns"], "role"), ["number", "note"]);
     assert_eq!(preview["rows"][0], json!({ "number": "13801006121", "texts": ["退订"] }));
     assert_eq!(preview["numbers"], 3);
-    assert_eq!(world.read("/api/v1/do-not-call").await.body["numbers"], json!([]));
+    assert_eq!(world.get("/api/v1/do-not-call").await.body["numbers"], json!([]));
     let got = post(&world, "/api/v1/do-not-call/upload", "list-multipart.txt").await;
     assert_eq!(got.body["added"], 2, "{}", got.text);
 }
 
 #[tokio::test]
-async fn json_is_read_or_refused_for_its_cause() {
+async fn saved_json_is_parsed_or_rejected_with_its_cause() {
     let world = World::open().await;
     assert_eq!(post(&world, CAMPAIGNS, "campaign-bom.json").await.status, StatusCode::CREATED);
     for (name, cause) in [("notice-gbk.json", "not UTF-8"), ("list-multipart.txt", "multipart")] {
-        let got = post(&world, &notices(), name).await;
+        let got = post(&world, &notices_path(), name).await;
         assert!(got.envelope()[0] == "-2" && got.text.contains(cause), "{}", got.text);
         let got = post(&world, CAMPAIGNS, name).await;
         assert!(got.status == StatusCode::BAD_REQUEST && got.text.contains(cause), "{}", got.text);
     }
-    let got = post(&world, &notices(), "notice-direction-marks.json").await;
+    let got = post(&world, &notices_path(), "notice-direction-marks.json").await;
     let attempt = world.attempt(got.body["callid"].as_str().unwrap()).await;
     assert_eq!(attempt.queued.to_shown, "13801007621");
 
-    let got = post(&world, &notices(), "notice-long-order-number.json").await;
+    let got = post(&world, &notices_path(), "notice-long-order-number.json").await;
     let id = RequestId::new(got.body["requestid"].as_str().unwrap());
     let stored = requests::get(world.app.store().reader(), &AccountId::new(ACCOUNT), &id).await;
     let userdata = stored.unwrap().unwrap().accepted.userdata;

@@ -4,33 +4,33 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
 use super::people::{ADMIN, AGENT, FOREIGN, OPERATOR, OWNER, PASSWORD};
-use super::world::{ACCOUNT, Got, OTHER, TOKEN, World, basic, notices, sample};
+use super::world::{ACCOUNT, HttpResponse, OTHER, TOKEN, World, basic, notices_path, sample};
 
 const SESSIONS: &str = "/api/v1/sessions";
 const REFRESH: &str = "/api/v1/sessions/refresh";
 
-/// The name and value of the cookie that an answer sets.
-fn cookie(got: &Got) -> String {
-    let set = got.header("set-cookie").unwrap_or_else(|| panic!("no cookie: {}", got.text));
-    set.split(';').next().unwrap().to_owned()
+/// Returns the `name=value` of the cookie that a response sets.
+fn cookie(got: &HttpResponse) -> String {
+    let set_cookie = got.header("set-cookie").unwrap_or_else(|| panic!("no cookie: {}", got.text));
+    set_cookie.split(';').next().unwrap().to_owned()
 }
 
-async fn refresh(world: &World, cookie: &str) -> Got {
+async fn refresh(world: &World, cookie: &str) -> HttpResponse {
     world.send(Method::POST, REFRESH, &[("cookie", cookie.as_bytes())], Vec::new()).await
 }
 
 #[tokio::test]
-async fn a_browser_signs_in_goes_on_and_signs_out() {
-    let world = World::with_people().await;
+async fn browser_signs_in_refreshes_and_signs_out() {
+    let world = World::with_users().await;
     let got = world.sign_in(OWNER, PASSWORD).await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
-    let set = got.header("set-cookie").unwrap();
-    for part in
+    let set_cookie = got.header("set-cookie").unwrap();
+    for attribute in
         ["yunling_refresh=ylr_", "; Path=/api/v1/sessions;", "; HttpOnly", "; SameSite=Strict"]
     {
-        assert!(set.contains(part), "{part} in {set}");
+        assert!(set_cookie.contains(attribute), "{attribute} in {set_cookie}");
     }
-    assert!(!set.contains("Secure"), "this server is reached by http: {set}");
+    assert!(!set_cookie.contains("Secure"), "this server is reached by http: {set_cookie}");
     assert!(!got.text.contains("ylr_"), "no page can read it");
     let me = &got.body["me"];
     assert_eq!((&me["role"], &me["name"]), (&json!("owner"), &json!("Owner")));
@@ -40,19 +40,22 @@ async fn a_browser_signs_in_goes_on_and_signs_out() {
     assert_eq!(next.status, StatusCode::OK, "{}", next.text);
     assert_ne!(cookie(&next), cookie(&got));
     let bearer = format!("Bearer {}", next.body["accessToken"].as_str().unwrap());
-    let mine = world.ask(Method::GET, SESSIONS, &bearer, Value::Null).await;
+    let mine = world.request(Method::GET, SESSIONS, &bearer, Value::Null).await;
     let [session] = mine.body["sessions"].as_array().unwrap().as_slice() else {
         panic!("{mine:?}")
     };
     assert_eq!(session["current"], true);
-    let who = world.ask(Method::GET, "/api/v1/me", &bearer, Value::Null).await;
-    assert_eq!(&who.body, me);
+    let profile = world.request(Method::GET, "/api/v1/me", &bearer, Value::Null).await;
+    assert_eq!(&profile.body, me);
 
     let path = format!("{SESSIONS}/current");
-    let over = world.ask(Method::DELETE, &path, &bearer, Value::Null).await;
-    assert_eq!((over.status, cookie(&over)), (StatusCode::NO_CONTENT, "yunling_refresh=".into()));
+    let signed_out = world.request(Method::DELETE, &path, &bearer, Value::Null).await;
+    assert_eq!(
+        (signed_out.status, cookie(&signed_out)),
+        (StatusCode::NO_CONTENT, "yunling_refresh=".into())
+    );
     for got in [
-        world.ask(Method::GET, "/api/v1/me", &bearer, Value::Null).await,
+        world.request(Method::GET, "/api/v1/me", &bearer, Value::Null).await,
         refresh(&world, &cookie(&next)).await,
         refresh(&world, "yunling_refresh=").await,
         refresh(&world, "other=1").await,
@@ -66,7 +69,7 @@ async fn a_browser_signs_in_goes_on_and_signs_out() {
 
 #[tokio::test]
 async fn pages_of_other_sites_neither_sign_in_nor_refresh() {
-    let world = World::with_people().await;
+    let world = World::with_users().await;
     let cookie = cookie(&world.sign_in(OWNER, PASSWORD).await);
     let body = json!({ "email": OWNER, "password": PASSWORD }).to_string();
     let foreign: [(&str, &[u8]); 3] = [
@@ -88,8 +91,8 @@ async fn pages_of_other_sites_neither_sign_in_nor_refresh() {
 }
 
 #[tokio::test]
-async fn a_session_that_was_planted_is_not_signed_in_to() {
-    let world = World::with_people().await;
+async fn sign_in_prevents_session_fixation() {
+    let world = World::with_users().await;
     let planted = cookie(&world.sign_in(AGENT, PASSWORD).await);
     let body = json!({ "email": OWNER, "password": PASSWORD, "role": "operator", "account": null });
     let headers = [("cookie", planted.as_bytes())];
@@ -100,43 +103,47 @@ async fn a_session_that_was_planted_is_not_signed_in_to() {
 }
 
 #[tokio::test]
-async fn a_refused_sign_in_tells_nothing() {
-    let world = World::with_people().await;
-    let told = |got: Got| {
+async fn failed_sign_ins_are_indistinguishable() {
+    let world = World::with_users().await;
+    let without_request_id = |got: HttpResponse| {
         let mut body = got.body;
         body.as_object_mut().unwrap().remove("requestId");
         (got.status, body)
     };
-    let wrong = told(world.sign_in(OWNER, "wrong").await);
+    let wrong = without_request_id(world.sign_in(OWNER, "wrong").await);
     assert_eq!((wrong.0, &wrong.1["code"]), (StatusCode::UNAUTHORIZED, &json!("sign_in_refused")));
     for (email, password) in [("nobody@example.com", PASSWORD), ("", ""), (OWNER, "")] {
-        assert_eq!(told(world.sign_in(email, password).await), wrong, "{email:?} {password:?}");
+        assert_eq!(
+            without_request_id(world.sign_in(email, password).await),
+            wrong,
+            "{email:?} {password:?}"
+        );
     }
     let got = world.sign_in(OWNER, &"x".repeat(100_000)).await;
     assert_eq!(got.status, StatusCode::PAYLOAD_TOO_LARGE, "{}", got.text);
 }
 
 #[tokio::test]
-async fn users_do_what_their_role_says_on_both_surfaces() {
-    let world = World::with_people().await;
+async fn roles_apply_to_both_apis() {
+    let world = World::with_users().await;
     let (admin, agent) = (world.bearer(ADMIN).await, world.bearer(AGENT).await);
     let foreign = world.bearer(FOREIGN).await;
     let operator = world.bearer(OPERATOR).await;
-    for (who, bearer, status_code, error_code) in [
+    for (case, bearer, status_code, error_code) in [
         ("an admin", &admin, "0", ""),
         ("an operator", &operator, "0", ""),
         ("an agent", &agent, "-1", "10004"),
         ("another account's owner", &foreign, "-1", "10002"),
     ] {
-        let got = world.ask(Method::POST, &notices(), bearer, sample()).await;
-        assert_eq!([got.envelope()[0], got.envelope()[2]], [status_code, error_code], "{who}");
+        let got = world.request(Method::POST, &notices_path(), bearer, sample()).await;
+        assert_eq!([got.envelope()[0], got.envelope()[2]], [status_code, error_code], "{case}");
     }
     let label = json!({ "label": "more than I have", "scopes": ["accounts:manage"] });
-    let got = world.ask(Method::POST, "/api/v1/api-keys", &admin, label).await;
+    let got = world.request(Method::POST, "/api/v1/api-keys", &admin, label).await;
     assert_eq!((got.status, &got.body["field"]), (StatusCode::FORBIDDEN, &json!("scopes")));
     let trunks = |bearer: String| {
         let world = &world;
-        async move { world.ask(Method::GET, "/api/v1/trunks", &bearer, Value::Null).await.status }
+        async move { world.request(Method::GET, "/api/v1/trunks", &bearer, Value::Null).await.status }
     };
     assert_eq!(trunks(operator).await, StatusCode::OK);
     assert_eq!(trunks(admin).await, StatusCode::FORBIDDEN);
@@ -144,7 +151,7 @@ async fn users_do_what_their_role_says_on_both_surfaces() {
 
 #[tokio::test]
 async fn the_account_to_act_in_can_be_named() {
-    let world = World::with_people().await;
+    let world = World::with_users().await;
     let cases = [
         (world.bearer(OPERATOR).await, [403, 200, 200, 200]),
         (format!("Bearer {}", world.operator_token()), [403, 200, 200, 200]),

@@ -1,12 +1,12 @@
-//! What is refused of texts, with and without a provider, and the preview.
+//! Text-to-speech validation, with and without a provider, and previews.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use super::world::{ACCOUNT, APPID, Got, SPEECH, TOKEN, World, basic, notices};
+use super::world::{ACCOUNT, APPID, HttpResponse, SPEECH, TOKEN, World, basic, notices_path};
 
-async fn ask(world: &World, method: Method, path: &str, body: Value) -> Got {
-    world.ask(method, path, &basic(ACCOUNT, TOKEN), body).await
+async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpResponse {
+    world.request(method, path, &basic(ACCOUNT, TOKEN), body).await
 }
 
 fn text(content: &str) -> Value {
@@ -20,29 +20,29 @@ fn flow(item: &Value) -> Value {
 
 #[tokio::test]
 async fn without_a_provider_text_is_refused_with_the_remedy() {
-    let (world, say) = (World::open().await, [text("你好")]);
-    let notice = json!({ "appid": APPID, "to": "13800100001", "contents": say });
-    let queue = json!({ "name": "q", "announcements": [{ "say": say }] });
-    let campaign = json!({ "name": "c", "appid": APPID, "contents": say });
+    let (world, contents) = (World::open().await, [text("你好")]);
+    let notice = json!({ "appid": APPID, "to": "13800100001", "contents": contents });
+    let queue = json!({ "name": "q", "announcements": [{ "say": contents }] });
+    let campaign = json!({ "name": "c", "appid": APPID, "contents": contents });
     let batches = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
-    let draft = json!({ "document": flow(&say[0]) });
+    let draft = json!({ "document": flow(&contents[0]) });
     for (method, path, body, field) in [
-        (Method::POST, &*notices(), notice.clone(), "contents[0].type"),
+        (Method::POST, &*notices_path(), notice.clone(), "contents[0].type"),
         (Method::POST, &*batches, notice, "contents[0].type"),
         (Method::POST, "/api/v1/campaigns", campaign, "contents[0].type"),
         (Method::POST, "/api/v1/speech", json!({ "text": "你好" }), "speech_not_set_up"),
-        (Method::PUT, "/api/v1/flows/main", flow(&say[0]), "steps.end.hang_up.say[0].type"),
+        (Method::PUT, "/api/v1/flows/main", flow(&contents[0]), "steps.end.hang_up.say[0].type"),
         (Method::POST, "/api/v1/flow-validations", draft, "steps.end.hang_up.say[0].type"),
         (Method::PUT, "/api/v1/queues/q", queue, "announcements[0].say[0].type"),
     ] {
-        let got = ask(&world, method, path, body).await.text;
+        let got = send(&world, method, path, body).await.text;
         assert!(
             got.contains("speech.url or speech.command") && got.contains(field),
             "{path}: {got}"
         );
     }
-    assert_eq!(world.waiting().await, 0);
-    assert_eq!(world.read("/api/v1/prompt-packs").await.body["textToSpeech"], false);
+    assert_eq!(world.queued_calls().await, 0);
+    assert_eq!(world.get("/api/v1/prompt-packs").await.body["textToSpeech"], false);
 }
 
 #[tokio::test]
@@ -65,7 +65,7 @@ async fn a_wrong_text_is_refused_with_its_field() {
         (json!([template]), json!(null), "contents[0].content", "template not found"),
     ] {
         let body = json!({ "appid": APPID, "to": "13800100001", "contents": contents, "variables": variables });
-        let got = ask(&world, Method::POST, &notices(), body).await;
+        let got = send(&world, Method::POST, &notices_path(), body).await;
         let [code, message, _, detail] = got.envelope();
         assert!(code == "-4" && message.ends_with(field) && detail.contains(cause), "{}", got.text);
     }
@@ -76,32 +76,32 @@ async fn a_wrong_text_is_refused_with_its_field() {
             "only with type text",
         ),
     ] {
-        let got = ask(&world, Method::PUT, "/api/v1/flows/main", flow(&item)).await;
+        let got = send(&world, Method::PUT, "/api/v1/flows/main", flow(&item)).await;
         assert!(got.status.is_client_error() && got.text.contains(cause), "{}", got.text);
     }
 }
 
 #[tokio::test]
-async fn a_campaign_copies_its_template_and_previews_the_words() {
+async fn campaign_copies_its_template_and_previews_the_text() {
     let world = World::open_with(SPEECH).await;
-    let word = json!({ "text": "单", "say_as": "善" });
-    let got = ask(&world, Method::PUT, "/api/v1/pronunciations/%E5%8D%95", word).await;
+    let pronunciation = json!({ "text": "单", "say_as": "善" });
+    let got = send(&world, Method::PUT, "/api/v1/pronunciations/%E5%8D%95", pronunciation).await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     let template = json!({ "name": "bill", "text": "{name}，{amount}元" });
-    ask(&world, Method::PUT, "/api/v1/message-templates/bill", template).await;
+    send(&world, Method::PUT, "/api/v1/message-templates/bill", template).await;
     let contents = json!([{ "type": "template", "content": "bill" }]);
     let campaign = json!({ "name": "c", "appid": APPID, "contents": contents });
-    let made = ask(&world, Method::POST, "/api/v1/campaigns", campaign).await.body;
-    assert_eq!(made["definition"]["contents"][0]["content"], "{name}，{amount}元");
+    let created = send(&world, Method::POST, "/api/v1/campaigns", campaign).await.body;
+    assert_eq!(created["definition"]["contents"][0]["content"], "{name}，{amount}元");
 
-    let path = format!("/api/v1/campaigns/{}", made["progress"]["campaignId"].as_str().unwrap());
+    let path = format!("/api/v1/campaigns/{}", created["progress"]["campaignId"].as_str().unwrap());
     let authorization = basic(ACCOUNT, TOKEN);
     let headers = [("authorization", authorization.as_bytes())];
     let list = "number,name,amount\n13800100001,单先生,12\n".into();
     let got = world.send(Method::POST, &format!("{path}/numbers/preview"), &headers, list).await;
     assert_eq!(got.body["rows"][0]["texts"], json!(["善先生，十二元"]), "{}", got.text);
     let sample = json!({ "variables": { "name": "单先生", "amount": "12" } });
-    let got = ask(&world, Method::POST, &format!("{path}/preview.wav"), sample).await;
+    let got = send(&world, Method::POST, &format!("{path}/preview.wav"), sample).await;
     assert!(got.text.starts_with("RIFF") && got.text.len() > 8_000, "{}", got.status);
 }
 
@@ -109,7 +109,7 @@ async fn a_campaign_copies_its_template_and_previews_the_words() {
 async fn only_new_texts_count_towards_the_limit() {
     let world = World::open_with(&SPEECH.replace(" }", ", chars_per_min: 1 }")).await;
     let preview = async |text: &str| {
-        ask(&world, Method::POST, "/api/v1/speech", json!({ "text": text })).await
+        send(&world, Method::POST, "/api/v1/speech", json!({ "text": text })).await
     };
     for _ in 0..2 {
         assert_eq!(preview("您好").await.header("content-type"), Some("audio/wav"));

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use tokio::sync::{Notify, mpsc};
 use yunling_workers::signature;
 
-use super::world::{ACCOUNT, APPID, Got, TOKEN, World, basic};
+use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 
-const OPEN: &str = "callbacks: { allow: [127.0.0.0/8] }\n";
+const ALLOW_LOOPBACK: &str = "callbacks: { allow: [127.0.0.0/8] }\n";
 
 /// Responds with 200 at `/ok`, with 200 after `release` at `/slow`, and with 404 elsewhere.
 pub(super) struct Receiver {
@@ -49,24 +49,25 @@ impl Receiver {
 }
 
 /// Sets the sample application's `notice_url`.
-pub(super) async fn save_url(world: &World, url: &str, query: &str) -> Got {
+pub(super) async fn save_url(world: &World, url: &str, query: &str) -> HttpResponse {
     let path = format!("/api/v1/applications/{APPID}");
-    let mut document = world.read(&path).await.body["document"].take();
+    let mut document = world.get(&path).await.body["document"].take();
     document["notice_url"] = json!(url);
-    let got =
-        world.ask(Method::PUT, &format!("{path}{query}"), &basic(ACCOUNT, TOKEN), document).await;
+    let got = world
+        .request(Method::PUT, &format!("{path}{query}"), &basic(ACCOUNT, TOKEN), document)
+        .await;
     assert_eq!(got.status, StatusCode::OK, "{}", got.text);
     got
 }
 
-async fn send(world: &World, target: &str) -> Got {
+async fn send(world: &World, target: &str) -> HttpResponse {
     let path = format!("/api/v1/applications/{APPID}/test-event");
-    world.ask(Method::POST, &path, &basic(ACCOUNT, TOKEN), json!({ "target": target })).await
+    world.request(Method::POST, &path, &basic(ACCOUNT, TOKEN), json!({ "target": target })).await
 }
 
 #[tokio::test]
 async fn a_test_event_is_signed_and_shows_the_response() {
-    let (world, mut receiver) = (World::open_with(OPEN).await, Receiver::start().await);
+    let (world, mut receiver) = (World::open_with(ALLOW_LOOPBACK).await, Receiver::start().await);
     assert_eq!(save_url(&world, &receiver.url("ok"), "").await.body.get("warnings"), None);
     let got = send(&world, "notice_url").await.body;
     assert_eq!([&got["outcome"], &got["attempt"]["answerHead"]], ["delivered", "thanks"], "{got}");
@@ -86,8 +87,8 @@ async fn a_test_event_is_signed_and_shows_the_response() {
     save_url(&world, &receiver.url("wrong"), "").await;
     let got = send(&world, "notice_url").await.body;
     assert_eq!((&got["outcome"], &got["attempt"]["status"]), (&json!("rejected"), &json!(404)));
-    assert_eq!(world.read("/api/v1/callback-deliveries").await.body["deliveries"], json!([]));
-    assert!(world.read("/api/v1/audit").await.text.contains("delivery.test"));
+    assert_eq!(world.get("/api/v1/callback-deliveries").await.body["deliveries"], json!([]));
+    assert!(world.get("/api/v1/audit").await.text.contains("delivery.test"));
     for target in ["cdr_url", "elsewhere"] {
         let got = send(&world, target).await;
         assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!("target")));
@@ -96,7 +97,7 @@ async fn a_test_event_is_signed_and_shows_the_response() {
 
 #[tokio::test]
 async fn an_account_sends_one_test_event_at_a_time() {
-    let (world, mut receiver) = (World::open_with(OPEN).await, Receiver::start().await);
+    let (world, mut receiver) = (World::open_with(ALLOW_LOOPBACK).await, Receiver::start().await);
     save_url(&world, &receiver.url("slow"), "").await;
     let meanwhile = async {
         receiver.requests.recv().await.unwrap();

@@ -1,29 +1,29 @@
-//! The story of a conversation: read and followed, by whoever may.
+//! Reading and streaming a conversation's timeline, and access to it.
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::Lane;
-use yunling_store::attempts::platform_side::{Claim, claim_due};
+use yunling_store::attempts::platform_side::{ClaimRequest, claim_due};
 
 use super::ctc;
+use super::fake_conversations::FakeConversations;
 use super::people::OWNER;
-use super::talks::FakeConversations;
 use super::world::{ACCOUNT, TOKEN, World, basic, sample};
 
 fn path(id: &str) -> String {
     format!("/api/v1/conversations/{id}/timeline")
 }
 
-/// Each event of a stream: its type, and its data.
+/// Parses an event stream into each event's type and data.
 fn events(text: &str) -> Vec<(String, Value)> {
-    let told = text.split("\n\n").filter_map(|event| {
+    let parsed = text.split("\n\n").filter_map(|event| {
         let field = |name: &str| event.lines().find_map(|line| line.strip_prefix(name));
         let data = serde_json::from_str(field("data:")?.trim()).unwrap();
         Some((field("event:")?.trim().to_owned(), data))
     });
-    told.collect()
+    parsed.collect()
 }
 
 fn kinds(events: &Value) -> Vec<&str> {
@@ -31,103 +31,103 @@ fn kinds(events: &Value) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn a_notice_is_one_story_by_whichever_identifier() {
+async fn timeline_is_the_same_for_every_id_of_a_notice() {
     let world = World::open().await;
     let queued = world.finished_notice().await.queued;
     let (conversation, call) = (queued.conversation_id.as_str(), queued.call_id.as_str());
-    let told = world.read(&path(conversation)).await;
-    assert_eq!(told.status, StatusCode::OK, "{}", told.text);
+    let timeline = world.get(&path(conversation)).await;
+    assert_eq!(timeline.status, StatusCode::OK, "{}", timeline.text);
     for id in [call, queued.request_id.as_str()] {
-        assert_eq!(world.read(&path(id)).await.body["events"], told.body["events"], "{id}");
+        assert_eq!(world.get(&path(id)).await.body["events"], timeline.body["events"], "{id}");
     }
-    let head = &told.body["conversation"];
+    let summary = &timeline.body["conversation"];
     let expected = json!({
         "id": conversation, "kind": "notice", "state": "ended", "result": "answered",
         "requestId": queued.request_id.as_str(), "applicationSid": super::world::APPID,
         "from": "+861080001001", "to": "+8613800100001",
-        "startedAt": head["startedAt"], "endedAt": head["endedAt"],
+        "startedAt": summary["startedAt"], "endedAt": summary["endedAt"],
     });
-    assert_eq!(head, &expected);
-    assert_eq!(kinds(&told.body["events"]), ["trying", "ringing"]);
-    let ringing = &told.body["events"][1];
+    assert_eq!(summary, &expected);
+    assert_eq!(kinds(&timeline.body["events"]), ["trying", "ringing"]);
+    let ringing = &timeline.body["events"][1];
     assert_eq!((&ringing["leg"], &ringing["title"]["zh"]), (&json!(0), &json!("振铃（180）")));
-    let leg = &told.body["legs"][0];
+    let leg = &timeline.body["legs"][0];
     assert_eq!(
         (&leg["callId"], &leg["party"], &leg["trunk"], &leg["outcome"]),
         (&json!(call), &json!("callee"), &json!("carrier-a"), &json!("completed"))
     );
-    let delivery = &told.body["deliveries"][0];
+    let delivery = &timeline.body["deliveries"][0];
     assert_eq!((&delivery["kind"], &delivery["attempts"]), (&json!("notice.result"), &json!([])));
 
-    // Who may not read callbacks is not shown them here either.
-    let (_, key) = world.key(&["calls:read"]).await;
-    let got = world.ask(Method::GET, &path(call), &basic(ACCOUNT, &key), Value::Null).await;
+    // Callbacks are hidden from a key that may not read deliveries.
+    let (_, key) = world.create_key(&["calls:read"]).await;
+    let got = world.request(Method::GET, &path(call), &basic(ACCOUNT, &key), Value::Null).await;
     assert_eq!((got.status, &got.body["deliveries"]), (StatusCode::OK, &json!([])));
 
     let batch = format!("/Accounts/{ACCOUNT}/BatchVoiceNotices");
-    let sent = world.ask(Method::POST, &batch, &basic(ACCOUNT, TOKEN), sample()).await;
-    let got = world.read(&path(sent.body["requestid"].as_str().unwrap())).await;
+    let sent = world.request(Method::POST, &batch, &basic(ACCOUNT, TOKEN), sample()).await;
+    let got = world.get(&path(sent.body["requestid"].as_str().unwrap())).await;
     assert_eq!(
         (got.status, &got.body["code"]),
         (StatusCode::CONFLICT, &json!("many_conversations"))
     );
-    assert_eq!(world.read(&path("CV0")).await.status, StatusCode::NOT_FOUND);
+    assert_eq!(world.get(&path("CV0")).await.status, StatusCode::NOT_FOUND);
 }
 
-/// It is followed from the request on, though nobody has taken it yet.
+/// The stream can be opened before any node has claimed the call.
 #[tokio::test]
-async fn a_notice_is_followed_from_the_queue_to_its_end() {
+async fn notice_events_are_streamed_from_queue_to_end() {
     let world = World::open().await;
-    let sent = world.notice(&sample()).await;
+    let sent = world.send_notice(&sample()).await;
     let attempt = world.attempt(sent.body["callid"].as_str().unwrap()).await;
     let queued = attempt.queued.clone();
-    let waiting = world.read(&path(queued.call_id.as_str())).await.body;
+    let waiting = world.get(&path(queued.call_id.as_str())).await.body;
     assert_eq!(waiting["conversation"]["state"], "queued");
     assert_eq!(kinds(&waiting["events"]), ["accepted"]);
 
-    let follow = format!("/api/v1/conversations/{}/events", queued.request_id);
+    let events_path = format!("/api/v1/conversations/{}/events", queued.request_id);
     let login = basic(ACCOUNT, TOKEN);
-    let following = world.ask(Method::GET, &follow, &login, Value::Null);
-    let carrying = async {
-        let story = world.app.live_stories().begin(&queued.account, &queued.conversation_id);
-        let tell = |body| {
-            let event = story.add(queued.created_at, None, body);
+    let response = world.request(Method::GET, &events_path, &login, Value::Null);
+    let runtime = async {
+        let event_log = world.app.live_event_logs().begin(&queued.account, &queued.conversation_id);
+        let emit = |body| {
+            let event = event_log.add(queued.created_at, None, body);
             world.app.events().publish(&queued.conversation_id, &event);
         };
-        tell(EventBody::Accepted { to: queued.to_shown.clone() });
-        tell(EventBody::Trying);
-        tell(EventBody::Answered);
-        // The record is there before the story leaves its place.
-        world.finish_as(attempt, &story.events()).await;
-        drop(story);
+        emit(EventBody::Accepted { to: queued.to_shown.clone() });
+        emit(EventBody::Trying);
+        emit(EventBody::Answered);
+        // The CDR is stored before the live event log is dropped.
+        world.finish_with_events(attempt, &event_log.events()).await;
+        drop(event_log);
         std::future::pending::<()>().await;
     };
     let got = tokio::select! {
-        got = following => got,
-        () = carrying => unreachable!("it tells for ever"),
+        got = response => got,
+        () = runtime => unreachable!("it tells for ever"),
     };
     assert_eq!(got.header("content-type"), Some("text/event-stream"));
-    let told = events(&got.text);
-    let (last, before) = told.split_last().unwrap();
+    let parsed = events(&got.text);
+    let (last, before) = parsed.split_last().unwrap();
     assert_eq!((last.0.as_str(), &last.1["detail"]["reason"]), ("end", &json!("ended")));
     assert!(before.iter().all(|(kind, _)| kind == "timeline"), "{}", got.text);
     let seen: Vec<_> = before.iter().map(|(_, event)| event["kind"].as_str().unwrap()).collect();
     assert_eq!(seen, ["accepted", "trying", "answered"], "{}", got.text);
 }
 
-/// What a page of the console follows lives no longer than the session that it was opened in.
+/// A console page's event stream does not outlive the session that opened it.
 #[tokio::test]
 async fn a_stream_ends_with_its_session() {
-    let world = World::with_people().await;
-    let sent = world.notice(&sample()).await;
-    let follow =
+    let world = World::with_users().await;
+    let sent = world.send_notice(&sample()).await;
+    let events_path =
         format!("/api/v1/conversations/{}/events", sent.body["requestid"].as_str().unwrap());
     let bearer = world.bearer(OWNER).await;
-    let stream = world.follow(&follow, &bearer).await;
-    world.ask(Method::DELETE, "/api/v1/sessions/current", &bearer, Value::Null).await;
+    let stream = world.open_stream(&events_path, &bearer).await;
+    world.request(Method::DELETE, "/api/v1/sessions/current", &bearer, Value::Null).await;
     let text = stream.into_string().await.unwrap();
-    let told = events(&text);
-    let last = told.last().unwrap_or_else(|| panic!("{text}"));
+    let parsed = events(&text);
+    let last = parsed.last().unwrap_or_else(|| panic!("{text}"));
     assert_eq!(
         (last.0.as_str(), &last.1["detail"]["reason"]),
         ("end", &json!("credential_revoked"))
@@ -135,13 +135,13 @@ async fn a_stream_ends_with_its_session() {
 }
 
 #[tokio::test]
-async fn masked_numbers_stay_masked_in_stories_and_lists() {
+async fn masked_numbers_stay_masked_in_timelines_and_lists() {
     let world = World::open().await;
-    let talks = FakeConversations::of(&world.app);
-    let sid = ctc::clicked(&world, &json!({ "maskedCallee": true })).await;
-    ctc::connected(&world, &talks, &sid).await;
+    let conversations = FakeConversations::install(&world.app);
+    let sid = ctc::start_click(&world, &json!({ "maskedCallee": true })).await;
+    ctc::mark_connected(&world, &conversations, &sid).await;
     let now = world.app.clock().now();
-    let claim = Claim {
+    let claim = ClaimRequest {
         node: "10000".parse().unwrap(),
         now,
         lease_until: now.plus_ms(60_000),
@@ -154,15 +154,16 @@ async fn masked_numbers_stay_masked_in_stories_and_lists() {
     let claimed =
         writer.write(Lane::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }));
     assert_eq!(claimed.await.unwrap().due.len(), 1);
-    let (_, key) = world.key(&["calls:read"]).await;
-    let (_, whole) = world.key(&["calls:read", "numbers:read"]).await;
-    for (key, callee) in [(key, "138****0002"), (whole, "+8613800100002")] {
+    let (_, key) = world.create_key(&["calls:read"]).await;
+    let (_, unmasking_key) = world.create_key(&["calls:read", "numbers:read"]).await;
+    for (key, callee) in [(key, "138****0002"), (unmasking_key, "+8613800100002")] {
         let login = basic(ACCOUNT, &key);
-        let list = world.ask(Method::GET, "/api/v1/live-conversations", &login, Value::Null).await;
+        let list =
+            world.request(Method::GET, "/api/v1/live-conversations", &login, Value::Null).await;
         let row = &list.body["conversations"][0];
         assert_eq!((&row["conversationId"], &row["kind"]), (&json!(sid), &json!("click")));
         assert_eq!((&row["from"], &row["to"]), (&json!("+8613800100001"), &json!(callee)));
-        let read = world.ask(Method::GET, &path(&sid), &login, Value::Null).await;
+        let read = world.request(Method::GET, &path(&sid), &login, Value::Null).await;
         assert_eq!(read.body["conversation"]["to"], callee, "{}", read.text);
         let is_shown = read.text.contains("13800100002");
         assert_eq!(is_shown, callee.starts_with('+'), "{}", read.text);
@@ -170,13 +171,13 @@ async fn masked_numbers_stay_masked_in_stories_and_lists() {
 }
 
 #[tokio::test]
-async fn a_story_is_its_accounts() {
+async fn timeline_is_hidden_from_other_accounts() {
     let world = World::open().await;
     let (account, id) = (AccountId::new("other"), ConversationId::new("CV9"));
-    let story = world.app.live_stories().begin(&account, &id);
-    let event: ConversationEvent = story.add(world.app.clock().now(), None, EventBody::Trying);
+    let event_log = world.app.live_event_logs().begin(&account, &id);
+    let event: ConversationEvent = event_log.add(world.app.clock().now(), None, EventBody::Trying);
     assert_eq!(event.seq, 0);
     for path in [path("CV9"), "/api/v1/conversations/CV9/events".to_owned()] {
-        assert_eq!(world.read(&path).await.status, StatusCode::NOT_FOUND, "{path}");
+        assert_eq!(world.get(&path).await.status, StatusCode::NOT_FOUND, "{path}");
     }
 }

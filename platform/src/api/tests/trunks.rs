@@ -8,20 +8,21 @@ use yunling_app::ports::Clock as _;
 use yunling_app::trunks::TrunkMessage;
 use yunling_domain::Micros;
 use yunling_domain::sip_trace::Direction;
-use yunling_domain::trunk_health::TrunkFact;
+use yunling_domain::trunk_health::TrunkObservation;
 
-use super::world::{Got, World, sample};
+use super::world::{HttpResponse, World, sample};
 use crate::clock::SystemClock;
 
-async fn ask(world: &World, method: Method, path: &str) -> Got {
+async fn send_as_operator(world: &World, method: Method, path: &str) -> HttpResponse {
     let bearer = format!("Bearer {}", world.operator_token());
-    world.ask(method, path, &bearer, Value::Null).await
+    world.request(method, path, &bearer, Value::Null).await
 }
 
 #[tokio::test]
 async fn a_trunk_is_shown_as_this_node_sees_it() {
     let world = World::open().await;
-    let read = async || ask(&world, Method::GET, "/api/v1/trunks/carrier-a").await.body;
+    let read =
+        async || send_as_operator(&world, Method::GET, "/api/v1/trunks/carrier-a").await.body;
     let fresh = read().await;
     for (name, value) in [
         ("name", json!("carrier-a")),
@@ -40,20 +41,21 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
     assert_eq!((fresh.get("why"), fresh.get("registration")), (None, None));
 
     let (trunks, now) = (world.app.trunks(), SystemClock.now());
-    trunks.learn("carrier-a", TrunkFact::ProbeAnswered { round_trip_ms: 2.5 }, now);
-    for how in ["503", "no_reply", "503"] {
-        trunks.dialled("carrier-a", now);
-        trunks.failed("carrier-a", how);
+    trunks.record_fact("carrier-a", TrunkObservation::ProbeAnswered { round_trip_ms: 2.5 }, now);
+    for cause in ["503", "no_reply", "503"] {
+        trunks.record_dialled("carrier-a", now);
+        trunks.record_failed("carrier-a", cause);
     }
-    trunks.dialled("carrier-a", now);
-    trunks.answered("carrier-a");
+    trunks.record_dialled("carrier-a", now);
+    trunks.record_answered("carrier-a");
     let up = read().await;
     assert_eq!((&up["state"], &up["probe"]["roundTripMs"]), (&json!("up"), &json!(2.5)));
     assert_eq!(up["counts"]["failedByCode"], json!({ "503": 2, "no_reply": 1 }));
     assert_eq!((&up["counts"]["dialled"], &up["counts"]["asr"]), (&json!(4), &json!(0.25)));
 
-    let silent = TrunkFact::ProbeSilent { sip_code: None, text: "no answer".to_owned(), times: 2 };
-    trunks.learn("carrier-a", silent, SystemClock.now());
+    let silent =
+        TrunkObservation::ProbeSilent { sip_code: None, text: "no answer".to_owned(), count: 2 };
+    trunks.record_fact("carrier-a", silent, SystemClock.now());
     let down = read().await;
     assert_eq!(
         [&down["state"], &down["why"], &down["detail"]],
@@ -61,7 +63,7 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
     );
     assert_eq!(down.get("until"), None, "until it answers");
     assert_eq!(down["lastMessages"], json!([]));
-    trunks.said(
+    trunks.record_message(
         "carrier-a",
         Instant::now(),
         TrunkMessage {
@@ -79,13 +81,14 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
             "remote": "127.0.0.1:5070", "text": "OPTIONS",
         }])
     );
-    let list = ask(&world, Method::GET, "/api/v1/trunks").await.body;
+    let list = send_as_operator(&world, Method::GET, "/api/v1/trunks").await.body;
     assert_eq!(list["trunks"].as_array().unwrap().len(), 1);
     assert_eq!(list["trunks"][0]["why"], "options_silent");
     assert_eq!(list["trunks"][0].get("lastMessages"), None);
 
-    let full = TrunkFact::CallRefused { retry_after_s: 60, text: "Trunk Is Full".to_owned() };
-    trunks.learn("carrier-a", full, SystemClock.now());
+    let full =
+        TrunkObservation::CallRefused { retry_after_s: 60, text: "Trunk Is Full".to_owned() };
+    trunks.record_fact("carrier-a", full, SystemClock.now());
     let full = read().await;
     assert_eq!([&full["why"], &full["detail"]], ["calls_refused", "Trunk Is Full"]);
     assert!(full["until"].as_str().unwrap() > full["since"].as_str().unwrap(), "{full}");
@@ -94,8 +97,8 @@ async fn a_trunk_is_shown_as_this_node_sees_it() {
 #[tokio::test]
 async fn a_drained_trunk_takes_no_calls_until_it_is_resumed() {
     let world = World::open().await;
-    let post = async |what: &str| {
-        ask(&world, Method::POST, &format!("/api/v1/trunks/carrier-a/{what}")).await
+    let post = async |action: &str| {
+        send_as_operator(&world, Method::POST, &format!("/api/v1/trunks/carrier-a/{action}")).await
     };
     let first = post("drain").await;
     assert_eq!((first.status, &first.body["draining"]), (StatusCode::OK, &json!(true)));
@@ -103,20 +106,20 @@ async fn a_drained_trunk_takes_no_calls_until_it_is_resumed() {
     assert_eq!(first.body["state"], "unknown", "that it lives is another matter");
     let again = post("drain").await;
     assert_eq!(again.body["drainingSince"], first.body["drainingSince"]);
-    assert_eq!(world.notice(&sample()).await.envelope()[0], "-6");
+    assert_eq!(world.send_notice(&sample()).await.envelope()[0], "-6");
 
     let resumed = post("resume").await;
     assert_eq!(resumed.body["draining"], false);
     assert_eq!(resumed.body.get("drainingSince"), None);
     assert_eq!(post("resume").await.status, StatusCode::OK);
-    assert_eq!(world.notice(&sample()).await.envelope()[0], "0");
+    assert_eq!(world.send_notice(&sample()).await.envelope()[0], "0");
 
     for (method, path) in [
         (Method::GET, "/api/v1/trunks/nowhere"),
         (Method::POST, "/api/v1/trunks/nowhere/drain"),
         (Method::POST, "/api/v1/trunks/nowhere/resume"),
     ] {
-        let got = ask(&world, method, path).await;
+        let got = send_as_operator(&world, method, path).await;
         assert_eq!(
             (got.status, &got.body["code"]),
             (StatusCode::NOT_FOUND, &json!("not_found")),

@@ -5,122 +5,123 @@ use serde_json::{Value, json};
 use yunling_app::config::documents;
 use yunling_app::provisioning::apply;
 use yunling_domain::AccountId;
-use yunling_store::user_facts::{self, UserFacts};
+use yunling_store::user_auth::{self, UserAuthState};
 use yunling_store::{Lane, PageRequest, TimeRange, audit};
 
 use super::people::{ADMIN, AGENT, ANALYST, OPERATOR, OWNER, PASSWORD};
 use super::world::World;
 
 #[tokio::test]
-async fn somebody_is_invited_comes_in_and_is_put_out() {
-    let world = World::with_people().await;
+async fn user_is_invited_joins_and_is_removed() {
+    let world = World::with_users().await;
     let admin = world.bearer(ADMIN).await;
-    let wish = json!({ "email": "li@example.com", "role": "agent", "name": "李雷" });
-    let got = world.ask(Method::POST, "/api/v1/invitations", &admin, wish).await;
+    let request = json!({ "email": "li@example.com", "role": "agent", "name": "李雷" });
+    let got = world.request(Method::POST, "/api/v1/invitations", &admin, request).await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     let token = got.body["url"].as_str().unwrap().split_once("#token=").unwrap().1.to_owned();
     let link = json!({ "token": token });
-    let looked = world.ask(Method::POST, "/api/v1/invitations/look", "", link).await;
+    let inspected = world.request(Method::POST, "/api/v1/invitations/look", "", link).await;
     assert_eq!(
-        (&looked.body["email"], &looked.body["purpose"]),
+        (&inspected.body["email"], &inspected.body["purpose"]),
         (&json!("li@example.com"), &json!("invitation"))
     );
-    let wish = json!({ "token": token, "password": "correct horse" });
-    let got = world.ask(Method::POST, "/api/v1/invitations/accept", "", wish.clone()).await;
+    let request = json!({ "token": token, "password": "correct horse" });
+    let got = world.request(Method::POST, "/api/v1/invitations/accept", "", request.clone()).await;
     assert_eq!((got.status, &got.body["me"]["role"]), (StatusCode::CREATED, &json!("agent")));
     assert!(got.header("set-cookie").unwrap().starts_with("yunling_refresh=ylr_"));
     let li = format!("Bearer {}", got.body["accessToken"].as_str().unwrap());
-    let again = world.ask(Method::POST, "/api/v1/invitations/accept", "", wish).await;
+    let again = world.request(Method::POST, "/api/v1/invitations/accept", "", request).await;
     assert_eq!(again.status, StatusCode::GONE);
 
     let lowered = json!({ "role": "analyst", "name": "Li" });
     let path = "/api/v1/users/li%40example.com";
-    let got = world.ask(Method::PATCH, path, &admin, lowered).await;
+    let got = world.request(Method::PATCH, path, &admin, lowered).await;
     assert_eq!(got.status, StatusCode::NO_CONTENT, "{}", got.text);
-    let me = world.ask(Method::GET, "/api/v1/me", &li, Value::Null).await;
+    let me = world.request(Method::GET, "/api/v1/me", &li, Value::Null).await;
     assert_eq!((&me.body["role"], &me.body["name"]), (&json!("analyst"), &json!("Li")), "at once");
-    let users = world.ask(Method::GET, "/api/v1/users", &admin, Value::Null).await;
+    let users = world.request(Method::GET, "/api/v1/users", &admin, Value::Null).await;
     let emails: Vec<_> =
         users.body["users"].as_array().unwrap().iter().map(|user| &user["email"]).collect();
     assert_eq!(emails, [ADMIN, AGENT, ANALYST, "li@example.com", OWNER]);
 
-    let got = world.ask(Method::DELETE, path, &admin, Value::Null).await;
+    let got = world.request(Method::DELETE, path, &admin, Value::Null).await;
     assert_eq!(got.status, StatusCode::NO_CONTENT, "{}", got.text);
-    let me = world.ask(Method::GET, "/api/v1/me", &li, Value::Null).await;
+    let me = world.request(Method::GET, "/api/v1/me", &li, Value::Null).await;
     assert_eq!(me.status, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
 async fn a_user_changes_their_own_secrets_only_with_the_password() {
-    let world = World::with_people().await;
+    let world = World::with_users().await;
     let agent = world.bearer(AGENT).await;
-    let ask = async |method: Method, path: &str, body: Value| {
-        let got = world.ask(method, path, &agent, body).await;
+    let send = async |method: Method, path: &str, body: Value| {
+        let got = world.request(method, path, &agent, body).await;
         (got.status.as_u16(), got.body)
     };
     let wrong = json!({ "current": "x", "new": "correct horse" });
-    let (status, body) = ask(Method::PUT, "/api/v1/me/password", wrong).await;
+    let (status, body) = send(Method::PUT, "/api/v1/me/password", wrong).await;
     assert_eq!((status, &body["field"]), (401, &json!("current")));
     let short = json!({ "current": PASSWORD, "new": "short" });
-    assert_eq!(ask(Method::PUT, "/api/v1/me/password", short).await.0, 400);
+    assert_eq!(send(Method::PUT, "/api/v1/me/password", short).await.0, 400);
     let right = json!({ "current": PASSWORD, "new": "correct horse" });
-    assert_eq!(ask(Method::PUT, "/api/v1/me/password", right).await.0, 204);
+    assert_eq!(send(Method::PUT, "/api/v1/me/password", right).await.0, 204);
     let wrong = json!({ "password": PASSWORD });
-    let (status, body) = ask(Method::POST, "/api/v1/me/second-factor", wrong).await;
+    let (status, body) = send(Method::POST, "/api/v1/me/second-factor", wrong).await;
     assert_eq!((status, &body["field"]), (401, &json!("password")), "a copied token is not enough");
-    assert_eq!(ask(Method::POST, "/api/v1/me/second-factor", Value::Null).await.0, 400);
+    assert_eq!(send(Method::POST, "/api/v1/me/second-factor", Value::Null).await.0, 400);
     let password = json!({ "password": "correct horse" });
-    let (status, begun) = ask(Method::POST, "/api/v1/me/second-factor", password.clone()).await;
+    let (status, enrolment) =
+        send(Method::POST, "/api/v1/me/second-factor", password.clone()).await;
     assert_eq!(status, 201);
-    assert!(begun["uri"].as_str().unwrap().contains(begun["secret"].as_str().unwrap()));
+    assert!(enrolment["uri"].as_str().unwrap().contains(enrolment["secret"].as_str().unwrap()));
     let code = json!({ "code": "no code" });
-    assert_eq!(ask(Method::POST, "/api/v1/me/second-factor/confirm", code).await.0, 401);
-    assert_eq!(ask(Method::DELETE, "/api/v1/me/second-factor", password).await.0, 204);
+    assert_eq!(send(Method::POST, "/api/v1/me/second-factor/confirm", code).await.0, 401);
+    assert_eq!(send(Method::DELETE, "/api/v1/me/second-factor", password).await.0, 204);
 }
 
 #[tokio::test]
 async fn a_user_is_shown_as_the_file_that_apply_takes() {
-    let world = World::with_people().await;
+    let world = World::with_users().await;
     let admin = world.bearer(ADMIN).await;
     let path = "/api/v1/user-documents/analyst%40example.com";
-    let shown = world.ask(Method::GET, path, &admin, Value::Null).await;
+    let shown = world.request(Method::GET, path, &admin, Value::Null).await;
     assert_eq!(shown.body["document"], json!({ "email": ANALYST, "role": "analyst" }));
     assert_eq!(shown.body["secrets"], json!({}), "nobody guesses a password by its mark");
     let headers = [("authorization", admin.as_bytes()), ("accept", &b"application/yaml"[..])];
     let file = world.send(Method::GET, path, &headers, Vec::new()).await.text;
     assert!(file.starts_with("# user, version 1, managed by file:people\n"), "{file}");
     let read = documents::read("got.yaml", &file, world.folder.path(), &|_| None).unwrap();
-    let plan = apply::plan(&world.app, &[read], apply::Options::default()).await.unwrap();
+    let plan = apply::plan(&world.app, &[read], apply::PlanOptions::default()).await.unwrap();
     assert!(plan.is_empty() && plan.problems.is_empty(), "{plan}\n{file}");
 }
 
 #[tokio::test]
 async fn a_users_document_is_changed_by_the_rules_for_users() {
-    let world = World::with_people().await;
+    let world = World::with_users().await;
     let (admin, owner) = (world.bearer(ADMIN).await, world.bearer(OWNER).await);
-    let put = async |who: &str, query: &str, document: &Value| {
+    let put = async |authorization: &str, query: &str, document: &Value| {
         let email = document["email"].as_str().unwrap().replace('@', "%40");
         let path = format!("/api/v1/user-documents/{email}{query}");
-        world.ask(Method::PUT, &path, who, document.clone()).await
+        world.request(Method::PUT, &path, authorization, document.clone()).await
     };
-    let one = |email: &str, role: &str| json!({ "email": email, "role": role });
+    let user = |email: &str, role: &str| json!({ "email": email, "role": role });
     let guessed = json!({ "email": AGENT, "role": "agent", "password": PASSWORD });
-    for (who, document, code, field) in [
-        (&admin, one(AGENT, "owner"), "scope_missing", "role"),
-        (&admin, one(OWNER, "agent"), "scope_missing", ""),
-        (&owner, one(OWNER, "admin"), "last_admin", ""),
-        (&owner, one(AGENT, "operator"), "bad_parameter", "role"),
+    for (authorization, document, code, field) in [
+        (&admin, user(AGENT, "owner"), "scope_missing", "role"),
+        (&admin, user(OWNER, "agent"), "scope_missing", ""),
+        (&owner, user(OWNER, "admin"), "last_admin", ""),
+        (&owner, user(AGENT, "operator"), "bad_parameter", "role"),
         (&owner, guessed, "bad_parameter", "password"),
-        (&owner, one("new@example.com", "agent"), "not_found", ""),
+        (&owner, user("new@example.com", "agent"), "not_found", ""),
     ] {
         for query in ["?plan=true", ""] {
-            let got = put(who, query, &document).await;
-            let told = (&got.body["code"], got.body["field"].as_str().unwrap_or(""));
-            assert_eq!(told, (&json!(code), field), "{document}: {}", got.text);
+            let got = put(authorization, query, &document).await;
+            let error = (&got.body["code"], got.body["field"].as_str().unwrap_or(""));
+            assert_eq!(error, (&json!(code), field), "{document}: {}", got.text);
         }
     }
     let path = format!("/api/v1/user-documents/{OWNER}/detach").replace('@', "%40");
-    let refused = world.ask(Method::POST, &path, &admin, Value::Null).await;
+    let refused = world.request(Method::POST, &path, &admin, Value::Null).await;
     assert_eq!(refused.body["code"], "scope_missing", "{}", refused.text);
 
     let raised = json!({ "email": AGENT, "name": "Ann", "role": "analyst" });
@@ -138,40 +139,46 @@ async fn a_users_document_is_changed_by_the_rules_for_users() {
 }
 
 #[tokio::test]
-async fn an_address_means_the_same_in_capitals() {
-    let world = World::with_people().await;
+async fn email_is_case_insensitive() {
+    let world = World::with_users().await;
     let admin = world.bearer(ADMIN).await;
-    let of = |rest: &str| format!("/api/v1/users/Agent%40Example.COM{rest}");
+    let user_path = |rest: &str| format!("/api/v1/users/Agent%40Example.COM{rest}");
     for (method, path, body, expected) in [
-        (Method::PATCH, of(""), json!({ "name": "Ann" }), 204),
-        (Method::POST, of("/password-reset"), Value::Null, 201),
-        (Method::DELETE, of("/second-factor"), Value::Null, 204),
-        // A file names them: it is this user who was found.
-        (Method::DELETE, of(""), Value::Null, 409),
+        (Method::PATCH, user_path(""), json!({ "name": "Ann" }), 204),
+        (Method::POST, user_path("/password-reset"), Value::Null, 201),
+        (Method::DELETE, user_path("/second-factor"), Value::Null, 204),
+        // The user is managed by a file, so 409 shows that the lookup succeeded.
+        (Method::DELETE, user_path(""), Value::Null, 409),
         (Method::PATCH, "/api/v1/users/nobody".to_owned(), json!({ "name": "Ann" }), 404),
     ] {
-        let got = world.ask(method, &path, &admin, body).await;
+        let got = world.request(method, &path, &admin, body).await;
         assert_eq!(got.status.as_u16(), expected, "{path}: {}", got.text);
     }
 }
 
 #[tokio::test]
-async fn whoever_holds_the_machine_helps_an_operator_who_has_lost_the_second_factor() {
-    let world = World::with_people().await;
+async fn operator_token_removes_an_operators_lost_second_factor() {
+    let world = World::with_users().await;
     let platform = AccountId::new("");
-    let facts =
-        UserFacts { factor: Some("lost".to_owned()), ..UserFacts::none_of(&platform, OPERATOR) };
+    let facts = UserAuthState {
+        factor: Some("lost".to_owned()),
+        ..UserAuthState::empty(&platform, OPERATOR)
+    };
     let writer = world.app.store().writer();
     let lost = writer
-        .write(Lane::Live, move |tx| Box::pin(async move { user_facts::put(tx, &facts).await }));
+        .write(Lane::Live, move |tx| Box::pin(async move { user_auth::put(tx, &facts).await }));
     lost.await.unwrap();
     let got = world.sign_in(OPERATOR, PASSWORD).await;
     assert_eq!(got.body["code"], "second_factor_required", "{}", got.text);
 
     let token = format!("Bearer {}", world.operator_token());
     let path = |email: &str| format!("/api/v1/operators/{email}/second-factor");
-    let remove = async |email: &str, who: &str| {
-        world.ask(Method::DELETE, &path(email), who, Value::Null).await.status.as_u16()
+    let remove = async |email: &str, authorization: &str| {
+        world
+            .request(Method::DELETE, &path(email), authorization, Value::Null)
+            .await
+            .status
+            .as_u16()
     };
     let owner = world.bearer(OWNER).await;
     assert_eq!(remove(OPERATOR, &owner).await, 403);

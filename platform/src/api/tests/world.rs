@@ -1,4 +1,4 @@
-//! An application with two tenants, and a client of its HTTP interfaces.
+//! A test application with two tenants, and a client for its HTTP APIs.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -17,17 +17,17 @@ use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::conversations::sip_trace::Opening;
+use yunling_app::conversations::sip_trace::TraceStart;
 use yunling_app::ports::Clock;
-use yunling_app::provisioning::apply::{Options, apply};
+use yunling_app::provisioning::apply::{PlanOptions, apply};
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts};
+use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
-use yunling_domain::trunk_health::TrunkFact;
+use yunling_domain::trunk_health::TrunkObservation;
 use yunling_domain::{AccountId, CallId, Fault, Micros};
 use yunling_store::attempts::{self, Attempt, AttemptLane};
 use yunling_store::ids::IdMint;
@@ -36,7 +36,7 @@ use yunling_store::{OpenOptions, Store, test_database};
 use crate::api::OperatorToken;
 use crate::clock::{SystemClock, SystemRandom};
 use crate::http;
-use crate::ports::{Minting, Pokes, Watchers};
+use crate::ports::{EventBroadcaster, IdSource, Wakers};
 use crate::speech_provider::Provider;
 
 /// The published document's sample account, its token and its application.
@@ -52,7 +52,7 @@ pub(crate) const OTHER_TOKEN: &str = "ffffffffffffffffffffffffffffffff";
 pub(crate) const SUSPENDED: &str = "suspended";
 pub(crate) const SUSPENDED_TOKEN: &str = "eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee";
 
-/// Settings with a text-to-speech provider that answers every text with the same tone.
+/// Settings with a text-to-speech provider that returns the same tone for every text.
 pub(crate) const SPEECH: &str = "speech: { command: [cat, \"FOLDER/prompt.wav\"] }\n";
 
 pub(crate) const TENANTS: &str = r#"
@@ -76,7 +76,7 @@ accounts:
   - { sid: suspended, token: "eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee", status: suspended }
 "#;
 
-/// The wall clock, which a test can put back.
+/// The wall clock plus an offset that tests can change.
 #[derive(Default)]
 pub(crate) struct ShiftedClock(AtomicI64);
 
@@ -92,28 +92,28 @@ impl Clock for ShiftedClock {
     }
 }
 
-/// A node's database and interfaces.
+/// A node's database and HTTP APIs.
 pub(crate) struct World {
     pub(crate) app: App,
     pub(crate) clock: Arc<ShiftedClock>,
     pub(crate) folder: TempDir,
-    /// Everything that is served.
+    /// The root endpoint, with all routes.
     pub(crate) endpoint: Arc<BoxEndpoint<'static, Response>>,
     client: TestClient<Arc<BoxEndpoint<'static, Response>>>,
 }
 
-/// An answer, whole.
+/// A fully read response.
 #[derive(Debug)]
-pub(crate) struct Got {
+pub(crate) struct HttpResponse {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
     pub(crate) text: String,
-    /// `null` where the answer is no JSON.
+    /// `null` if the response is not JSON.
     pub(crate) body: Value,
 }
 
-impl Got {
-    /// Of the published surface: `statusCode`, `statusmsg`, `errorCode`, `errorDetail`.
+impl HttpResponse {
+    /// Returns the published API's `statusCode`, `statusmsg`, `errorCode` and `errorDetail`.
     pub(crate) fn envelope(&self) -> [&str; 4] {
         ["statusCode", "statusmsg", "errorCode", "errorDetail"]
             .map(|name| self.body[name].as_str().unwrap_or(""))
@@ -135,12 +135,12 @@ fn home() -> &'static str {
 }
 
 impl World {
-    /// With [`TENANTS`] applied.
+    /// Opens a world with [`TENANTS`] applied.
     pub(crate) async fn open() -> Self {
         Self::open_with("").await
     }
 
-    /// The same, with more settings.
+    /// Like `open`, with extra settings.
     pub(crate) async fn open_with(settings: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         write_prompt(&folder);
@@ -155,28 +155,31 @@ impl World {
         let keyring = Keyring::open(&settings.data_dir, &SystemRandom).unwrap();
         let operator = OperatorToken::open(&settings.data_dir, &SystemRandom).unwrap();
         let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
-        let mint = IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now())
-            .await
-            .unwrap();
+        let id_generator =
+            IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now())
+                .await
+                .unwrap();
         let clock = Arc::new(ShiftedClock::default());
-        let parts = Parts {
+        let parts = AppParts {
             store,
             packs: Packs::load(None).unwrap(),
             settings,
             keyring,
             clock: clock.clone(),
-            ids: Arc::new(Minting(Arc::new(mint))),
+            ids: Arc::new(IdSource(Arc::new(id_generator))),
             random: Arc::new(SystemRandom),
-            poke: Arc::new(Pokes::default()),
-            events: Arc::new(Watchers::default()),
+            wake: Arc::new(Wakers::default()),
+            events: Arc::new(EventBroadcaster::default()),
         };
         let app = App::assemble(parts).await.unwrap();
-        if let Some(provider) = Provider::of(&app.settings().speech).unwrap() {
+        if let Some(provider) = Provider::from_settings(&app.settings().speech).unwrap() {
             app.synthesis().connect(Arc::new(provider));
         }
         let documents =
             [documents::read("tenants.yaml", TENANTS, folder.path(), &|_| None).unwrap()];
-        apply(&app, &Operator::proven("test"), &documents, Options::default()).await.unwrap();
+        apply(&app, &Operator::authenticated("test"), &documents, PlanOptions::default())
+            .await
+            .unwrap();
         let routes = Route::new()
             .at("/", get(home))
             .at("/panics", get(panicking))
@@ -186,52 +189,55 @@ impl World {
         Self { app, clock, folder, endpoint, client }
     }
 
-    /// A trunk's calls have been silent for too long.
+    /// Reports unanswered INVITEs until the trunk is marked down.
     pub(crate) fn trunk_down(&self, trunk: &str) {
         while !self.app.trunks().known_down().contains(trunk) {
-            self.app.trunks().learn(trunk, TrunkFact::CallSilent, SystemClock.now());
+            self.app.trunks().record_fact(trunk, TrunkObservation::CallSilent, SystemClock.now());
         }
     }
 
-    /// A trunk gives a sign of life.
+    /// Reports a response from the trunk, which marks it up.
     pub(crate) fn trunk_up(&self, trunk: &str) {
-        self.app.trunks().learn(trunk, TrunkFact::CallHeard, SystemClock.now());
+        self.app.trunks().record_fact(trunk, TrunkObservation::CallResponded, SystemClock.now());
     }
 
-    /// The operator's token.
     pub(crate) fn operator_token(&self) -> String {
         let file = self.app.settings().data_dir.join("operator.token");
         std::fs::read_to_string(file).unwrap().trim().to_owned()
     }
 
-    /// One exchange.
+    /// Sends a request with these headers and a raw body.
     pub(crate) async fn send(
         &self,
         method: Method,
         path: &str,
         headers: &[(&str, &[u8])],
         body: Vec<u8>,
-    ) -> Got {
+    ) -> HttpResponse {
         let mut request = self.client.request(method, path);
         for (name, value) in headers {
             request = request.header(*name, poem::http::HeaderValue::from_bytes(value).unwrap());
         }
         let response = request.body(body).send().await.0;
         let (status, headers) = (response.status(), response.headers().clone());
-        // A recording is no text.
+        // Recordings are not valid UTF-8.
         let text = response.into_body().into_vec().await.unwrap();
         let text = String::from_utf8_lossy(&text).into_owned();
         let body = serde_json::from_str(&text).unwrap_or_default();
-        Got { status, headers, text, body }
+        HttpResponse { status, headers, text, body }
     }
 
     /// Opens an event stream, and returns its unread body.
-    pub(crate) async fn follow(&self, path: &str, authorization: &str) -> poem::Body {
+    pub(crate) async fn open_stream(&self, path: &str, authorization: &str) -> poem::Body {
         self.client.get(path).header("authorization", authorization).send().await.0.into_body()
     }
 
-    /// A GET of what is no text: its media type and its bytes.
-    pub(crate) async fn bytes(&self, path: &str, headers: &[(&str, &[u8])]) -> (String, Vec<u8>) {
+    /// GETs a binary resource and returns its media type and bytes.
+    pub(crate) async fn get_bytes(
+        &self,
+        path: &str,
+        headers: &[(&str, &[u8])],
+    ) -> (String, Vec<u8>) {
         let mut request = self.client.request(Method::GET, path);
         for (name, value) in headers {
             request = request.header(*name, poem::http::HeaderValue::from_bytes(value).unwrap());
@@ -242,48 +248,48 @@ impl World {
         (kind, response.into_body().into_vec().await.unwrap())
     }
 
-    /// One exchange with this `Authorization` header.
-    pub(crate) async fn ask(
+    /// Sends a JSON request with this `Authorization` header.
+    pub(crate) async fn request(
         &self,
         method: Method,
         path: &str,
         authorization: &str,
         body: Value,
-    ) -> Got {
+    ) -> HttpResponse {
         let body = if body.is_null() { Vec::new() } else { body.to_string().into_bytes() };
         let header = [("authorization", authorization.as_bytes())];
         self.send(method, path, if authorization.is_empty() { &[] } else { &header }, body).await
     }
 
-    /// Uploads the sample prompt there.
-    pub(crate) async fn upload(&self, path: &str, authorization: &str) -> Got {
+    /// Uploads the sample prompt to `path`.
+    pub(crate) async fn upload(&self, path: &str, authorization: &str) -> HttpResponse {
         let file = std::fs::read(self.folder.path().join("prompt.wav")).unwrap();
         let header = [("authorization", authorization.as_bytes())];
         self.send(Method::PUT, path, if authorization.is_empty() { &[] } else { &header }, file)
             .await
     }
 
-    /// A GET as the sample account.
-    pub(crate) async fn read(&self, path: &str) -> Got {
-        self.ask(Method::GET, path, &basic(ACCOUNT, TOKEN), Value::Null).await
+    /// GETs as the sample account.
+    pub(crate) async fn get(&self, path: &str) -> HttpResponse {
+        self.request(Method::GET, path, &basic(ACCOUNT, TOKEN), Value::Null).await
     }
 
-    /// A notice as the sample account.
-    pub(crate) async fn notice(&self, body: &Value) -> Got {
-        self.ask(Method::POST, &notices(), &basic(ACCOUNT, TOKEN), body.clone()).await
+    /// Sends a notice as the sample account.
+    pub(crate) async fn send_notice(&self, body: &Value) -> HttpResponse {
+        self.request(Method::POST, &notices_path(), &basic(ACCOUNT, TOKEN), body.clone()).await
     }
 
-    /// The row of a call.
+    /// Reads a call's attempt row.
     pub(crate) async fn attempt(&self, call_id: &str) -> Attempt {
         let account = AccountId::new(ACCOUNT);
-        attempts::of_call(self.app.store().reader(), &account, &CallId::new(call_id))
+        attempts::for_call(self.app.store().reader(), &account, &CallId::new(call_id))
             .await
             .unwrap()
             .unwrap()
     }
 
-    /// How many calls of the sample account wait, in whichever lane.
-    pub(crate) async fn waiting(&self) -> u64 {
+    /// Counts the sample account's queued calls in all lanes.
+    pub(crate) async fn queued_calls(&self) -> u64 {
         let (reader, account) = (self.app.store().reader(), AccountId::new(ACCOUNT));
         let mut waiting = 0;
         for lane in AttemptLane::ALL {
@@ -292,19 +298,19 @@ impl World {
         waiting
     }
 
-    /// Sends a notice and lets its call be answered and confirmed. Gives its row.
+    /// Sends a notice and finishes its call as answered and confirmed. Returns its attempt row.
     pub(crate) async fn finished_notice(&self) -> Attempt {
-        let got = self.notice(&sample()).await;
+        let got = self.send_notice(&sample()).await;
         let attempt = self.attempt(got.body["callid"].as_str().unwrap()).await;
         self.finish(attempt.clone()).await;
         attempt
     }
 
-    /// Gives a call's conversation a SIP message, as if it were still live.
+    /// Adds a SIP message to a call's trace, as if the conversation were still live.
     pub(crate) fn trace_sip(&self, attempt: &Attempt) {
         let (at, now) = (attempt.queued.created_at, Instant::now());
         let traces = self.app.sip_traces();
-        traces.open(Opening {
+        traces.open(TraceStart {
             owner: 1,
             conversation: attempt.queued.conversation_id.clone(),
             account: attempt.queued.account.clone(),
@@ -323,19 +329,19 @@ impl World {
         traces.add(1, now, message);
     }
 
-    /// Lets a call be answered and confirmed.
+    /// Finishes a call as answered and confirmed.
     pub(crate) async fn finish(&self, attempt: Attempt) {
         let at = attempt.queued.created_at;
         let ringing = EventBody::Ringing { code: 180, early_media: false };
-        let story = [
+        let events = [
             ConversationEvent { seq: 0, at, party: None, body: EventBody::Trying },
             ConversationEvent { seq: 1, at, party: None, body: ringing },
         ];
-        self.finish_as(attempt, &story).await;
+        self.finish_with_events(attempt, &events).await;
     }
 
-    /// The same with another story.
-    pub(crate) async fn finish_as(&self, attempt: Attempt, story: &[ConversationEvent]) {
+    /// Like `finish`, with the given timeline events.
+    pub(crate) async fn finish_with_events(&self, attempt: Attempt, events: &[ConversationEvent]) {
         let start = attempt.queued.created_at;
         let leg = LegRecord {
             attempts: 1,
@@ -344,27 +350,27 @@ impl World {
             ended_at: start.plus_ms(20_000),
             trunk: Some("carrier-a".into()),
             line: "+861080001001".to_owned(),
-            figures: Some(json!({ "jitter_ms": 1 })),
+            media_stats: Some(json!({ "jitter_ms": 1 })),
             cause: CallCause::Completed,
             ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
         };
         let facts =
             ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg]);
-        assert!(conversations::finish(&self.app, &facts, story).await.unwrap());
+        assert!(conversations::finish(&self.app, &facts, events).await.unwrap());
     }
 
-    /// Mints an API key with these scopes. Gives its id and the key.
-    pub(crate) async fn key(&self, scopes: &[&str]) -> (String, String) {
+    /// Creates an API key with these scopes. Returns its ID and the key.
+    pub(crate) async fn create_key(&self, scopes: &[&str]) -> (String, String) {
         let body = json!({ "label": "test", "scopes": scopes });
-        let got = self.ask(Method::POST, "/api/v1/api-keys", &basic(ACCOUNT, TOKEN), body).await;
+        let got =
+            self.request(Method::POST, "/api/v1/api-keys", &basic(ACCOUNT, TOKEN), body).await;
         assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
         let text = |name: &str| got.body[name].as_str().unwrap().to_owned();
         (text("id"), text("key"))
     }
 }
 
-/// The path of the sample account's notices.
-pub(crate) fn notices() -> String {
+pub(crate) fn notices_path() -> String {
     format!("/Accounts/{ACCOUNT}/VoiceNotices")
 }
 
@@ -372,7 +378,7 @@ pub(crate) fn basic(user: &str, token: &str) -> String {
     format!("Basic {}", BASE64.encode(format!("{user}:{token}")))
 }
 
-/// The published document's sample.
+/// Returns the published document's sample notice.
 pub(crate) fn sample() -> Value {
     json!({
         "appid": APPID, "from": "01080001001", "to": "13800100001",
@@ -385,8 +391,8 @@ pub(crate) fn sample() -> Value {
     })
 }
 
-/// The sample with other fields.
-pub(crate) fn with(changes: &Value) -> Value {
+/// Returns the sample notice with `changes` applied.
+pub(crate) fn sample_with(changes: &Value) -> Value {
     let mut body = sample();
     body.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
     body

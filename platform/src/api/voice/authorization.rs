@@ -1,5 +1,5 @@
-//! The `Authorization` header of the published surface. It is looked at inside the operation, before
-//! anything else of the request: the order of the checks is part of the interface.
+//! The published API's `Authorization` header. Each operation checks it before anything else,
+//! because the order of checks is part of the interface.
 
 use std::net::IpAddr;
 
@@ -13,22 +13,22 @@ use yunling_app::{App, AppError};
 use crate::api::user_token::{self, SESSION, register_session};
 use crate::http::client_address;
 
-/// The scheme's name in the description.
+/// The security scheme's name in the OpenAPI document.
 pub(in crate::api) const BASIC: &str = "basic";
 
-/// What the caller showed.
+/// The credential that the client presented.
 pub(super) enum Authorization {
-    /// The header as it came, and from where.
+    /// The raw header and the client's address.
     Header(Option<String>, Option<IpAddr>),
     /// The access token of a user.
     User(Result<SignedIn, AppError>),
 }
 
 impl Authorization {
-    /// The proof that the caller may do what `S` stands for in the path's account.
+    /// Authorises the client for scope `S` in the path's account.
     ///
     /// # Errors
-    /// `-1`, with the row that says why.
+    /// `-1`, with the error code that gives the reason.
     pub(super) fn grant<S: ScopeKind>(
         &self,
         app: &App,
@@ -43,7 +43,7 @@ impl Authorization {
     }
 }
 
-/// The published surface's scheme, which the admin API takes too.
+/// Registers the Basic scheme, which the admin API accepts too.
 pub(in crate::api) fn register_basic(registry: &mut Registry) {
     let scheme = MetaSecurityScheme {
         ty: "http",
@@ -79,7 +79,7 @@ impl<'a> ApiExtractor<'a> for Authorization {
         _: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        if let Some(user) = user_token::shown(request).await {
+        if let Some(user) = user_token::authenticate(request).await {
             return Ok(Self::User(user));
         }
         let header = request.headers().get(poem::http::header::AUTHORIZATION);

@@ -8,17 +8,16 @@ use yunling_app::notices::submit::NoticeRequest;
 use yunling_app::{App, AppError, batches, notices, trace_context};
 use yunling_domain::error_code::BAD_PARAMETER;
 
-use super::answer::{Envelope, refused_with_id};
 use super::authorization::Authorization;
-use super::request::{BATCH_BYTES, BatchNoticeRequest, VoiceBody};
+use super::envelope::{Envelope, error_with_request_id};
+use super::request::{BatchNoticeRequest, MAX_BATCH_BYTES, VoiceBody};
 use super::wants_semantic_status;
-use crate::api::answer::Answer;
 use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::response::PublishedResponse;
 use crate::api::soft_version::SoftVersion;
 use crate::api::tags::Tags;
-use crate::http::Departure;
+use crate::http::ClientDisconnect;
 
-/// The operation.
 pub(super) struct BatchApi;
 
 #[OpenApi]
@@ -51,51 +50,52 @@ impl BatchApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
-        departure: Departure,
-        body: VoiceBody<BatchNoticeRequest, BATCH_BYTES>,
-    ) -> Answer<Envelope> {
-        // Authorization before anything else of the request is looked at: -1, then -2, -3, -4, -5.
+        disconnect: ClientDisconnect,
+        body: VoiceBody<BatchNoticeRequest, MAX_BATCH_BYTES>,
+    ) -> PublishedResponse<Envelope> {
+        // Authorise before reading the request. Errors are reported in the order -1 to -5.
         let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
             Ok(caller) => caller,
-            Err(refusal) => return refused_with_id(&app, &refusal),
+            Err(error) => return error_with_request_id(&app, &error),
         };
         let read = async {
-            let place = app.batch_room().enter(caller.account())?;
+            let permit = app.batch_capacity().acquire(caller.account())?;
             let bytes = body.read().await?;
-            let idempotency = idempotency_key.of(&bytes);
-            Ok((place, NoticeRequest::from_body(&bytes)?, idempotency))
+            let idempotency = idempotency_key.for_body(&bytes);
+            Ok((permit, NoticeRequest::from_body(&bytes)?, idempotency))
         };
-        let (place, request, idempotency) = match read.await {
+        let (permit, request, idempotency) = match read.await {
             Ok(read) => read,
-            Err(refusal) => return refused_with_id(&app, &refusal),
+            Err(error) => return error_with_request_id(&app, &error),
         };
         let appid = request.appid.clone();
         let outcome = match idempotency {
             Ok(idempotency) => {
-                let envelope = notices::submit::Envelope {
+                let envelope = notices::submit::RequestMetadata {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                let taking = Box::pin(batches::submit(&app, &caller, request, envelope, &place));
-                departure.cuts_off(taking).await.unwrap_or_else(|| {
+                let submission =
+                    Box::pin(batches::submit(&app, &caller, request, envelope, &permit));
+                disconnect.run_while_connected(submission).await.unwrap_or_else(|| {
                     let detail = "the connection was closed before the response";
                     Err(AppError::new(BAD_PARAMETER).with_detail(detail))
                 })
             }
-            Err(refusal) => Err(refusal),
+            Err(error) => Err(error),
         };
         match outcome {
             Ok(accepted) => {
                 tracing::Span::current().record("requestid", accepted.request_id.as_str());
                 let requestid = Some(accepted.request_id.to_string());
                 let envelope = Envelope { requestid, ..Envelope::success() };
-                Answer::of(envelope).replayed(accepted.replayed)
+                PublishedResponse::ok(envelope).with_replayed(accepted.replayed)
             }
-            Err(refusal) => {
-                let answer: Answer<Envelope> = refused_with_id(&app, &refusal);
+            Err(error) => {
+                let response: PublishedResponse<Envelope> = error_with_request_id(&app, &error);
                 let semantic = wants_semantic_status(&app, caller.account(), appid.text());
-                if semantic { answer.semantic(&refusal) } else { answer }
+                if semantic { response.with_semantic_status(&error) } else { response }
             }
         }
     }

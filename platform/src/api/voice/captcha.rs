@@ -1,4 +1,4 @@
-//! Voice captchas. Their envelope speaks Chinese, as the document's samples do.
+//! Voice captchas. Their status messages are in Chinese, as in the published samples.
 
 use poem::web::Data;
 use poem_openapi::OpenApi;
@@ -9,16 +9,15 @@ use yunling_app::notices::captcha::CaptchaRequest;
 use yunling_app::{App, AppError, trace_context};
 use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceSurface};
 
-use super::answer::Envelope;
 use super::authorization::Authorization;
+use super::envelope::Envelope;
 use super::request::{CaptchaRequest as CaptchaShape, VoiceBody};
 use super::wants_semantic_status;
-use crate::api::answer::{Answer, detail};
 use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::response::{PublishedResponse, error_detail};
 use crate::api::soft_version::SoftVersion;
 use crate::api::tags::Tags;
 
-/// The operation.
 pub(super) struct CaptchaApi;
 
 #[OpenApi]
@@ -50,11 +49,11 @@ impl CaptchaApi {
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
         body: VoiceBody<CaptchaShape>,
-    ) -> Answer<Envelope> {
-        // Authorization before anything else of the request is looked at: -1, then -2, -3, -4, -5.
+    ) -> PublishedResponse<Envelope> {
+        // Authorise before reading the request. Errors are reported in the order -1 to -5.
         let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
             Ok(caller) => caller,
-            Err(refusal) => return refused(&refusal),
+            Err(error) => return error_response(&error),
         };
         let read = async {
             let bytes = body.read().await?;
@@ -62,55 +61,56 @@ impl CaptchaApi {
         };
         let (request, bytes) = match read.await {
             Ok(read) => read,
-            Err(refusal) => return refused(&refusal),
+            Err(error) => return error_response(&error),
         };
-        let outcome = match idempotency_key.of(&bytes) {
+        let outcome = match idempotency_key.for_body(&bytes) {
             Ok(idempotency) => {
-                let envelope = notices::submit::Envelope {
+                let envelope = notices::submit::RequestMetadata {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
                 Box::pin(notices::submit_captcha(&app, &caller, &request, envelope)).await
             }
-            Err(refusal) => Err(refusal),
+            Err(error) => Err(error),
         };
         match outcome {
-            Ok(accepted) => super::accepted_answer(&accepted, ACCEPTED),
-            Err(refusal) => {
+            Ok(accepted) => super::accepted_response(&accepted, ACCEPTED_MESSAGE),
+            Err(error) => {
                 let semantic = wants_semantic_status(&app, caller.account(), request.appid.text());
-                let answer = refused(&refusal);
-                if semantic { answer.semantic(&refusal) } else { answer }
+                let response = error_response(&error);
+                if semantic { response.with_semantic_status(&error) } else { response }
             }
         }
     }
 }
 
-/// As in the document's sample.
-const ACCEPTED: &str = "提交成功";
+/// As in the published sample.
+const ACCEPTED_MESSAGE: &str = "提交成功";
 
-/// A failure: no identifier is made for it (RESOLUTIONS, `requestid` in failures).
-fn refused(refusal: &AppError) -> Answer<Envelope> {
+/// Builds an error response, with an empty request ID (RESOLUTIONS, `requestid` in failures).
+fn error_response(error: &AppError) -> PublishedResponse<Envelope> {
     let envelope = Envelope {
-        status_code: refusal.code.surface_on(VoiceSurface::Captcha).to_string(),
-        statusmsg: statusmsg(refusal).to_owned(),
+        status_code: error.code.surface_on(VoiceSurface::Captcha).to_string(),
+        statusmsg: statusmsg(error).to_owned(),
         requestid: Some(String::new()),
         callid: None,
-        error_code: Some(format!("{:05}", refusal.code.number)),
-        error_detail: Some(detail(refusal)),
+        error_code: Some(format!("{:05}", error.code.number)),
+        error_detail: Some(error_detail(error)),
     };
-    Answer::failed(envelope, refusal)
+    PublishedResponse::with_error_body(envelope, error)
 }
 
-/// The document's words for each `statusCode`; `-2` is its sample's where a field is missing.
-fn statusmsg(refusal: &AppError) -> &'static str {
-    if refusal.code == MISSING_PARAMETER {
+/// Returns the published message for the `statusCode`. A missing field gets the published sample's
+/// `-2` message.
+fn statusmsg(error: &AppError) -> &'static str {
+    if error.code == MISSING_PARAMETER {
         return "缺少必要参数";
     }
-    if refusal.code == BODY_TOO_LARGE {
-        return refusal.code.zh;
+    if error.code == BODY_TOO_LARGE {
+        return error.code.zh;
     }
-    match refusal.code.surface_on(VoiceSurface::Captcha) {
+    match error.code.surface_on(VoiceSurface::Captcha) {
         -1 => "鉴权失败",
         -2 => "JSON 解析失败",
         -3 => "appid 错误",

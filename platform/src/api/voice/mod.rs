@@ -1,9 +1,9 @@
-//! The voice surface as the document publishes it, and what can be read of its requests.
+//! The published voice API, and queries for its requests and calls.
 
-mod answer;
 mod authorization;
 mod batch;
 mod captcha;
+mod envelope;
 mod filter;
 mod request;
 mod view;
@@ -13,24 +13,24 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::notices;
-use yunling_app::notices::submit::{Accepted, NoticeRequest};
+use yunling_app::notices::submit::{AcceptedCall, NoticeRequest};
 use yunling_app::{App, AppError, cdrs, trace_context};
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 
-use self::answer::{Envelope, refused_with_id};
 use self::authorization::Authorization;
+use self::envelope::{Envelope, error_with_request_id};
 use self::filter::CallQuery;
 use self::request::{NoticeRequest as NoticeShape, VoiceBody};
 use self::view::{CallRecord, NoticeRecord};
-use super::answer::{Answer, OfRefusal};
 use super::idempotency_key::IdempotencyKey;
+use super::response::{FromAppError, PublishedResponse};
 use super::soft_version::SoftVersion;
 use super::tags::Tags;
 
-pub(super) use self::answer::failure;
 pub(super) use self::authorization::{BASIC, register_basic};
-pub(super) use self::filter::{page, stamp};
-pub(super) use self::view::{live_state, national};
+pub(super) use self::envelope::failure;
+pub(super) use self::filter::{parse_page, parse_timestamp};
+pub(super) use self::view::{live_state, national_number};
 
 /// A request with its calls.
 #[derive(Debug, Default, Object)]
@@ -71,7 +71,7 @@ struct CallsAnswer {
     next_cursor: Option<String>,
 }
 
-macro_rules! answers {
+macro_rules! impl_envelope_response {
     ($($name:ident)+) => {$(
         impl From<Envelope> for $name {
             fn from(envelope: Envelope) -> Self {
@@ -79,21 +79,21 @@ macro_rules! answers {
             }
         }
 
-        impl OfRefusal for $name {
-            fn of_refusal(refusal: &AppError) -> Self {
-                Envelope::of_refusal(refusal).into()
+        impl FromAppError for $name {
+            fn from_error(error: &AppError) -> Self {
+                Envelope::from_error(error).into()
             }
         }
     )+};
 }
-answers!(NoticeAnswer CallAnswer CallsAnswer);
+impl_envelope_response!(NoticeAnswer CallAnswer CallsAnswer);
 
-/// Every operation of the voice surface.
+/// Returns every operation of the voice API.
 pub(super) fn operations() -> impl OpenApi {
     (VoiceApi, batch::BatchApi, captcha::CaptchaApi)
 }
 
-/// Notices, and what became of calls.
+/// Voice notices and call queries.
 struct VoiceApi;
 
 #[OpenApi]
@@ -125,11 +125,11 @@ impl VoiceApi {
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
         body: VoiceBody<NoticeShape>,
-    ) -> Answer<Envelope> {
-        // Authorization before anything else of the request is looked at: -1, then -2, -3, -4, -5.
+    ) -> PublishedResponse<Envelope> {
+        // Authorise before reading the request. Errors are reported in the order -1 to -5.
         let caller = match authorization.grant::<SendNotices>(&app, &account_sid.0) {
             Ok(caller) => caller,
-            Err(refusal) => return refused_with_id(&app, &refusal),
+            Err(error) => return error_with_request_id(&app, &error),
         };
         let read = async {
             let bytes = body.read().await?;
@@ -137,25 +137,25 @@ impl VoiceApi {
         };
         let (request, bytes) = match read.await {
             Ok(read) => read,
-            Err(refusal) => return refused_with_id(&app, &refusal),
+            Err(error) => return error_with_request_id(&app, &error),
         };
-        let outcome = match idempotency_key.of(&bytes) {
+        let outcome = match idempotency_key.for_body(&bytes) {
             Ok(idempotency) => {
-                let envelope = notices::submit::Envelope {
+                let envelope = notices::submit::RequestMetadata {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
                 Box::pin(notices::submit(&app, &caller, &request, envelope)).await
             }
-            Err(refusal) => Err(refusal),
+            Err(error) => Err(error),
         };
         match outcome {
-            Ok(accepted) => accepted_answer(&accepted, "succ"),
-            Err(refusal) => {
-                let answer: Answer<Envelope> = refused_with_id(&app, &refusal);
+            Ok(accepted) => accepted_response(&accepted, "succ"),
+            Err(error) => {
+                let response: PublishedResponse<Envelope> = error_with_request_id(&app, &error);
                 let semantic = wants_semantic_status(&app, caller.account(), request.appid.text());
-                if semantic { answer.semantic(&refusal) } else { answer }
+                if semantic { response.with_semantic_status(&error) } else { response }
             }
         }
     }
@@ -182,24 +182,24 @@ impl VoiceApi {
         limit: Query<Option<String>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-    ) -> Answer<NoticeAnswer> {
+    ) -> PublishedResponse<NoticeAnswer> {
         let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
-            let (id, zone) = (RequestId::new(requestid.0), zone(&app, caller.account()));
-            let page = filter::page(limit.0, cursor.0)?;
+            let (id, zone) = (RequestId::new(requestid.0), account_zone(&app, caller.account()));
+            let page = filter::parse_page(limit.0, cursor.0)?;
             let request = notices::get(&app, &caller, &id).await?;
             let calls = notices::list_calls(&app, &caller, &id, &page).await?;
             Ok(NoticeAnswer {
                 envelope: Envelope { requestid: Some(id.to_string()), ..Envelope::success() },
-                request: Some(NoticeRecord::of(request, zone)),
+                request: Some(NoticeRecord::from_request(request, zone)),
                 calls: Some(
-                    calls.rows.into_iter().map(|call| CallRecord::of(call, zone)).collect(),
+                    calls.rows.into_iter().map(|call| CallRecord::from_view(call, zone)).collect(),
                 ),
                 next_cursor: calls.next.map(|cursor| cursor.encode()),
             })
         }
         .await;
-        outcome.map_or_else(|refusal| Answer::refused(&refusal), Answer::of)
+        outcome.map_or_else(|error| PublishedResponse::from_error(&error), PublishedResponse::ok)
     }
 
     /// Get a call
@@ -220,18 +220,18 @@ impl VoiceApi {
         account_sid: Path<String>,
         /// The `callid`.
         callid: Path<String>,
-    ) -> Answer<CallAnswer> {
+    ) -> PublishedResponse<CallAnswer> {
         let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let id = CallId::new(callid.0);
             let call = cdrs::get_call(&app, &caller, &id).await?;
             Ok(CallAnswer {
                 envelope: Envelope { callid: Some(id.to_string()), ..Envelope::success() },
-                call: Some(CallRecord::of(call, zone(&app, caller.account()))),
+                call: Some(CallRecord::from_view(call, account_zone(&app, caller.account()))),
             })
         }
         .await;
-        outcome.map_or_else(|refusal| Answer::refused(&refusal), Answer::of)
+        outcome.map_or_else(|error| PublishedResponse::from_error(&error), PublishedResponse::ok)
     }
 
     /// List calls
@@ -270,10 +270,10 @@ impl VoiceApi {
         limit: Query<Option<String>>,
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-    ) -> Answer<CallsAnswer> {
+    ) -> PublishedResponse<CallsAnswer> {
         let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
-            let zone = zone(&app, caller.account());
+            let zone = account_zone(&app, caller.account());
             let query = CallQuery {
                 appid: appid.0,
                 requestid: requestid.0,
@@ -283,22 +283,26 @@ impl VoiceApi {
                 starttime: starttime.0,
                 endtime: endtime.0,
             };
-            let (filter, page) = (query.filter(zone)?, filter::page(limit.0, cursor.0)?);
+            let (filter, page) = (query.into_filter(zone)?, filter::parse_page(limit.0, cursor.0)?);
             let calls = cdrs::list_calls(&app, &caller, &filter, &page).await?;
             Ok(CallsAnswer {
                 envelope: Envelope::success(),
                 calls: Some(
-                    calls.rows.into_iter().map(|record| CallRecord::ended(record, zone)).collect(),
+                    calls
+                        .rows
+                        .into_iter()
+                        .map(|record| CallRecord::from_cdr(record, zone))
+                        .collect(),
                 ),
                 next_cursor: calls.next.map(|cursor| cursor.encode()),
             })
         }
         .await;
-        outcome.map_or_else(|refusal| Answer::refused(&refusal), Answer::of)
+        outcome.map_or_else(|error| PublishedResponse::from_error(&error), PublishedResponse::ok)
     }
 }
 
-fn accepted_answer(accepted: &Accepted, statusmsg: &str) -> Answer<Envelope> {
+fn accepted_response(accepted: &AcceptedCall, statusmsg: &str) -> PublishedResponse<Envelope> {
     let span = tracing::Span::current();
     span.record("requestid", accepted.request_id.as_str());
     span.record("callid", accepted.call_id.as_str());
@@ -308,20 +312,20 @@ fn accepted_answer(accepted: &Accepted, statusmsg: &str) -> Answer<Envelope> {
         callid: Some(accepted.call_id.to_string()),
         ..Envelope::success()
     };
-    Answer::of(envelope).replayed(accepted.replayed)
+    PublishedResponse::ok(envelope).with_replayed(accepted.replayed)
 }
 
 fn wants_semantic_status(app: &App, account: &AccountId, appid: Option<&str>) -> bool {
     appid.is_some_and(|appid| is_semantic(app, account, appid))
 }
 
-/// Whether an application has switched semantic statuses on.
+/// Whether the application has semantic HTTP statuses enabled.
 pub(super) fn is_semantic(app: &App, account: &AccountId, appid: &str) -> bool {
     let id = ApplicationId::new(appid.trim());
     app.directory().application(account, &id).is_some_and(|application| application.semantic_status)
 }
 
-/// The zone of the account's stamps.
-pub(super) fn zone(app: &App, account: &AccountId) -> chrono_tz::Tz {
+/// Returns the time zone of the account's timestamps.
+pub(super) fn account_zone(app: &App, account: &AccountId) -> chrono_tz::Tz {
     app.directory().account(account).map_or(app.settings().zone.0, |account| account.zone)
 }

@@ -1,5 +1,5 @@
-//! What the voice surface takes: its description, exact, and its bytes as they came, which the use
-//! cases read as generously as RESOLUTIONS.md says.
+//! Request bodies of the voice API. The types here are the exact OpenAPI schemas; use cases get the
+//! raw bytes and parse them as leniently as RESOLUTIONS.md requires.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -13,20 +13,20 @@ use yunling_app::AppError;
 use crate::api::body;
 use crate::api::scalar::{KeyRule, Text, Times};
 
-/// The longest batch: a hundred thousand numbers with a comma and a space take 1.3 MB.
-pub(super) const BATCH_BYTES: usize = 4 * 1024 * 1024;
+/// The size limit of a batch body. 100,000 numbers, each with a comma and a space, take 1.3 MB.
+pub(super) const MAX_BATCH_BYTES: usize = 4 * 1024 * 1024;
 
-/// The bytes of a request, described as `T`. Any Content-Type is taken for JSON in UTF-8.
-pub(super) struct VoiceBody<T, const LIMIT: usize = { body::REQUEST_BYTES }>(
+/// A raw request body, documented as `T`. It is treated as UTF-8 JSON regardless of Content-Type.
+pub(super) struct VoiceBody<T, const LIMIT: usize = { body::MAX_REQUEST_BYTES }>(
     Body,
     PhantomData<fn() -> T>,
 );
 
 impl<T, const LIMIT: usize> VoiceBody<T, LIMIT> {
-    /// Reads it.
+    /// Reads the whole body.
     ///
     /// # Errors
-    /// `-2`: it is too large or broke off.
+    /// `-2` if it is too large or truncated.
     pub(super) async fn read(self) -> Result<Vec<u8>, AppError> {
         body::read_json(self.0, LIMIT).await
     }
@@ -42,7 +42,7 @@ impl<'a, T: Type, const LIMIT: usize> ApiExtractor<'a> for VoiceBody<T, LIMIT> {
     }
 
     fn request_meta() -> Option<MetaRequest> {
-        let description = if LIMIT == BATCH_BYTES {
+        let description = if LIMIT == MAX_BATCH_BYTES {
             "UTF-8 JSON, regardless of Content-Type. At most 4 MiB. `\"\"` and `null` are treated as omitted."
         } else {
             "UTF-8 JSON, regardless of Content-Type. At most 64 KiB. `\"\"` and `null` are treated as omitted."

@@ -1,5 +1,5 @@
-//! Requests and calls as the published surface shows them: in the words of its result callback, all
-//! strings, stamps of 14 digits in the account's zone, `""` where there is nothing.
+//! Requests and calls in the published API's format. Fields match the result callback: all are
+//! strings, timestamps are 14 digits in the account's time zone, and absent values are `""`.
 
 use chrono_tz::Tz;
 use poem_openapi::Object;
@@ -62,7 +62,7 @@ pub(super) struct CallRecord {
 }
 
 impl NoticeRecord {
-    pub(super) fn of(request: Request, zone: Tz) -> Self {
+    pub(super) fn from_request(request: Request, zone: Tz) -> Self {
         let accepted = request.accepted;
         Self {
             requestid: accepted.id.to_string(),
@@ -78,15 +78,15 @@ impl NoticeRecord {
 }
 
 impl CallRecord {
-    pub(super) fn of(call: CallView, zone: Tz) -> Self {
+    pub(super) fn from_view(call: CallView, zone: Tz) -> Self {
         match call {
-            CallView::Live(attempt) => Self::live(*attempt, zone),
-            CallView::Ended(record) => Self::ended(*record, zone),
+            CallView::Live(attempt) => Self::from_attempt(*attempt, zone),
+            CallView::Ended(record) => Self::from_cdr(*record, zone),
         }
     }
 
-    fn live(attempt: Attempt, zone: Tz) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+    fn from_attempt(attempt: Attempt, zone: Tz) -> Self {
+        let timestamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         let state = live_state(&attempt);
         let queued = attempt.queued;
         Self {
@@ -96,10 +96,10 @@ impl CallRecord {
             appid: queued.application.to_string(),
             state: state.to_owned(),
             to: queued.to_shown,
-            from: queued.from_number.as_deref().map(national).unwrap_or_default(),
-            starttime: stamp(attempt.invited_at),
-            ringtime: stamp(attempt.ring_at),
-            answertime: stamp(attempt.answered_at),
+            from: queued.from_number.as_deref().map(national_number).unwrap_or_default(),
+            starttime: timestamp(attempt.invited_at),
+            ringtime: timestamp(attempt.ring_at),
+            answertime: timestamp(attempt.answered_at),
             endtime: String::new(),
             duration: String::new(),
             result: String::new(),
@@ -110,20 +110,20 @@ impl CallRecord {
         }
     }
 
-    pub(super) fn ended(record: Cdr, zone: Tz) -> Self {
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+    pub(super) fn from_cdr(record: Cdr, zone: Tz) -> Self {
+        let timestamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         Self {
             callid: record.call_id.to_string(),
             requestid: record.request_id.to_string(),
             conversationid: record.conversation_id.to_string(),
             appid: record.application.to_string(),
             state: "ended".to_owned(),
-            to: national(&record.to_number),
-            from: national(&record.from_number),
-            starttime: stamp(Some(record.started_at)),
-            ringtime: stamp(record.ring_at),
-            answertime: stamp(record.answered_at),
-            endtime: stamp(Some(record.ended_at)),
+            to: national_number(&record.to_number),
+            from: national_number(&record.from_number),
+            starttime: timestamp(Some(record.started_at)),
+            ringtime: timestamp(record.ring_at),
+            answertime: timestamp(record.answered_at),
+            endtime: timestamp(Some(record.ended_at)),
             duration: record.duration_s.to_string(),
             result: record.result.to_string(),
             reason: record.reason.map(|reason| reason.to_string()).unwrap_or_default(),
@@ -134,7 +134,7 @@ impl CallRecord {
     }
 }
 
-/// How far a call that is not over is.
+/// Returns the published state of a call that is still in progress.
 pub(in crate::api) fn live_state(attempt: &Attempt) -> &'static str {
     match attempt.state {
         AttemptState::Queued | AttemptState::Claimed => "queued",
@@ -145,8 +145,8 @@ pub(in crate::api) fn live_state(attempt: &Attempt) -> &'static str {
     }
 }
 
-/// The form that the surface shows of a stored number.
-pub(in crate::api) fn national(stored: &str) -> String {
+/// Converts a stored number to the national format that the API shows.
+pub(in crate::api) fn national_number(stored: &str) -> String {
     Number::parse_dialable(stored)
         .map_or_else(|_| stored.to_owned(), |number| number.national().to_owned())
 }

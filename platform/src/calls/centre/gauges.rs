@@ -1,4 +1,4 @@
-//! This node's totals of callers, agents and phones, as metrics.
+//! Exports this node's totals of callers, agents and phones as metrics.
 
 use std::time::Duration;
 

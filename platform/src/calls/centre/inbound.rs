@@ -1,4 +1,4 @@
-//! Decides what an INVITE from a trunk or a phone becomes.
+//! Accepts or rejects INVITEs from trunks and phones.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,8 +14,8 @@ use yunling_domain::numbers::from_trunk;
 use yunling_domain::{AccountId, Number, error_code};
 use yunling_switch_contract::{Incoming, PhoneId, Source};
 
-use super::start::mint;
-use crate::calls::centre::start::Start;
+use super::start::new_conversation_id;
+use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Share;
 use crate::calls::runtime::{CentreCall, Invite};
@@ -27,26 +27,26 @@ const MAX_CALLER_CHARS: usize = 24;
 
 /// The status of an INVITE that waits for a channel lease, or for its account to be loaded.
 const TRYING: Status = 100;
-const RETRY: Duration = Duration::from_millis(5);
+const RETRY_INTERVAL: Duration = Duration::from_millis(5);
 const MAX_WAIT: Duration = Duration::from_secs(2);
 
 pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
     let accepted = match &incoming.source {
-        // A draining node goes on serving the agents whom it has not handed over yet.
-        Source::Phone(phone) if is_kept(context, phone) => {
-            of_phone(context, phone, incoming.clone())
+        // A draining node still serves the agents that it has not handed over.
+        Source::Phone(phone) if is_retained_agent(context, phone) => {
+            accept_from_phone(context, phone, incoming.clone())
         }
         _ if context.app.is_draining() => Err(503),
-        Source::Trunks(trunks) => of_trunk(context, trunks, incoming.clone()),
-        Source::Phone(phone) => of_phone(context, phone, incoming.clone()),
+        Source::Trunks(trunks) => accept_from_trunk(context, trunks, incoming.clone()),
+        Source::Phone(phone) => accept_from_phone(context, phone, incoming.clone()),
     };
     match accepted {
         Ok(()) => {}
-        // The engine bounds the INVITEs that wait for a decision.
+        // The engine limits the number of INVITEs that await a decision.
         Err(TRYING) if incoming.at.elapsed() < MAX_WAIT => {
             let context = Arc::clone(context);
             tokio::spawn(async move {
-                tokio::time::sleep(RETRY).await;
+                tokio::time::sleep(RETRY_INTERVAL).await;
                 receive(&context, incoming);
             });
         }
@@ -59,20 +59,20 @@ pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
     }
 }
 
-fn is_kept(context: &CallContext, phone: &PhoneId) -> bool {
+fn is_retained_agent(context: &CallContext, phone: &PhoneId) -> bool {
     let account = AccountId::new(Arc::clone(&phone.account));
     !context.hub.is_home(&account) && context.hub.serves_agent(&account, &phone.user)
 }
 
-/// The inbound number that an INVITE from one of these trunks is for.
+/// Finds the inbound number that an INVITE from one of these trunks is addressed to.
 pub(super) fn find_number<'a>(
     directory: &'a Directory,
     trunks: &[Arc<str>],
     users: [&String; 2],
 ) -> Option<(&'a Arc<Trunk>, &'a Arc<Account>, &'a InboundNumber)> {
     users.into_iter().find_map(|user| {
-        enabled(directory, trunks).find_map(|trunk| {
-            let (account, did) = directory.inbound_number(&number(user, trunk)?)?;
+        enabled_trunks(directory, trunks).find_map(|trunk| {
+            let (account, did) = directory.inbound_number(&parse_number(user, trunk)?)?;
             did.trunks
                 .as_ref()
                 .is_none_or(|allowed| allowed.contains(&trunk.name))
@@ -81,14 +81,14 @@ pub(super) fn find_number<'a>(
     })
 }
 
-fn enabled<'a>(
+fn enabled_trunks<'a>(
     directory: &'a Directory,
     trunks: &[Arc<str>],
 ) -> impl Iterator<Item = &'a Arc<Trunk>> {
     trunks.iter().filter_map(|name| directory.trunk(name)).filter(|trunk| trunk.enabled)
 }
 
-fn of_trunk(
+fn accept_from_trunk(
     context: &Arc<CallContext>,
     trunks: &[Arc<str>],
     incoming: Incoming,
@@ -96,7 +96,7 @@ fn of_trunk(
     let directory = context.app.directory();
     let found = find_number(&directory, trunks, [&incoming.request_user, &incoming.to_user]);
     let Some((trunk, account, did)) = found else {
-        let first = enabled(&directory, trunks).next();
+        let first = enabled_trunks(&directory, trunks).next();
         tracing::info!(trunk = first.map(|trunk| &*trunk.name), number = ?incoming.request_user, "refused a call to an unknown inbound number");
         return Err(if first.is_none() { 403 } else { 404 });
     };
@@ -105,34 +105,38 @@ fn of_trunk(
     }
     let callers = [Some(&incoming.from_user), incoming.asserted_user.as_ref()];
     let is_loop = |caller: Number| context.hub.forwards.is_loop(&did.number, &caller);
-    if callers.into_iter().flatten().filter_map(|user| number(user, trunk)).any(is_loop) {
+    if callers.into_iter().flatten().filter_map(|user| parse_number(user, trunk)).any(is_loop) {
         tracing::warn!(account = %account.id, number = %did.number, "refused a forwarded call that was diverted back to its inbound number");
         metrics::counter!("yunling_forwarding_loops_total").increment(1);
         return Err(482);
     }
-    if super::is_centre(account) && !context.hub.is_home(&account.id) {
-        return Err(if context.hub.home_elsewhere(&account.id).is_some() { 503 } else { TRYING });
+    if super::has_contact_centre(account) && !context.hub.is_home(&account.id) {
+        return Err(if context.hub.remote_home(&account.id).is_some() { 503 } else { TRYING });
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
-    let accounts: Vec<_> = std::iter::once(account).chain(directory.above(&account.id)).collect();
+    let accounts: Vec<_> =
+        std::iter::once(account).chain(directory.parent_of(&account.id)).collect();
     let permit = context
         .admission
-        .take(&accounts, trunk, Share::Whole, context.app.clock().now())
-        .map_err(|full| if full.is_leasing { TRYING } else { 486 })?;
+        .acquire(&accounts, trunk, Share::Full, context.app.clock().now())
+        .map_err(|blocked| if blocked.is_leasing { TRYING } else { 486 })?;
     let call = CentreCall {
-        customer: caller(&incoming, trunk),
+        customer: caller_number(&incoming, trunk),
         caller_id: Some(did.number.clone()),
         caller_id_pool: did.caller_id_pool.clone(),
         is_masked: did.mask_numbers,
         invite: Some(Box::new(Invite { incoming, trunk: Some((Arc::clone(trunk), permit)) })),
         ..call
     };
-    drop(Start::new(mint(&context.app), Origin::Inbound(did.to.clone()), call).spawn(context));
+    drop(
+        CallStart::new(new_conversation_id(&context.app), Origin::Inbound(did.to.clone()), call)
+            .spawn(context),
+    );
     Ok(())
 }
 
-/// Carriers may leave out their own area code, or the 0 before any.
-fn number(user: &str, trunk: &Trunk) -> Option<Number> {
+/// Parses a SIP user part. Carriers may omit their own area code, or the 0 before any area code.
+fn parse_number(user: &str, trunk: &Trunk) -> Option<Number> {
     let prefix = if user.len() <= 8 { trunk.home_area.as_deref() } else { Some("0") };
     let domestic = || {
         Number::parse_dialable(&format!("{}{user}", prefix?))
@@ -142,8 +146,9 @@ fn number(user: &str, trunk: &Trunk) -> Option<Number> {
     from_trunk(user, &trunk.number_format).ok().or_else(domestic)
 }
 
-/// The caller in national form. Other digits are kept as they are; anything else is withheld.
-fn caller(incoming: &Incoming, trunk: &Trunk) -> String {
+/// Returns the caller's number in national form. Other digit strings are returned unchanged;
+/// anything else counts as withheld.
+fn caller_number(incoming: &Incoming, trunk: &Trunk) -> String {
     let user = match trunk.identity {
         _ if incoming.is_private => return String::new(),
         IdentityName::None => None,
@@ -153,13 +158,17 @@ fn caller(incoming: &Incoming, trunk: &Trunk) -> String {
     let user = user.unwrap_or(&incoming.from_user);
     let is_digits =
         user.len() <= MAX_CALLER_CHARS && user.bytes().all(|byte| byte.is_ascii_digit());
-    number(user, trunk)
+    parse_number(user, trunk)
         .map(String::from)
         .or_else(|| is_digits.then(|| user.clone()))
         .unwrap_or_default()
 }
 
-fn of_phone(context: &Arc<CallContext>, phone: &PhoneId, incoming: Incoming) -> Result<(), Status> {
+fn accept_from_phone(
+    context: &Arc<CallContext>,
+    phone: &PhoneId,
+    incoming: Incoming,
+) -> Result<(), Status> {
     let (app, directory) = (&context.app, context.app.directory());
     let account = directory.account(&AccountId::new(Arc::clone(&phone.account))).ok_or(403_u16)?;
     let view = context.hub.agent(&account.id, &phone.user).ok_or(403_u16)?;
@@ -167,21 +176,20 @@ fn of_phone(context: &Arc<CallContext>, phone: &PhoneId, incoming: Incoming) -> 
         return Err(TRYING);
     }
     let agent = agents::agent_ref(app, account, &view.agent, None).or(Err(403_u16))?;
-    let to =
-        super::operations::destination(app, &agent, &incoming.request_user).map_err(|error| {
-            match error.code {
-                code if code == error_code::BAD_NUMBER => 404_u16,
-                code if code == error_code::ALL_TRUNKS_DOWN => 503,
-                _ => 403,
-            }
-        })?;
+    let to = super::operations::resolve_destination(app, &agent, &incoming.request_user).map_err(
+        |error| match error.code {
+            code if code == error_code::BAD_NUMBER => 404_u16,
+            code if code == error_code::ALL_TRUNKS_DOWN => 503,
+            _ => 403,
+        },
+    )?;
     let (incoming_id, invite) = (incoming.id, Some(Box::new(Invite { incoming, trunk: None })));
     let call = CentreCall::new(app, &agent.account, &agent.application).or(Err(403_u16))?;
-    let id = mint(app);
-    let current = context.hub.with(&account.id, |state, now| {
+    let id = new_conversation_id(app);
+    let current = context.hub.with_state(&account.id, |state, now| {
         let current = state.acd.agent(&agent.number)?.conversation;
         if current.is_none() {
-            state.acd.request(&id, acd::Request::Occupy(Arc::clone(&agent.number)), now);
+            state.acd.request(&id, acd::AcdRequest::Occupy(Arc::clone(&agent.number)), now);
         }
         current
     });
@@ -191,7 +199,7 @@ fn of_phone(context: &Arc<CallContext>, phone: &PhoneId, incoming: Incoming) -> 
             let message = Message::Command(agent.number, Command::SecondLine(to));
             if context
                 .conversations
-                .command(&agent.account, &current, message, invite)
+                .send_agent_command(&agent.account, &current, message, invite)
                 .await
                 .is_err()
             {
@@ -204,7 +212,7 @@ fn of_phone(context: &Arc<CallContext>, phone: &PhoneId, incoming: Incoming) -> 
             to,
             is_keypad: true,
         };
-        drop(Start::new(id, origin, CentreCall { invite, ..call }).spawn(context));
+        drop(CallStart::new(id, origin, CentreCall { invite, ..call }).spawn(context));
     }
     Ok(())
 }

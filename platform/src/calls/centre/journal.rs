@@ -16,8 +16,8 @@ use yunling_store::deliveries::NewDelivery;
 use yunling_store::{DatabaseTransaction, Lane, StoreError, deliveries};
 
 const CAPACITY: usize = 200_000;
-const BATCH: usize = 100;
-const RETRY: Duration = Duration::from_millis(200);
+const BATCH_SIZE: usize = 100;
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Clone)]
 pub(crate) enum Entry {
@@ -29,7 +29,7 @@ pub(crate) enum Entry {
     Bindings(Name, Value, Micros),
     QueueCallDone(ConversationId),
     Callback(NewDelivery),
-    /// Cancelled once everything before it is stored.
+    /// The token is cancelled once all earlier entries are stored.
     Flush(CancellationToken),
 }
 
@@ -40,7 +40,7 @@ impl Journal {
         let (sender, mut entries) = mpsc::channel(CAPACITY);
         tokio::spawn(async move {
             let mut batch = Vec::new();
-            while entries.recv_many(&mut batch, BATCH).await > 0 {
+            while entries.recv_many(&mut batch, BATCH_SIZE).await > 0 {
                 if write(&app, &batch).await.is_err() {
                     // One invalid entry must not lose the others.
                     for entry in batch.chunks(1) {
@@ -52,7 +52,7 @@ impl Journal {
                 for (_, entry) in batch.drain(..) {
                     match entry {
                         Entry::Flush(done) => done.cancel(),
-                        Entry::Callback(_) => app.poke().deliveries(),
+                        Entry::Callback(_) => app.wake().deliveries(),
                         _ => {}
                     }
                 }
@@ -81,7 +81,7 @@ async fn write(app: &App, batch: &[(AccountId, Entry)]) -> Result<(), StoreError
     }
     loop {
         let (batch, node) = (batch.to_vec(), app.settings().node.0);
-        let written = app.store().writer().write_patiently(Lane::Record, move |tx| {
+        let written = app.store().writer().write_with_backpressure(Lane::Record, move |tx| {
             Box::pin(async move {
                 for (account, entry) in batch {
                     store(tx, &account, node, entry).await?;
@@ -90,7 +90,7 @@ async fn write(app: &App, batch: &[(AccountId, Entry)]) -> Result<(), StoreError
             })
         });
         match written.await {
-            Err(error) if error.is_transient() => tokio::time::sleep(RETRY).await,
+            Err(error) if error.is_transient() => tokio::time::sleep(RETRY_INTERVAL).await,
             result => return result,
         }
     }
@@ -108,7 +108,7 @@ async fn store(
         }
         Entry::Visit(id, visit) => visits::put(tx, account, &id, &visit).await,
         Entry::WrapUp(agent, id, visit, ms) => {
-            visits::wrap_up(tx, account, (&id, visit), &agent, ms).await
+            visits::add_wrap_up(tx, account, (&id, visit), &agent, ms).await
         }
         Entry::Disposition(agent, call, disposition) => {
             dispositions::set(tx, account, &agent, &call, &disposition).await

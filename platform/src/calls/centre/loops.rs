@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use yunling_domain::Number;
 
-/// An outbound leg that rings for an inbound call.
+/// An outbound leg that is ringing on behalf of an inbound call.
 pub(crate) struct Forward {
     /// The inbound number that was called.
     pub(crate) hotline: Number,
@@ -16,7 +16,8 @@ pub(crate) struct Forward {
     pub(crate) to: Number,
 }
 
-/// The forwards that ring on this node. Each belongs to its leg, and ends when that drops it.
+/// The forwards that are ringing on this node. Each is owned by its leg and ends when the leg drops
+/// it.
 #[derive(Default)]
 pub(crate) struct Forwards(Mutex<Vec<Weak<Forward>>>);
 
@@ -31,8 +32,8 @@ impl Forwards {
     /// Whether a call from `caller` to `hotline` is one of our own forwards, diverted back.
     pub(super) fn is_loop(&self, hotline: &Number, caller: &Number) -> bool {
         let all: Vec<_> = self.0.lock().iter().filter_map(Weak::upgrade).collect();
-        // If the carrier shows the diverting phone, or the loop passes another inbound number,
-        // it is recognised in its second round.
+        // If the carrier presents the diverting phone as the caller, or the loop passes through
+        // another inbound number, the loop is detected on its second round.
         let is_ours = all.iter().any(|forward| forward.from == *caller || forward.to == *caller);
         all.iter().filter(|forward| forward.hotline == *hotline).any(|forward| {
             forward.from == *caller || (is_ours && forward.caller.as_ref() == Some(caller))

@@ -3,6 +3,7 @@
 //! An account's state is behind one lock, which is never held across I/O. Changes are stored in
 //! order by the journal.
 
+mod acd_ownership;
 mod gauges;
 mod inbound;
 pub(super) mod journal;
@@ -15,7 +16,6 @@ mod revocation;
 mod sip_routing;
 mod start;
 pub(crate) mod stream;
-mod tenure;
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock, Weak};
@@ -47,16 +47,16 @@ const START_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct Hub {
     pub(crate) app: App,
     accounts: Mutex<HashMap<AccountId, Arc<Mutex<AccountState>>>>,
-    /// Set once the stored state is loaded and the last run's calls are known.
+    /// Set once the stored state is loaded and the previous run's interrupted calls are found.
     context: OnceLock<Weak<CallContext>>,
     started: CancellationToken,
     invites: mpsc::Sender<Box<Incoming>>,
     pending_invites: Mutex<Option<mpsc::Receiver<Box<Incoming>>>>,
     pub(super) journal: journal::Journal,
-    asker: OnceLock<yunling_workers::Asker>,
+    http_client: OnceLock<yunling_workers::WebhookClient>,
     cluster: OnceLock<Arc<Cluster>>,
     /// Held while an account moves to or from this node.
-    moving: tokio::sync::Mutex<()>,
+    handover_lock: tokio::sync::Mutex<()>,
     forwarded: sip_routing::ForwardedCalls,
     pub(super) forwards: loops::Forwards,
 }
@@ -72,13 +72,14 @@ struct AccountState {
     routing: Arc<yunling_domain::centre::Routing>,
     acd: Acd,
     streams: HashMap<Name, Stream>,
-    /// By the conversation ID of their next or current try.
+    /// Queue calls, by the conversation ID of their next or current attempt.
     outbound: HashMap<ConversationId, outbound::Pending>,
-    tenure: tenure::Tenure,
+    ownership: acd_ownership::AcdOwnership,
 }
 
-/// Whether an account has live state. Any node can run the flows of one that has none.
-fn is_centre(account: &Account) -> bool {
+/// Whether an account has agents or queues, and so ACD state. Any node can run the flows of other
+/// accounts.
+fn has_contact_centre(account: &Account) -> bool {
     !account.routing.agents.is_empty() || !account.routing.queues.is_empty()
 }
 
@@ -93,9 +94,9 @@ impl Hub {
             invites,
             pending_invites: Mutex::new(Some(pending)),
             journal: journal::Journal::start(app.clone()),
-            asker: OnceLock::new(),
+            http_client: OnceLock::new(),
             cluster: OnceLock::new(),
-            moving: tokio::sync::Mutex::default(),
+            handover_lock: tokio::sync::Mutex::default(),
             forwarded: sip_routing::ForwardedCalls::default(),
             forwards: loops::Forwards::default(),
         });
@@ -110,9 +111,9 @@ impl Hub {
         if !self.is_enabled() {
             return Ok(());
         }
-        for account in self.centres() {
+        for account in self.centre_accounts() {
             match self.cluster() {
-                Some(cluster) => self.follow_home(context, cluster, &account.id).await?,
+                Some(cluster) => self.sync_home(context, cluster, &account.id).await?,
                 None => self.load(context, &account.id, |_| true).await?,
             }
         }
@@ -121,7 +122,8 @@ impl Hub {
         Ok(())
     }
 
-    /// Loads an account's waiting outbound calls, and the stored state of some of its agents.
+    /// Loads an account's pending outbound calls, and the stored state of the agents that
+    /// `is_wanted` selects.
     async fn load(
         &self,
         context: &CallContext,
@@ -135,7 +137,7 @@ impl Hub {
         let today = self.app.clock().now().day_start(zone);
         let agents = stored::current(reader, account, today).await?;
         let calls = queue_calls::all(reader, account).await?;
-        self.with(account, |state, now| {
+        self.with_state(account, |state, now| {
             for agent in state.routing.agents.keys().filter(|agent| is_wanted(agent)) {
                 state.acd.restore(agent, None, 0);
             }
@@ -154,12 +156,17 @@ impl Hub {
         phones::restore(context, account, is_wanted).await
     }
 
-    fn centres(&self) -> Vec<Arc<Account>> {
-        self.app.directory().accounts().filter(|account| is_centre(account)).cloned().collect()
+    fn centre_accounts(&self) -> Vec<Arc<Account>> {
+        self.app
+            .directory()
+            .accounts()
+            .filter(|account| has_contact_centre(account))
+            .cloned()
+            .collect()
     }
 
-    /// Makes this hub one of a cluster's. Call it before the engine starts.
-    pub(crate) fn join(&self, cluster: Arc<Cluster>) {
+    /// Attaches the hub to a cluster. Call it before the engine starts.
+    pub(crate) fn join_cluster(&self, cluster: Arc<Cluster>) {
         let _ = self.cluster.set(cluster);
     }
 
@@ -174,14 +181,14 @@ impl Hub {
         hub.started.cancelled().await;
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut changes = hub.app.directory_moves();
+        let mut changes = hub.app.watch_directory();
         let serve = async {
             loop {
                 tokio::select! {
                     Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
-                    Ok(()) = changes.changed() => hub.centres().iter().for_each(|account| drop(hub.state(&account.id))),
+                    Ok(()) = changes.changed() => hub.centre_accounts().iter().for_each(|account| drop(hub.state(&account.id))),
                     _ = tick.tick() => {
-                        for account in hub.account_ids() { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+                        for account in hub.account_ids() { hub.with_state(&account, |state, now| hub.expire_outbound(&account, state, now)); }
                     }
                 }
             }
@@ -194,7 +201,7 @@ impl Hub {
         );
     }
 
-    pub(super) fn incoming(&self, call: Incoming) -> bool {
+    pub(super) fn queue_incoming(&self, call: Incoming) -> bool {
         self.is_enabled() && self.invites.try_send(Box::new(call)).is_ok()
     }
 
@@ -207,7 +214,7 @@ impl Hub {
         self.context.get()?.upgrade()
     }
 
-    /// Waits briefly for a node that is still starting.
+    /// Waits briefly for this node to finish starting.
     async fn wait_for_start(&self) -> Result<(), AppError> {
         tokio::time::timeout(START_TIMEOUT, self.started.cancelled())
             .await
@@ -219,17 +226,17 @@ impl Hub {
         self.context().ok_or_else(|| AppError::new(error_code::SHUTTING_DOWN))
     }
 
-    /// Gives an app agents and queues, but no calls.
+    /// Installs a hub that has agents and queues but cannot place calls.
     #[cfg(test)]
     pub(crate) fn without_calls(app: &App) {
         Self::new(app).started.cancel();
     }
 
-    pub(crate) fn asker(&self) -> &yunling_workers::Asker {
-        self.asker.get_or_init(|| yunling_workers::Asker::new(&self.app))
+    pub(crate) fn http_client(&self) -> &yunling_workers::WebhookClient {
+        self.http_client.get_or_init(|| yunling_workers::WebhookClient::new(&self.app))
     }
 
-    /// The accounts that have state on this node.
+    /// Returns the accounts that have state on this node.
     fn account_ids(&self) -> Vec<AccountId> {
         self.accounts.lock().keys().cloned().collect()
     }
@@ -239,7 +246,11 @@ impl Hub {
     }
 
     /// Changes an account's state, then routes calls and performs the ACD's effects.
-    fn with<T>(&self, account: &AccountId, act: impl FnOnce(&mut AccountState, Micros) -> T) -> T {
+    fn with_state<T>(
+        &self,
+        account: &AccountId,
+        f: impl FnOnce(&mut AccountState, Micros) -> T,
+    ) -> T {
         let state = self.state(account);
         let state = &mut *state.lock();
         let now = self.app.clock().now();
@@ -251,7 +262,7 @@ impl Hub {
                 .unwrap_or_default(),
             now,
         );
-        let result = act(state, now);
+        let result = f(state, now);
         let Some(context) = self.context() else { return result };
         for effect in state.acd.settle(now) {
             match effect {
@@ -285,23 +296,23 @@ impl Hub {
         state.streams.entry(Arc::clone(agent)).or_insert_with(|| Stream::new(&self.app))
     }
 
-    /// Uses an agent's stream without touching the ACD.
-    pub(crate) fn with_stream<T>(&self, agent: &AgentRef, act: impl FnOnce(&mut Stream) -> T) -> T {
-        act(self.stream(&mut self.state(&agent.account).lock(), &agent.number))
+    /// Runs `f` on an agent's stream without running the ACD.
+    pub(crate) fn with_stream<T>(&self, agent: &AgentRef, f: impl FnOnce(&mut Stream) -> T) -> T {
+        f(self.stream(&mut self.state(&agent.account).lock(), &agent.number))
     }
 
     /// Passes a conversation's request to the ACD.
-    pub(super) fn request(
+    pub(super) fn send_acd_request(
         &self,
         account: &AccountId,
         id: &ConversationId,
-        request: acd::Request,
-    ) -> Option<acd::Notice> {
+        request: acd::AcdRequest,
+    ) -> Option<acd::AcdEvent> {
         if !self.is_enabled() {
             return None;
         }
-        self.with(account, |state, now| {
-            self.follow_outbound(account, state, id, &request);
+        self.with_state(account, |state, now| {
+            self.track_outbound(account, state, id, &request);
             state.acd.request(id, request, now)
         })
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::ports::{AgentRef, Centre, Operating, Pending};
+use yunling_app::ports::{AgentRef, Centre, OperationFuture, PortFuture};
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::Destination;
 use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
@@ -14,20 +14,20 @@ use yunling_store::StoreError;
 use yunling_store::centre::dispositions;
 use yunling_store::centre::queue_calls::QueueCall;
 
-use super::tenure;
+use super::acd_ownership;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
-use crate::calls::centre::start::Start;
+use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
 use crate::calls::runtime::CentreCall;
 
-/// A status change is stored before its reply, unless the database is slow.
+/// How long a status change waits to be stored before the agent gets the response.
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);
-/// The same for a disposition, which a CRM may read back at once.
+/// The same limit for a disposition, which a CRM may read back immediately.
 const DISPOSITION_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Centre for Hub {
-    fn adopt<'a>(&'a self, account: &'a AccountId) -> Pending<'a, Result<(), StoreError>> {
+    fn adopt<'a>(&'a self, account: &'a AccountId) -> PortFuture<'a, Result<(), StoreError>> {
         Box::pin(self.adopt_now(account))
     }
 
@@ -35,20 +35,22 @@ impl Centre for Hub {
         &'a self,
         agent: &'a AgentRef,
         page: Option<&'a str>,
-        Action { operation, conversation: named }: Action,
-    ) -> Operating<'a> {
+        Action { operation, conversation: requested_id }: Action,
+    ) -> OperationFuture<'a> {
         Box::pin(async move {
             self.wait_for_start().await?;
             let AgentRef { account, application, number } = agent;
-            let is_meant = |id: &ConversationId| named.as_ref().is_none_or(|named| named == id);
+            let matches_request = |id: &ConversationId| {
+                requested_id.as_ref().is_none_or(|requested_id| requested_id == id)
+            };
             if let (Some(page), Operation::CallOut { .. } | Operation::Supervise { .. }) =
                 (page, &operation)
             {
-                self.with_stream(agent, |stream| stream.prefer(page));
+                self.with_stream(agent, |stream| stream.prefer_page(page));
             }
             match operation {
                 Operation::Status(change) => {
-                    self.with(account, |state, now| {
+                    self.with_state(account, |state, now| {
                         state.acd.change_status(number, change, application, now)
                     })?;
                     self.journal.flush(STORE_TIMEOUT).await;
@@ -59,23 +61,28 @@ impl Centre for Hub {
                         .map(Some);
                 }
                 Operation::Answer => {
-                    if named.is_some() && named != self.current_call(account, number) {
+                    if requested_id.is_some() && requested_id != self.current_call(account, number)
+                    {
                         return Err(Refused::NoCall.into());
                     }
                     self.answer(agent, page)?;
                 }
                 Operation::Disposition(disposition) => {
-                    self.set_disposition(agent, named.as_ref(), disposition).await?
+                    self.set_disposition(agent, requested_id.as_ref(), disposition).await?
                 }
                 Operation::Call(control) => {
                     let current = self.current_call(account, number);
                     if control == CallControl::HangUp {
                         let now = self.app.clock().now();
                         self.with_stream(agent, |stream| {
-                            stream.recent.hang_up(named.as_ref(), current.as_ref(), now)
+                            stream.recent.record_hang_up(
+                                requested_id.as_ref(),
+                                current.as_ref(),
+                                now,
+                            )
                         })?;
                     }
-                    let id = current.filter(is_meant).ok_or(Refused::NoCall)?;
+                    let id = current.filter(matches_request).ok_or(Refused::NoCall)?;
                     if let CallControl::Transfer(Destination::Number(to))
                     | CallControl::Consult(Destination::Number(to)) = &control
                     {
@@ -84,7 +91,7 @@ impl Centre for Hub {
                     self.ready()
                         .await?
                         .conversations
-                        .command(
+                        .send_agent_command(
                             account,
                             &id,
                             Message::Command(Arc::clone(number), Command::Control(control)),
@@ -95,7 +102,7 @@ impl Centre for Hub {
                 Operation::Supervise { mode, agent: target } => {
                     let id =
                         self.current_call(account, &target).ok_or(Refused::TargetUnavailable)?;
-                    if !is_meant(&id) {
+                    if !matches_request(&id) {
                         return Err(Refused::NoCall.into());
                     }
                     let own = self
@@ -109,7 +116,7 @@ impl Centre for Hub {
                     self.ready()
                         .await?
                         .conversations
-                        .command(
+                        .send_agent_command(
                             account,
                             &id,
                             Message::Command(
@@ -125,22 +132,29 @@ impl Centre for Hub {
         })
     }
 
-    fn runs(&self, account: &AccountId) -> bool {
-        let is_stateless =
-            self.app.directory().account(account).is_some_and(|own| !super::is_centre(own));
+    fn accepts_calls(&self, account: &AccountId) -> bool {
+        let is_stateless = self
+            .app
+            .directory()
+            .account(account)
+            .is_some_and(|own| !super::has_contact_centre(own));
         self.is_home(account) || (is_stateless && self.is_enabled())
     }
 
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView> {
-        self.with(account, |state, _| state.acd.agent(number)).map(tenure::shown)
+        self.with_state(account, |state, _| state.acd.agent(number))
+            .map(acd_ownership::without_placeholder_call)
     }
 
     fn agents(&self, account: &AccountId) -> Vec<AgentView> {
-        self.with(account, |state, _| state.acd.agents()).into_iter().map(tenure::shown).collect()
+        self.with_state(account, |state, _| state.acd.agents())
+            .into_iter()
+            .map(acd_ownership::without_placeholder_call)
+            .collect()
     }
 
     fn queues(&self, account: &AccountId) -> Vec<QueueView> {
-        self.with(account, |state, now| state.acd.queues(now))
+        self.with_state(account, |state, now| state.acd.queues(now))
     }
 
     fn add_queue_call(&self, account: &AccountId, call: QueueCall) {
@@ -148,7 +162,7 @@ impl Centre for Hub {
     }
 
     fn cancel_queue_call(&self, account: &AccountId, id: &ConversationId) -> bool {
-        self.with(account, |state, now| {
+        self.with_state(account, |state, now| {
             !state.withdraw_outbound(now, |call| call.id == *id).is_empty()
         })
     }
@@ -159,16 +173,17 @@ impl Hub {
         self.agent(account, agent)?.conversation
     }
 
-    /// Gives a disposition to the named call, or else to the agent's latest answered one.
+    /// Sets the disposition of the given call, or else of the agent's latest answered call.
     async fn set_disposition(
         &self,
         agent: &AgentRef,
-        named: Option<&ConversationId>,
+        requested_id: Option<&ConversationId>,
         disposition: String,
     ) -> Result<(), AppError> {
         let AgentRef { account, number, .. } = agent;
-        let mut call = self.with_stream(agent, |stream| stream.recent.answered(named).cloned());
-        if let (None, Some(id)) = (&call, named) {
+        let mut call =
+            self.with_stream(agent, |stream| stream.recent.last_answered(requested_id).cloned());
+        if let (None, Some(id)) = (&call, requested_id) {
             let reader = self.app.store().reader();
             call = dispositions::answered_call(reader, account, number, id).await?;
         }
@@ -184,7 +199,8 @@ impl Hub {
                 "expected one of the call's dispositions",
             ));
         }
-        // Under one lock, so that two pages leave the same value everywhere.
+        // Under one lock, so that concurrent pages leave the same value in the journal, the CDR and
+        // the stream.
         self.with_stream(agent, |stream| {
             let (id, value) = (&call.conversation, &disposition);
             self.journal
@@ -199,27 +215,28 @@ impl Hub {
     }
 }
 
-/// Reads what an agent dialled, and applies the outbound policy to a number.
-pub(super) fn destination(
+/// Resolves what an agent dialled. External numbers must pass the outbound policy.
+pub(super) fn resolve_destination(
     app: &App,
     agent: &AgentRef,
     dialled: &str,
 ) -> Result<Destination, AppError> {
-    let bad = |problem: String| AppError::field(error_code::BAD_NUMBER, "userNumber", problem);
+    let bad_number =
+        |problem: String| AppError::field(error_code::BAD_NUMBER, "userNumber", problem);
     let to = match app
         .directory()
         .account(&agent.account)
-        .and_then(|account| account.routing.dialled(dialled.trim()))
+        .and_then(|account| account.routing.resolve_dialled(dialled.trim()))
     {
         Some(to) => to,
         None => Destination::Number(
-            Number::parse_dialable(dialled).map_err(|error| bad(error.to_string()))?,
+            Number::parse_dialable(dialled).map_err(|error| bad_number(error.to_string()))?,
         ),
     };
     match &to {
         Destination::Number(number) => agents::check_destination(app, agent, "userNumber", number)?,
         Destination::Agent(number) if *number == agent.number => {
-            return Err(bad("is the agent's own number".to_owned()));
+            return Err(bad_number("is the agent's own number".to_owned()));
         }
         _ => {}
     }
@@ -234,17 +251,18 @@ async fn call_out(
 ) -> Result<ConversationId, AppError> {
     let (dialled, is_masked) = agents::read_number_token(&context.app, &agent.account, dialled)
         .unwrap_or((dialled.to_owned(), false));
-    let to = destination(&context.app, agent, &dialled)?;
+    let to = resolve_destination(&context.app, agent, &dialled)?;
     let call = CentreCall {
         user_data,
         is_masked,
         ..CentreCall::new(&context.app, &agent.account, &agent.application)?
     };
-    let id = super::start::mint(&context.app);
+    let id = super::start::new_conversation_id(&context.app);
     let assignment = context
         .hub
-        .with(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
-    let stored = Start::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)
-        .spawn(context);
+        .with_state(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
+    let stored =
+        CallStart::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)
+            .spawn(context);
     stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
 }

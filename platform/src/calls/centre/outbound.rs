@@ -1,4 +1,4 @@
-//! Call-backs and API calls: they wait in the ACD, and are dialled once an agent is reserved.
+//! Call-backs and API queue calls, which wait in the ACD and are dialled once an agent is reserved.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -13,14 +13,14 @@ use yunling_store::centre::queue_calls::QueueCall;
 use super::AccountState;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
-use crate::calls::centre::start::Start;
+use crate::calls::centre::start::CallStart;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::{Verdict, Wanted};
+use crate::calls::dispatch::gate::{DialRequest, Verdict};
 use crate::calls::runtime::CentreCall;
 
-const CALL_BACK_TRIES: i32 = 3;
+const MAX_CALL_BACK_TRIES: i32 = 3;
 const CHANNEL_POLL_MS: i64 = 1_000;
-const RETRY_MS: i64 = 120_000;
+const RETRY_DELAY_MS: i64 = 120_000;
 /// Long enough for a queue that is closed over a week-long holiday.
 const EXPIRY_DAYS: i64 = 10;
 
@@ -29,8 +29,8 @@ pub(super) struct Pending {
     is_dialling: bool,
 }
 
-/// Only a call-back is linked to its customer's other calls.
-fn ticket(call: &QueueCall) -> Ticket {
+/// Returns the call's ACD ticket. Only a call-back is linked to its customer's other calls.
+fn acd_ticket(call: &QueueCall) -> Ticket {
     Ticket { caller: call.is_call_back.then(|| call.to.clone()), ..call.ticket.clone() }
 }
 
@@ -39,19 +39,19 @@ impl AccountState {
     pub(super) fn withdraw_outbound(
         &mut self,
         now: Micros,
-        which: impl Fn(&QueueCall) -> bool,
+        predicate: impl Fn(&QueueCall) -> bool,
     ) -> Vec<ConversationId> {
         let withdrawn =
-            self.outbound.extract_if(|_, pending| !pending.is_dialling && which(&pending.call));
+            self.outbound.extract_if(|_, pending| !pending.is_dialling && predicate(&pending.call));
         withdrawn
             .map(|(id, pending)| {
-                self.acd.request(&id, acd::Request::Leave { is_answered: false }, now);
+                self.acd.request(&id, acd::AcdRequest::Leave { is_answered: false }, now);
                 pending.call.id
             })
             .collect()
     }
 
-    /// The IDs of the stored calls that are queued or being dialled.
+    /// Returns the IDs of the stored calls that are queued or being dialled.
     pub(super) fn outbound_ids(&self) -> HashSet<ConversationId> {
         self.outbound.values().map(|pending| pending.call.id.clone()).collect()
     }
@@ -69,7 +69,7 @@ impl AccountState {
             if !is_dialling && !self.routing.queues.contains_key(&call.ticket.queue) {
                 self.acd.add_outbound(
                     id,
-                    ticket(call),
+                    acd_ticket(call),
                     Outbound { not_before: call.due_at, after: None },
                 );
             }
@@ -86,14 +86,14 @@ impl Hub {
         call: QueueCall,
         after: Option<ConversationId>,
     ) {
-        self.with(account, |state, _| self.queue_outbound(account, state, call, after));
+        self.with_state(account, |state, _| self.queue_outbound(account, state, call, after));
     }
 
     /// Whether a call-back from this queue to this customer is already promised.
     pub(crate) fn has_call_back(&self, account: &AccountId, wanted: &QueueCall) -> bool {
-        self.with(account, |state, _| {
+        self.with_state(account, |state, _| {
             state.outbound.values().any(|Pending { call, is_dialling }| {
-                let has_try_left = !is_dialling || call.tries + 1 < CALL_BACK_TRIES;
+                let has_try_left = !is_dialling || call.tries + 1 < MAX_CALL_BACK_TRIES;
                 call.is_call_back
                     && has_try_left
                     && (&call.to, &call.ticket.queue) == (&wanted.to, &wanted.ticket.queue)
@@ -101,7 +101,7 @@ impl Hub {
         })
     }
 
-    /// Drops a call-back whose customer was served on a call of their own.
+    /// Drops a call-back because its customer called in and was served.
     pub(super) fn drop_call_back(
         &self,
         account: &AccountId,
@@ -120,12 +120,20 @@ impl Hub {
         call: QueueCall,
         after: Option<ConversationId>,
     ) {
-        if call.tries >= if call.is_call_back { CALL_BACK_TRIES } else { 1 } {
+        if call.tries >= if call.is_call_back { MAX_CALL_BACK_TRIES } else { 1 } {
             return self.journal.add(account, Entry::QueueCallDone(call.id));
         }
-        let id = if call.tries == 0 { call.id.clone() } else { super::start::mint(&self.app) };
+        let id = if call.tries == 0 {
+            call.id.clone()
+        } else {
+            super::start::new_conversation_id(&self.app)
+        };
         if !state.outbound.contains_key(&id) {
-            state.acd.add_outbound(&id, ticket(&call), Outbound { not_before: call.due_at, after });
+            state.acd.add_outbound(
+                &id,
+                acd_ticket(&call),
+                Outbound { not_before: call.due_at, after },
+            );
             state.outbound.insert(id, Pending { call, is_dialling: false });
         }
     }
@@ -144,33 +152,36 @@ impl Hub {
         }
     }
 
-    /// A customer who enters the queue has been reached. A call that ends before that is retried.
-    pub(super) fn follow_outbound(
+    /// Tracks a queue call's progress. It is done once the customer enters the queue, and is
+    /// retried if it ends earlier.
+    pub(super) fn track_outbound(
         &self,
         account: &AccountId,
         state: &mut AccountState,
         id: &ConversationId,
-        request: &acd::Request,
+        request: &acd::AcdRequest,
     ) {
-        if !matches!(request, acd::Request::Enqueue(_) | acd::Request::Ended) {
+        if !matches!(request, acd::AcdRequest::Enqueue(_) | acd::AcdRequest::Ended) {
             return;
         }
         match state.outbound.remove(id) {
-            Some(Pending { call, .. }) if *request == acd::Request::Ended => self.queue_outbound(
-                account,
-                state,
-                QueueCall { tries: call.tries + 1, ..call },
-                None,
-            ),
+            Some(Pending { call, .. }) if *request == acd::AcdRequest::Ended => self
+                .queue_outbound(account, state, QueueCall { tries: call.tries + 1, ..call }, None),
             Some(Pending { call, .. }) => self.journal.add(account, Entry::QueueCallDone(call.id)),
             None => {}
         }
     }
 
-    /// A conversation was not stored. Its queue call keeps its try, unless another node has it.
-    pub(super) fn not_started(&self, account: &AccountId, id: &ConversationId, is_taken: bool) {
-        self.with(account, |state, now| {
-            state.acd.request(id, acd::Request::Ended, now);
+    /// Handles a conversation that could not be stored. Its queue call is requeued without using up
+    /// a try, unless another node has taken it.
+    pub(super) fn handle_start_failure(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        is_taken: bool,
+    ) {
+        self.with_state(account, |state, now| {
+            state.acd.request(id, acd::AcdRequest::Ended, now);
             if let Some(pending) = state.outbound.remove(id).filter(|_| !is_taken) {
                 self.queue_outbound(account, state, pending.call, None);
             }
@@ -187,21 +198,21 @@ pub(super) fn dial(
     let (app, now) = (&context.app, context.app.clock().now());
     let Some(pending) = state.outbound.get_mut(&id) else { return };
     // An outage or a limit must not use up tries.
-    let permit = match channel(context, account, &pending.call, now) {
-        _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_MS)),
-        Verdict::Wait(full) => {
+    let permit = match reserve_channel(context, account, &pending.call, now) {
+        _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_DELAY_MS)),
+        Verdict::Wait(blocked) => {
             return state
                 .acd
-                .postpone_dial(&id, full.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
+                .postpone_dial(&id, blocked.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
         }
         Verdict::Pass(passed) => Some(passed.permit),
         // The call is refused again when it is dialled, and gets its CDR.
         Verdict::Refuse { .. } | Verdict::Defer { .. } => None,
     };
-    (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_MS));
+    (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_DELAY_MS));
     let stored = pending.call.clone();
     let Ok(call) = CentreCall::new(app, account, &stored.ticket.application) else {
-        state.acd.request(&id, acd::Request::Ended, now);
+        state.acd.request(&id, acd::AcdRequest::Ended, now);
         state.outbound.remove(&id);
         return context.hub.journal.add(account, Entry::QueueCallDone(stored.id));
     };
@@ -211,23 +222,29 @@ pub(super) fn dial(
         (ticket.priority, ticket.entered_at) = (Ticket::DEFAULT_PRIORITY, now);
     }
     let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, permit, ..call };
-    let start = Start::new(
+    let start = CallStart::new(
         id,
         Origin::Outbound { customer: to, greeting: Prompt::default(), ticket },
         call,
     );
-    drop(Start { queue_call: Some(stored), ..start }.spawn(context));
+    drop(CallStart { queue_call: Some(stored), ..start }.spawn(context));
 }
 
-/// Asks the gate. A call-back's inbound number need not be a caller ID.
-fn channel(context: &CallContext, account: &AccountId, call: &QueueCall, now: Micros) -> Verdict {
-    let ask = |from| {
-        context.gate.ask(
+/// Requests a permit from the gate. Falls back to the default caller ID, because a call-back's
+/// inbound number need not be a caller ID.
+fn reserve_channel(
+    context: &CallContext,
+    account: &AccountId,
+    call: &QueueCall,
+    now: Micros,
+) -> Verdict {
+    let admit = |from| {
+        context.gate.admit(
             &context.app.directory(),
-            Wanted {
+            DialRequest {
                 account,
                 application: &call.ticket.application,
-                lane: AttemptLane::Talk,
+                lane: AttemptLane::Interactive,
                 to: call.to.national(),
                 from,
                 held: None,
@@ -235,8 +252,8 @@ fn channel(context: &CallContext, account: &AccountId, call: &QueueCall, now: Mi
             now,
         )
     };
-    match ask(call.from.as_ref().map(|from| from.national())) {
-        Verdict::Refuse { .. } => ask(None),
+    match admit(call.from.as_ref().map(|from| from.national())) {
+        Verdict::Refuse { .. } => admit(None),
         verdict => verdict,
     }
 }

@@ -1,4 +1,4 @@
-//! Which of an agent's phones can be rung: SIP registrations and WebPhone pages.
+//! Tracks which of an agent's phones can be rung: SIP registrations and WebPhone pages.
 
 use std::sync::Arc;
 
@@ -19,17 +19,17 @@ use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
 
-/// The WebPhone leg that an agent has now.
+/// An agent's current WebPhone leg.
 #[derive(Debug)]
 pub(crate) struct WebLeg {
     pub(crate) leg: LegId,
     page: String,
-    /// Whether a page that takes the leg over answers by itself.
+    /// Whether a page that takes over the leg answers automatically.
     pub(crate) auto_answer: bool,
 }
 
 impl Stream {
-    fn attached(&self) -> impl Iterator<Item = &str> {
+    fn attached_pages(&self) -> impl Iterator<Item = &str> {
         self.connections
             .iter()
             .filter(|connection| connection.is_attached)
@@ -37,43 +37,43 @@ impl Stream {
     }
 
     pub(super) fn is_attached(&self) -> bool {
-        self.attached().next().is_some()
+        self.attached_pages().next().is_some()
     }
 
-    /// The attached page that rings next: the newest that has a microphone, if any has.
+    /// Returns the attached page that rings next: the newest, preferring pages with a microphone.
     fn best_page(&self) -> Option<&Connection> {
         let attached = self.connections.iter().filter(|connection| connection.is_attached);
         attached.max_by_key(|connection| connection.has_microphone)
     }
 
-    /// Chooses the page that a new leg rings.
-    pub(crate) fn ring(&mut self, leg: &LegId, auto_answer: bool) -> String {
+    /// Assigns a new leg to the best page, and returns that page.
+    pub(crate) fn assign_web_leg(&mut self, leg: &LegId, auto_answer: bool) -> String {
         let page = self.best_page().map(|best| best.page.clone()).unwrap_or_default();
         self.web_leg = Some(WebLeg { leg: leg.clone(), page: page.clone(), auto_answer });
         page
     }
 
-    /// Makes a page the one that rings next.
-    pub(super) fn prefer(&mut self, page: &str) {
+    /// Makes this page ring next.
+    pub(super) fn prefer_page(&mut self, page: &str) {
         self.connections.sort_by_key(|connection| connection.page == page);
     }
 }
 
 impl Hub {
-    /// Connects a page, and returns the agent's state at the start of its events.
+    /// Connects a page. Returns its subscription and the agent's state at that point.
     pub(crate) fn connect(
         &self,
         agent: &AgentRef,
         page: &str,
         resume: Option<(String, u64)>,
     ) -> Result<(Subscription, AgentView), AppError> {
-        self.with(&agent.account, |state, now| {
+        self.with_state(&agent.account, |state, now| {
             let view = state
                 .acd
                 .agent(&agent.number)
                 .ok_or_else(|| AppError::new(error_code::SIGN_IN_REFUSED))?;
             let stream = self.stream(state, &agent.number);
-            // A conversation that panicked has sent no last event.
+            // A conversation that panicked sent no final event.
             if view.conversation.is_none() {
                 stream.forget_call();
             }
@@ -82,14 +82,16 @@ impl Hub {
     }
 
     pub(crate) fn disconnect(&self, agent: &AgentRef, id: u64) {
-        self.change_pages(agent, |stream| stream.unsubscribe(id));
+        self.update_pages(agent, |stream| stream.unsubscribe(id));
     }
 
-    /// A page's WebPhone has registered. A hidden page may not play the ringtone, so it rings last.
+    /// Marks a page's WebPhone as registered. A hidden page may be unable to play the ringtone, so
+    /// it rings last.
     pub(crate) fn attach(&self, agent: &AgentRef, page: &str, has_audio: bool, is_hidden: bool) {
-        self.change_pages(agent, |stream| {
+        self.update_pages(agent, |stream| {
             stream.connections.sort_by_key(|connection| (connection.page == page) != is_hidden);
-            if let Some(connection) = stream.connections.iter_mut().find(|one| one.page == page) {
+            if let Some(connection) = stream.connections.iter_mut().find(|other| other.page == page)
+            {
                 connection.is_attached = true;
             }
             if !has_audio && let Some(leg) = stream.web_leg.as_mut().filter(|leg| leg.page == page)
@@ -100,15 +102,16 @@ impl Hub {
     }
 
     pub(crate) fn set_microphone(&self, agent: &AgentRef, page: &str, is_available: bool) {
-        self.change_pages(agent, |stream| {
-            let connections = stream.connections.iter_mut().filter(|one| one.page == page);
+        self.update_pages(agent, |stream| {
+            let connections = stream.connections.iter_mut().filter(|other| other.page == page);
             connections.for_each(|connection| connection.has_microphone = is_available);
         });
     }
 
-    /// Moves a call whose page has gone, and tells the ACD whether any page can take calls.
-    fn change_pages(&self, agent: &AgentRef, change: impl FnOnce(&mut Stream)) {
-        self.with(&agent.account, |state, now| {
+    /// Applies a change to the pages, moves a call whose page has gone, and reports to the ACD
+    /// whether any page can take calls.
+    fn update_pages(&self, agent: &AgentRef, change: impl FnOnce(&mut Stream)) {
+        self.with_state(&agent.account, |state, now| {
             let stream = self.stream(state, &agent.number);
             change(stream);
             let has_microphone = stream.best_page().is_none_or(|best| best.has_microphone);
@@ -123,11 +126,11 @@ impl Hub {
         });
     }
 
-    /// Answers the ringing WebPhone on `page`, or else where it rings.
+    /// Answers the ringing WebPhone on `page`, or else on the page where it is ringing.
     pub(super) fn answer(&self, agent: &AgentRef, page: Option<&str>) -> Result<(), Refused> {
         self.with_stream(agent, |stream| {
             let page =
-                stream.attached().find(|attached| Some(*attached) == page).map(str::to_owned);
+                stream.attached_pages().find(|attached| Some(*attached) == page).map(str::to_owned);
             let leg =
                 stream.web_leg.as_mut().filter(|leg| !leg.auto_answer).ok_or(Refused::CallState)?;
             leg.auto_answer = true;
@@ -149,12 +152,12 @@ impl Hub {
         }
     }
 
-    /// Takes the registrar's report. A WebPhone counts by its page instead.
-    pub(crate) fn bindings(&self, phone: &PhoneId, mut bindings: Vec<Binding>) {
+    /// Applies the registrar's report. WebPhones are tracked by their pages instead.
+    pub(crate) fn update_bindings(&self, phone: &PhoneId, mut bindings: Vec<Binding>) {
         let credentials = bindings.iter().map(|binding| binding.credential.clone()).collect();
         bindings.retain(|binding| binding.page.is_none());
         let account = AccountId::new(Arc::clone(&phone.account));
-        self.with(&account, |state, now| {
+        self.with_state(&account, |state, now| {
             self.stream(state, &phone.user).access.registered = credentials;
             let stream = self.stream(state, &phone.user);
             if !std::mem::replace(&mut stream.has_sip_bindings, !bindings.is_empty())
@@ -172,7 +175,8 @@ impl Hub {
     }
 }
 
-/// UDP phones stay reachable over a restart. Others register again when their connection breaks.
+/// Restores stored SIP bindings, so that UDP phones stay reachable across a restart. Other phones
+/// register again when their connection breaks.
 pub(super) async fn restore(
     context: &CallContext,
     account: &AccountId,

@@ -1,4 +1,5 @@
-//! What an agent did last, for pages that open later and for commands that refer back to it.
+//! An agent's recent activity, for pages that open later and for commands that refer to earlier
+//! calls.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,20 +10,20 @@ use yunling_store::centre::dispositions::AnsweredCall;
 
 use super::stream::Event;
 
-/// Older calls are found by their CDRs.
+/// Older calls are looked up in their CDRs.
 const MAX_ANSWERED: usize = 32;
-/// A `hangup` this soon after another is taken for a double click or a retry.
-const REPEAT_MS: i64 = 1_000;
+/// A `hangup` this soon after another is treated as a double click or a retry.
+const HANGUP_REPEAT_WINDOW_MS: i64 = 1_000;
 
 #[derive(Debug, Default)]
-pub(super) struct Recent {
+pub(super) struct RecentActivity {
     status_since: Option<Micros>,
     wrap_up_until: Option<Micros>,
     last_call: Option<(ConversationId, Arc<Event>)>,
     /// Oldest first, each with its disposition.
     answered: VecDeque<(AnsweredCall, Option<String>)>,
     /// When the last `hangup` arrived, and the call that it was meant for.
-    hang_up: Option<(Micros, Option<ConversationId>)>,
+    last_hang_up: Option<(Micros, Option<ConversationId>)>,
 }
 
 /// The state that a page would have derived from earlier events.
@@ -35,13 +36,13 @@ pub(crate) struct Snapshot {
     pub(crate) last_disposition: Option<String>,
 }
 
-impl Recent {
+impl RecentActivity {
     pub(super) fn status_changed(&mut self, wrap_up_s: Option<u32>, now: Micros) {
         self.status_since = Some(now);
         self.wrap_up_until = wrap_up_s.map(|seconds| now.plus_ms(i64::from(seconds) * 1_000));
     }
 
-    /// `event` is the call's final event. The agent's pause or readiness starts anew.
+    /// Records the call's final `event`, and restarts the agent's time in the current status.
     pub(super) fn call_ended(&mut self, id: &ConversationId, event: Arc<Event>, now: Micros) {
         (self.last_call, self.status_since) = (Some((id.clone(), event)), Some(now));
     }
@@ -57,8 +58,8 @@ impl Recent {
         self.answered.push_back(entry);
     }
 
-    /// The latest answered call, of one conversation or of all.
-    pub(super) fn answered(&self, id: Option<&ConversationId>) -> Option<&AnsweredCall> {
+    /// Returns the latest answered call, in the given conversation or in any.
+    pub(super) fn last_answered(&self, id: Option<&ConversationId>) -> Option<&AnsweredCall> {
         let mut calls = self.answered.iter().map(|(call, _)| call);
         calls.rfind(|call| id.is_none_or(|id| call.conversation == *id))
     }
@@ -70,17 +71,19 @@ impl Recent {
     }
 
     /// Records a `hangup`, and refuses a repeat that would reach a different call.
-    pub(super) fn hang_up(
+    pub(super) fn record_hang_up(
         &mut self,
-        named: Option<&ConversationId>,
+        requested: Option<&ConversationId>,
         current: Option<&ConversationId>,
         now: Micros,
     ) -> Result<(), Refused> {
-        let repeated =
-            self.hang_up.take().filter(|(at, _)| named.is_none() && now.ms_since(*at) < REPEAT_MS);
-        let target = repeated.map_or_else(|| named.or(current).cloned(), |(_, target)| target);
+        let repeated = self
+            .last_hang_up
+            .take()
+            .filter(|(at, _)| requested.is_none() && now.ms_since(*at) < HANGUP_REPEAT_WINDOW_MS);
+        let target = repeated.map_or_else(|| requested.or(current).cloned(), |(_, target)| target);
         let is_current = target.as_ref() == current;
-        self.hang_up = Some((now, target));
+        self.last_hang_up = Some((now, target));
         if is_current { Ok(()) } else { Err(Refused::NoCall) }
     }
 
@@ -103,8 +106,8 @@ mod tests {
 
     #[test]
     fn a_repeated_hangup_never_reaches_another_call() {
-        let mut recent = Recent::default();
-        for (ms, named, current, is_allowed) in [
+        let mut recent = RecentActivity::default();
+        for (ms, requested, current, is_allowed) in [
             (0, None, Some("A"), true),
             (100, None, Some("A"), true),
             (900, None, Some("B"), false),
@@ -118,8 +121,9 @@ mod tests {
             (20_000, Some("D"), None, false),
             (20_500, None, Some("E"), false),
         ] {
-            let [named, current] = [named, current].map(|id| id.map(ConversationId::new));
-            let result = recent.hang_up(named.as_ref(), current.as_ref(), Micros(0).plus_ms(ms));
+            let [requested, current] = [requested, current].map(|id| id.map(ConversationId::new));
+            let result =
+                recent.record_hang_up(requested.as_ref(), current.as_ref(), Micros(0).plus_ms(ms));
             assert_eq!(result.is_ok(), is_allowed, "at {ms} ms");
         }
     }
@@ -127,11 +131,11 @@ mod tests {
     #[test]
     fn only_the_latest_answered_calls_are_kept() {
         let id = |n: usize| ConversationId::new(format!("CV{n}"));
-        let mut recent = Recent::default();
+        let mut recent = RecentActivity::default();
         for n in (0..=MAX_ANSWERED).chain([5, 5]) {
             recent.call_answered(AnsweredCall { conversation: id(n), visit: None, at: Micros(0) });
         }
-        let found = |id| recent.answered(id).map(|call| call.conversation.clone());
+        let found = |id| recent.last_answered(id).map(|call| call.conversation.clone());
         let (first, second) = (id(0), id(1));
         assert_eq!(
             [found(None), found(Some(&first)), found(Some(&second))],

@@ -1,11 +1,11 @@
-//! Cuts off the phones of an agent whose credential was changed or revoked.
+//! Unregisters an agent's phones when their credential is changed or revoked.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::agents::phone_credentials::{self, SIP_PWD_LIFE_MS};
-use yunling_app::agents::{self, session::Session};
+use yunling_app::agents::phone_credentials::{self, SIP_PWD_TTL_MS};
+use yunling_app::agents::{self, session::AgentSession};
 use yunling_app::ports::{AgentRef, Centre as _};
 use yunling_domain::centre::operation::{Action, CallControl, Operation};
 use yunling_domain::{AccountId, ApplicationId, Micros};
@@ -14,23 +14,24 @@ use yunling_switch_contract::{PhoneCredential, PhoneId};
 use crate::calls::Hub;
 use crate::calls::context::CallContext;
 
-/// A change of the configuration is acted on at once. The end of a console session is not one.
+/// The polling interval, which catches ended console sessions. Configuration changes are handled
+/// immediately.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
-/// Sessions of one agent whose `sipPwd` is accepted. A further one replaces the oldest.
+/// The most sessions per agent with a valid `sipPwd`. A new one replaces the oldest.
 const MAX_SESSIONS: usize = 16;
 
 /// The credentials that an agent's phones have, or may have.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PhoneAccess {
-    /// The sessions that were sent a `sipPwd`, each with the time of the last one.
-    sessions: VecDeque<(Session, Micros)>,
+    /// The sessions that were issued a `sipPwd`, each with the time of the latest issue.
+    sessions: VecDeque<(AgentSession, Micros)>,
     /// The credential IDs of the current bindings.
     pub(super) registered: BTreeSet<String>,
 }
 
 impl Hub {
     /// Returns a session's `sipPwd`, which the registrar accepts from now on.
-    pub(crate) fn issue_sip_pwd(&self, session: &Session) -> String {
+    pub(crate) fn issue_sip_pwd(&self, session: &AgentSession) -> String {
         let now = self.app.clock().now();
         self.with_stream(&session.agent, |stream| {
             let sessions = &mut stream.access.sessions;
@@ -43,24 +44,29 @@ impl Hub {
         phone_credentials::sip_pwd(&self.app, session)
     }
 
-    /// What a phone may authenticate with now.
+    /// Returns the credentials that a phone may currently authenticate with.
     pub(crate) fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
         let account = AccountId::new(Arc::clone(&phone.account));
-        // Not `state`, which would keep an entry for any name that a stranger sends.
+        // Avoid `state`, which would create an entry for any name that an unknown peer sends.
         let state = self.accounts.lock().get(&account).cloned();
-        let sessions: Option<Vec<Session>> = state.and_then(|state| {
+        let sessions: Option<Vec<AgentSession>> = state.and_then(|state| {
             let state = state.lock();
             let sessions = &state.streams.get(&phone.user)?.access.sessions;
             Some(sessions.iter().map(|(session, _)| session.clone()).collect())
         });
-        phone_credentials::all(&self.app, &account, &phone.user, &sessions.unwrap_or_default())
-            .into_iter()
-            .map(|credential| PhoneCredential { id: credential.id, password: credential.password })
-            .collect()
+        phone_credentials::valid_credentials(
+            &self.app,
+            &account,
+            &phone.user,
+            &sessions.unwrap_or_default(),
+        )
+        .into_iter()
+        .map(|credential| PhoneCredential { id: credential.id, password: credential.password })
+        .collect()
     }
 
     pub(super) async fn watch_credentials(&self, context: &CallContext) {
-        let mut changes = self.app.directory_moves();
+        let mut changes = self.app.watch_directory();
         loop {
             let _ = tokio::time::timeout(CHECK_INTERVAL, changes.changed()).await;
             for account in self.account_ids() {
@@ -76,8 +82,9 @@ impl Hub {
                     // Nothing below depends on the application.
                     let application = ApplicationId::new("");
                     let agent = AgentRef { account: account.clone(), application, number };
-                    let is_cut_off = self.revoke(context, &agent, access).await;
-                    if is_supervising && (is_cut_off || !agents::is_supervisor(&self.app, &agent)) {
+                    let any_revoked = self.revoke(context, &agent, access).await;
+                    if is_supervising && (any_revoked || !agents::is_supervisor(&self.app, &agent))
+                    {
                         // This ends only the supervisor's own leg.
                         let hang_up = Action {
                             operation: Operation::Call(CallControl::HangUp),
@@ -90,26 +97,28 @@ impl Hub {
         }
     }
 
-    /// Forgets ended sessions, and removes revoked bindings. Returns whether there were any bindings.
+    /// Drops ended sessions and removes revoked bindings. Returns whether any binding was removed.
     async fn revoke(&self, context: &CallContext, agent: &AgentRef, access: PhoneAccess) -> bool {
         let (app, AgentRef { account, number, .. }) = (&self.app, agent);
         for entry in &access.sessions {
             let (session, issued_at) = entry;
-            if app.clock().now().ms_since(*issued_at) > SIP_PWD_LIFE_MS
+            if app.clock().now().ms_since(*issued_at) > SIP_PWD_TTL_MS
                 || session.is_revoked(app).await
             {
-                self.with_stream(agent, |stream| stream.access.sessions.retain(|it| it != entry));
+                self.with_stream(agent, |stream| {
+                    stream.access.sessions.retain(|other| other != entry)
+                });
             }
         }
         let phone = PhoneId { account: account.as_str().into(), user: Arc::clone(number) };
-        let mut is_cut_off = false;
+        let mut any_revoked = false;
         for credential in &access.registered {
             if phone_credentials::is_revoked(app, account, number, credential).await {
                 tracing::info!(%account, agent = &**number, "unregistered a phone whose credential was revoked");
                 context.engine.revoke_bindings(&phone, credential);
-                is_cut_off = true;
+                any_revoked = true;
             }
         }
-        is_cut_off
+        any_revoked
     }
 }

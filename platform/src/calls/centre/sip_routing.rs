@@ -13,15 +13,16 @@ use tokio::sync::Semaphore;
 use yunling_domain::AccountId;
 use yunling_switch_contract::{Purpose, Routed, Unrouted};
 
-use super::{Hub, inbound, is_centre};
+use super::{Hub, has_contact_centre, inbound};
 use crate::cluster::internal::Datagram;
 
 const MAX_IN_FLIGHT: usize = 256;
 const MAX_CALLS: usize = 65_536;
-/// When the table is full, calls older than this are dropped: their dialogs go direct by then.
-const SETUP: Duration = Duration::from_secs(180);
+/// When the table is full, calls older than this are dropped. By then their dialogs bypass this
+/// node.
+const MAX_SETUP_TIME: Duration = Duration::from_secs(180);
 
-/// Where INVITEs went, for the CANCELs and ACKs that follow them.
+/// The nodes that INVITEs were forwarded to, for routing the CANCELs and ACKs that follow.
 pub(super) struct ForwardedCalls {
     calls: Mutex<HashMap<String, ForwardedCall>>,
     in_flight: Arc<Semaphore>,
@@ -45,7 +46,7 @@ impl ForwardedCalls {
     fn remember(&self, call_id: &str, call: &ForwardedCall) {
         let mut calls = self.calls.lock();
         if calls.len() >= MAX_CALLS {
-            calls.retain(|_, call| call.at.elapsed() < SETUP);
+            calls.retain(|_, call| call.at.elapsed() < MAX_SETUP_TIME);
             if calls.len() >= MAX_CALLS / 2 {
                 calls.clear();
             }
@@ -62,13 +63,13 @@ impl Hub {
             known.filter(|call| call.source == request.source.ip() && cluster.is_live(&call.node));
         let found = || {
             let owner = self.owner_of(&request.purpose)?;
-            let node = cluster.holder(&owner.0, owner.1.as_deref())?;
+            let node = cluster.serving_node(&owner.0, owner.1.as_deref())?;
             let (source, at) = (request.source.ip(), Instant::now());
             (!cluster.is_own(&node)).then_some(ForwardedCall { node, owner, source, at })
         };
         let Some(call) = known.or_else(found) else { return Routed::Here };
         let slot = Arc::clone(&self.forwarded.in_flight).try_acquire_owned();
-        let (Some(write), Ok(slot)) = (request.datagram, slot) else {
+        let (Some(serialise), Ok(slot)) = (request.datagram, slot) else {
             return if request.purpose == Purpose::FollowUp {
                 Routed::Here
             } else {
@@ -78,7 +79,7 @@ impl Hub {
         if matches!(request.purpose, Purpose::PhoneCall(_) | Purpose::TrunkCall { .. }) {
             self.forwarded.remember(request.call_id, &call);
         }
-        let datagram = Datagram::new(call.owner, request, &write());
+        let datagram = Datagram::new(call.owner, request, &serialise());
         tokio::spawn(async move {
             cluster.forward_sip(&call.node, &datagram).await;
             drop(slot);
@@ -86,7 +87,7 @@ impl Hub {
         Routed::Forwarded
     }
 
-    /// The account with a contact centre, and the agent, that a request is for.
+    /// Returns the account and agent that a request is for, if the account has a contact centre.
     fn owner_of(&self, purpose: &Purpose) -> Option<(AccountId, Option<String>)> {
         let directory = self.app.directory();
         let (account, agent) = match purpose {
@@ -99,15 +100,15 @@ impl Hub {
             }
             Purpose::FollowUp => return None,
         };
-        is_centre(account).then(|| (account.id.clone(), agent))
+        has_contact_centre(account).then(|| (account.id.clone(), agent))
     }
 
-    /// Takes a request from the node that received it.
+    /// Handles a request forwarded by the node that received it.
     pub(crate) async fn receive_forwarded(&self, datagram: Datagram) {
         if datagram.is_initial {
-            // It is routed afresh, by current assignments, so that it cannot circle.
+            // Route it again by the current assignments, so that it cannot loop between nodes.
             self.forwarded.calls.lock().remove(&datagram.call_id);
-            let found = self.app.centre_elsewhere(&datagram.account, datagram.agent.as_deref());
+            let found = self.app.remote_centre_node(&datagram.account, datagram.agent.as_deref());
             if let Err(error) = found.await {
                 return tracing::warn!(%error, "dropped a forwarded SIP request");
             }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 use tokio::sync::oneshot;
-use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{Destination, PhoneType, acd};
@@ -14,25 +14,25 @@ use yunling_domain::{CallId, ConversationId, IdKind, Number, RequestId};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
-use yunling_store::{Lane, RequestKind, StoreError, attempts, clicks, requests};
+use yunling_store::{Lane, RequestKind, StoreError, attempts, conversation_starts, requests};
 
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::runtime::event_log::EventLog;
-use crate::calls::runtime::{self, CentreCall, Launch, Undialled};
+use crate::calls::runtime::{self, CentreCall, Launch, UndialledReason};
 
-pub(super) struct Start {
+pub(super) struct CallStart {
     pub(super) id: ConversationId,
     pub(super) origin: Origin,
     pub(super) call: CentreCall,
     pub(super) queue_call: Option<QueueCall>,
 }
 
-pub(super) fn mint(app: &App) -> ConversationId {
+pub(super) fn new_conversation_id(app: &App) -> ConversationId {
     ConversationId::new(app.ids().mint(IdKind::Conversation))
 }
 
-impl Start {
+impl CallStart {
     pub(super) fn new(id: ConversationId, origin: Origin, mut call: CentreCall) -> Self {
         match &origin {
             Origin::Inbound(_) => {}
@@ -47,7 +47,7 @@ impl Start {
         Self { id, origin, call, queue_call: None }
     }
 
-    /// Runs the call. The receiver reports whether it was stored.
+    /// Starts the call in a new task. The receiver reports whether it was stored.
     pub(super) fn spawn(
         self,
         context: &Arc<CallContext>,
@@ -61,7 +61,11 @@ impl Start {
             if let Err(error) = &started {
                 tracing::warn!(%error, conversation = %id, "failed to start a contact-centre call");
                 incoming.inspect(|incoming| shared.engine.refuse(*incoming, 503));
-                shared.hub.not_started(&account, &id, matches!(error, StoreError::Conflict(_)));
+                shared.hub.handle_start_failure(
+                    &account,
+                    &id,
+                    matches!(error, StoreError::Conflict(_)),
+                );
             }
             let _ = stored.send(started.map_err(AppError::from));
         });
@@ -71,33 +75,35 @@ impl Start {
     async fn start(self, context: &Arc<CallContext>) -> Result<(), StoreError> {
         let app = &context.app;
         let refusal = match self.queue_call.as_ref().filter(|call| !call.is_call_back) {
-            Some(call) => agents::queue_calls::refusal(app, &self.call.account, &call.to).await?,
+            Some(call) => {
+                agents::queue_calls::callee_refusal(app, &self.call.account, &call.to).await?
+            }
             None => None,
         };
-        let (request, first) = self.rows(app);
+        let (request, first) = self.build_rows(app);
         let row = self.store(context, request.clone(), first).await?;
-        let log = EventLog::of(&row.queued, app.clone());
+        let log = EventLog::new(&row.queued, app.clone());
         if let Some((code, rule)) = refusal {
-            context.hub.request(&request.account, &self.id, acd::Request::Ended);
-            runtime::never_dialled(
+            context.hub.send_acd_request(&request.account, &self.id, acd::AcdRequest::Ended);
+            runtime::finish_undialled(
                 Arc::clone(context),
                 row,
                 log,
-                Undialled::Refused(rule.name().to_owned(), code.fault),
+                UndialledReason::Refused(rule.name().to_owned(), code.fault),
             )
             .await;
             return Ok(());
         }
         let request =
             requests::Request { accepted: request, state: requests::RequestState::Accepted };
-        let listener = Listener::of(app, &request, &self.id, self.call.is_masked);
-        let program = self.call.program(
+        let listener = StatusTarget::for_request(app, &request, &self.id, self.call.is_masked);
+        let program = self.call.into_program(
             app,
             self.origin,
             self.queue_call.map(|call| call.variables).unwrap_or_default(),
             listener,
         );
-        let registration = context.conversations.begin(&row.queued, &log);
+        let registration = context.conversations.register(&row.queued, &log);
         context.running.spawn(runtime::supervise(
             Arc::clone(context),
             row,
@@ -107,20 +113,24 @@ impl Start {
         Ok(())
     }
 
-    /// The request and the first leg.
-    fn rows(&self, app: &App) -> (requests::NewRequest, NewAttempt) {
+    /// Builds the rows of the request and the first leg.
+    fn build_rows(&self, app: &App) -> (requests::NewRequest, NewAttempt) {
         let (call, now) = (&self.call, app.clock().now());
-        let (customer, ours) = (
+        let (customer, our_number) = (
             call.customer.clone(),
             call.caller_id.as_ref().map(Number::to_string).unwrap_or_default(),
         );
         let (kind, info, from, to) = match &self.origin {
-            Origin::Inbound(_) => (RequestKind::Inbound, LegInfo::customer(true), customer, ours),
-            Origin::Flow { .. } => (RequestKind::Flow, LegInfo::customer(false), ours, customer),
+            Origin::Inbound(_) => {
+                (RequestKind::Inbound, LegInfo::customer(true), customer, our_number)
+            }
+            Origin::Flow { .. } => {
+                (RequestKind::Flow, LegInfo::customer(false), our_number, customer)
+            }
             Origin::Outbound { ticket, .. } => (
                 RequestKind::Queue,
                 LegInfo { queue: Some(Arc::clone(&ticket.queue)), ..LegInfo::customer(false) },
-                ours,
+                our_number,
                 customer,
             ),
             Origin::Agent { assignment: Assignment { agent, phone }, is_keypad, .. } => {
@@ -156,7 +166,7 @@ impl Start {
             request_id: id.clone(),
             account: account.clone(),
             application: application.clone(),
-            lane: AttemptLane::Talk,
+            lane: AttemptLane::Interactive,
             to_number: stored(leg_to),
             to_shown: leg_to.to_owned(),
             from_number: Some(stored(leg_from)),
@@ -188,7 +198,7 @@ impl Start {
         request: requests::NewRequest,
         first: NewAttempt,
     ) -> Result<Attempt, StoreError> {
-        let click = clicks::Click {
+        let start = conversation_starts::ConversationStart {
             conversation: self.id.clone(),
             account: request.account.clone(),
             application: request.application.clone(),
@@ -221,7 +231,7 @@ impl Start {
                         ));
                     }
                     requests::insert(tx, &request).await?;
-                    clicks::insert(tx, &click).await?;
+                    conversation_starts::insert(tx, &start).await?;
                     attempts::insert_started(tx, &first, lease, trunk, dialog).await
                 })
             })

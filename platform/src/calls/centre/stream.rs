@@ -1,4 +1,5 @@
-//! An agent's numbered events: sent to their pages, kept for resuming, and queued as callbacks.
+//! An agent's numbered events, which are sent to their pages, buffered for replay and queued as
+//! callbacks.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -15,13 +16,13 @@ use yunling_domain::{ConversationId, Micros, error_code};
 use yunling_store::centre::dispositions::AnsweredCall;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
-use super::recent::{Recent, Snapshot};
+use super::recent::{RecentActivity, Snapshot};
 use super::revocation::PhoneAccess;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 
-const KEPT: usize = 128;
-const KEPT_MS: i64 = 300_000;
+const MAX_REPLAY_EVENTS: usize = 128;
+const REPLAY_WINDOW_MS: i64 = 300_000;
 const MAX_CONNECTIONS: usize = 8;
 
 /// The customer's number, and its token for pages that must not see it.
@@ -43,10 +44,10 @@ pub(crate) struct Event {
 }
 
 impl Event {
-    pub(crate) fn data(&self, encrypts: bool) -> Value {
+    pub(crate) fn data(&self, use_token: bool) -> Value {
         let mut data: Value = serde_json::from_str(&self.data).unwrap_or_default();
         if let Some(Customer { number, token, is_masked }) = self.customer.as_deref() {
-            let (sent, shown) = match (encrypts || *is_masked) && !number.is_empty() {
+            let (sent, shown) = match (use_token || *is_masked) && !number.is_empty() {
                 true => (token, yunling_domain::numbers::masked(number)),
                 false => (number, number.clone()),
             };
@@ -78,7 +79,7 @@ pub(super) struct Connection {
     events: Option<mpsc::Sender<Arc<Event>>>,
 }
 
-/// A new connection's start: the events to send first, and the channel for the rest.
+/// A new connection's initial state and its event channel.
 pub(crate) struct Subscription {
     pub(crate) id: u64,
     pub(crate) stream: String,
@@ -90,10 +91,10 @@ pub(crate) struct Subscription {
 
 #[derive(Default)]
 pub(crate) struct Stream {
-    /// Changes with the process, because `seq` restarts.
+    /// Differs in each process, because `seq` restarts.
     id: String,
     seq: u64,
-    kept: VecDeque<Arc<Event>>,
+    replay_buffer: VecDeque<Arc<Event>>,
     current: BTreeMap<Slot, Arc<Event>>,
     /// The leg that the agent's call events describe, and when it was bridged.
     bridged: Option<(Party, Micros)>,
@@ -102,7 +103,7 @@ pub(crate) struct Stream {
     /// The page that attached last is at the end.
     pub(super) connections: Vec<Connection>,
     pub(crate) web_leg: Option<super::phones::WebLeg>,
-    pub(super) recent: Recent,
+    pub(super) recent: RecentActivity,
     /// Each page's SIP socket, oldest first. Cancelling a token closes its socket.
     sip_sockets: VecDeque<(String, CancellationToken)>,
     pub(super) access: PhoneAccess,
@@ -129,14 +130,16 @@ impl Stream {
             return Err(AppError::new(error_code::TOO_MANY_STREAMS)
                 .with_detail(format!("an agent may have {MAX_CONNECTIONS} pages open")));
         }
-        let (sender, events) = mpsc::channel(2 * KEPT);
-        let kept = self.seq - self.kept.len() as u64..=self.seq;
+        let (sender, events) = mpsc::channel(2 * MAX_REPLAY_EVENTS);
+        let replayable = self.seq - self.replay_buffer.len() as u64..=self.seq;
         let after = resume
-            .filter(|(stream, after)| *stream == self.id && kept.contains(after))
+            .filter(|(stream, after)| *stream == self.id && replayable.contains(after))
             .map(|(_, after)| after);
         let first: Vec<_> = match after {
-            Some(after) => self.kept.iter().filter(|event| event.seq > after).cloned().collect(),
-            None => self.current.values().map(|event| self.resumed(event, now)).collect(),
+            Some(after) => {
+                self.replay_buffer.iter().filter(|event| event.seq > after).cloned().collect()
+            }
+            None => self.current.values().map(|event| self.resumed_event(event, now)).collect(),
         };
         first.into_iter().for_each(|event| drop(sender.try_send(event)));
         self.next_connection += 1;
@@ -168,15 +171,16 @@ impl Stream {
         self.connections.retain(|connection| connection.id != id);
     }
 
-    /// Closes the pages' sockets. They reconnect to the node that serves the agent then.
+    /// Closes the pages' sockets. The pages reconnect to whichever node then serves the agent.
     pub(super) fn disconnect_pages(&mut self) {
         self.connections.iter_mut().for_each(|connection| connection.events = None);
         self.sip_sockets.drain(..).for_each(|(_, socket)| socket.cancel());
-        // It would be out of date if the agent came back.
-        self.recent = Recent::default();
+        // It would be stale if the agent returned to this node.
+        self.recent = RecentActivity::default();
     }
 
-    /// Closes a page's SIP socket in favour of a new one, and returns what closes that one.
+    /// Registers a page's new SIP socket and closes its old one. Returns the token that closes the
+    /// new socket.
     pub(crate) fn replace_sip_socket(&mut self, page: &str) -> CancellationToken {
         let sockets = || self.sip_sockets.iter().map(|(page, _)| page);
         // A socket outlives its page's CTI connection for a while, in case the page reconnects.
@@ -196,10 +200,10 @@ impl Stream {
         self.current.contains_key(&Slot::Supervise)
     }
 
-    /// The next agent with this number must not be able to replay this one's events.
+    /// Clears the history, so that a later agent with the same number cannot replay it.
     pub(super) fn forget_events(&mut self) {
-        self.kept.clear();
-        self.recent = Recent::default();
+        self.replay_buffer.clear();
+        self.recent = RecentActivity::default();
     }
 
     pub(crate) fn has_page(&self, page: &str) -> bool {
@@ -208,10 +212,10 @@ impl Stream {
 
     /// Frees the events that are too old to resume from.
     pub(crate) fn trim(&mut self, now: Micros) {
-        self.kept.retain(|event| now.ms_since(event.at) < KEPT_MS);
+        self.replay_buffer.retain(|event| now.ms_since(event.at) < REPLAY_WINDOW_MS);
     }
 
-    fn resumed(&self, event: &Event, now: Micros) -> Arc<Event> {
+    fn resumed_event(&self, event: &Event, now: Micros) -> Arc<Event> {
         let mut data = event.data(true);
         data["isResumed"] = json!("1");
         if event.customer.is_some() {
@@ -261,13 +265,13 @@ impl Stream {
         self.recent.set_disposition(id, disposition);
         let data = json!({ "conversationSid": id, "disposition": disposition });
         let event = self.publish(hub, agent, "disposition", data, None);
-        let latest = self.recent.answered(None);
+        let latest = self.recent.last_answered(None);
         if self.bridged.is_some() && latest.is_some_and(|call| call.conversation == *id) {
             self.current.insert(Slot::Disposition, event);
         }
     }
 
-    /// Publishes an event of a call. `data` has the fields that only the conversation knows.
+    /// Publishes a call event. `data` has the fields that only the conversation knows.
     pub(crate) fn publish_call(
         &mut self,
         hub: &Hub,
@@ -277,7 +281,7 @@ impl Stream {
         mut data: Value,
     ) {
         data["conversationSid"] = json!(id);
-        let (mut is_last, mut is_over) = (false, false);
+        let (mut is_last, mut is_ended) = (false, false);
         let (name, slot) = match event {
             AgentEvent::Call(call) => {
                 let now = hub.app.clock().now();
@@ -287,7 +291,7 @@ impl Stream {
                     self.recent.call_answered(AnsweredCall { conversation, visit, at: now });
                 }
                 self.add_call_state(&mut data, now);
-                (is_last, is_over) =
+                (is_last, is_ended) =
                     (call.state == "idle", matches!(call.name, "completed" | "failed"));
                 (
                     "call",
@@ -323,7 +327,7 @@ impl Stream {
                 let at = event.at;
                 self.recent.call_ended(id, event, at);
             }
-        } else if is_over {
+        } else if is_ended {
             self.current.remove(&slot);
             self.current.remove(&Slot::Conference);
         } else {
@@ -352,12 +356,12 @@ impl Stream {
         self.seq += 1;
         let event =
             Arc::new(Event { seq: self.seq, name, at, data: data.to_string().into(), customer });
-        if self.kept.len() == KEPT {
-            self.kept.pop_front();
+        if self.replay_buffer.len() == MAX_REPLAY_EVENTS {
+            self.replay_buffer.pop_front();
         }
-        self.kept.push_back(Arc::clone(&event));
+        self.replay_buffer.push_back(Arc::clone(&event));
         for connection in &mut self.connections {
-            // A page that cannot keep up is disconnected, and resumes.
+            // A page that falls behind is disconnected, and then resumes.
             connection.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
         }
         if let Some(url) = directory
@@ -384,7 +388,7 @@ impl Stream {
     }
 }
 
-/// A boolean as the published interface writes it.
+/// Formats a boolean as the published interface does.
 pub(crate) fn flag(on: bool) -> Value {
     json!(if on { "1" } else { "0" })
 }

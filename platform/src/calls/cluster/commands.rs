@@ -1,26 +1,26 @@
-//! Ends what runs here and was cancelled by way of another node, which marks its rows.
+//! Ends local conversations that were cancelled through another node, which marks their rows.
 
 use std::time::Duration;
 
 use yunling_app::ports::{Command, Conversations};
-use yunling_store::attempts::platform_side::to_end;
+use yunling_store::attempts::platform_side::hangup_requests;
 
 use crate::calls::context::CallContext;
 
-/// How often the rows are looked at, while any conversation runs.
-const LOOK: Duration = Duration::from_secs(1);
+/// How often the rows are polled while any conversation is running.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Looks until it is dropped. Not one of the dispatcher's chores: a node that drains has
-/// conversations to the end.
+/// Polls until dropped. This is separate from the dispatcher, because a draining node still has
+/// conversations.
 pub(crate) async fn watch(context: &CallContext) {
-    let mut tick = tokio::time::interval(LOOK);
+    let mut tick = tokio::time::interval(POLL_INTERVAL);
     tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         tick.tick().await;
         if !context.conversations.is_any_live() {
             continue;
         }
-        match to_end(context.app.store().reader(), context.node).await {
+        match hangup_requests(context.app.store().reader(), context.node).await {
             Ok(marked) => {
                 for (account, conversation) in marked {
                     let _ =

@@ -1,4 +1,4 @@
-//! What involves other processes: crash recovery, takeover, shared limits and commands.
+//! Coordination with other processes: crash recovery, takeover, shared limits and commands.
 
 pub(super) mod commands;
 pub(super) mod limits;

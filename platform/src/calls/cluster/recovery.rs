@@ -1,6 +1,6 @@
-//! After a start: what an earlier process of this node left behind is ended at the carrier and
-//! recorded; later on, what other nodes left that are gone. A row that was never invited goes back
-//! into the queue; one that was is never dialled again.
+//! Recovers the calls of an earlier process of this node, and of dead nodes. An attempt that was
+//! never invited is requeued. An invited attempt is ended at the carrier and recorded, and is never
+//! dialled again.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -11,9 +11,9 @@ use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
 use tracing::Instrument;
 use yunling_app::App;
-use yunling_app::recordings::{self, Found};
+use yunling_app::recordings::{self, RepairedFile};
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
-use yunling_store::attempts::platform_side::{GoneNode, Orphaned, orphans, release};
+use yunling_store::attempts::platform_side::{LostNode, OrphanScope, orphans, release};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{Lane, StoreError};
 use yunling_switch_contract::{Command, DialogState, EventKind, LegId, Orphan, Owner, ReapOutcome};
@@ -22,31 +22,30 @@ use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::engine::map;
 use crate::calls::runtime::Reaped;
-use crate::calls::runtime::anchor::Anchor;
+use crate::calls::runtime::anchor::ClockAnchor;
 use crate::calls::trunks::trunk;
 use crate::calls::{runtime, sip_trace};
 
-/// How many orphans are ended at once.
-const AT_ONCE: usize = 256;
-/// How long the engine may take for one; recovery as a whole is to be done within 30 s.
-const REAP_WITHIN: Duration = Duration::from_secs(12);
-/// Rows read at a time; more than a node can hold.
-const MOST_ORPHANS: u64 = 100_000;
+const MAX_CONCURRENT_REAPS: usize = 256;
+/// How long the engine may take to end one orphan. The whole recovery should finish within 30 s.
+const REAP_TIMEOUT: Duration = Duration::from_secs(12);
+/// The most rows read by the scan. It exceeds the number that a node can hold.
+const MAX_ORPHANS: u64 = 100_000;
 
-/// Finds what an earlier process left behind: puts rows that were never invited back into the
-/// queue, and gives the others. To be done before anything is claimed anew.
-pub(crate) async fn take_stock(context: &CallContext) -> Result<Vec<Interrupted>, StoreError> {
+/// Finds the attempts of an earlier process. Requeues those that were never invited, and returns
+/// the rest. Call it before claiming anything.
+pub(crate) async fn scan_orphans(context: &CallContext) -> Result<Vec<Interrupted>, StoreError> {
     let (store, node) = (context.app.store(), context.node);
     runtime::answer_spool::store_all(&context.app).await?;
-    let left = orphans(store.reader(), Orphaned::By(node), MOST_ORPHANS).await?;
-    let ids = never_invited(&left);
+    let orphaned = orphans(store.reader(), OrphanScope::Node(node), MAX_ORPHANS).await?;
+    let ids = never_invited(&orphaned);
     let requeued = store
         .writer()
         .write(Lane::Live, move |tx| {
-            Box::pin(async move { release(tx, node, &ids, DUE_AS_THEY_WERE).await })
+            Box::pin(async move { release(tx, node, &ids, ORIGINAL_DUE_TIME).await })
         })
         .await?;
-    let interrupted = interrupted(context, left);
+    let interrupted = group_interrupted(context, orphaned);
     if requeued > 0 || !interrupted.is_empty() {
         let interrupted = interrupted.len();
         tracing::info!(requeued, interrupted, "recovering from an earlier run");
@@ -54,80 +53,83 @@ pub(crate) async fn take_stock(context: &CallContext) -> Result<Vec<Interrupted>
     Ok(interrupted)
 }
 
-/// Calls that may be this node's by now: whether the transaction that took them over was committed is not
-/// known. By their rows' keys; as many as one node can leave.
-pub(crate) type Doubtful = HashMap<i64, Attempt>;
+/// Calls whose takeover may or may not have been committed, by row ID. Bounded by the number that
+/// one node can leave behind.
+pub(crate) type InDoubtCalls = HashMap<i64, Attempt>;
 
-/// Does the same with what another node left behind, which is gone. In one transaction: what is this
-/// node's and neither queued nor given would be nobody's. Where that fails, `doubtful` has what may be.
+/// Takes over a dead node's attempts, as `scan_orphans` does for this node's. It uses one
+/// transaction, because a row that is inherited but neither requeued nor returned would be lost. On
+/// failure, the calls that may have been inherited are added to `in_doubt`.
 pub(crate) async fn inherit(
     context: &CallContext,
-    from: &GoneNode,
+    from: &LostNode,
     expired_by: Micros,
-    doubtful: &mut Doubtful,
+    in_doubt: &mut InDoubtCalls,
 ) -> Result<Vec<Interrupted>, StoreError> {
     let (dead, node) = (from.clone(), context.node);
-    let seen = Arc::<Mutex<Vec<Attempt>>>::default();
-    let seen_inside = Arc::clone(&seen);
+    let inherited = Arc::<Mutex<Vec<Attempt>>>::default();
+    let inherited_in_tx = Arc::clone(&inherited);
     let written = context
         .app
         .store()
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                let left = attempts::platform_side::inherit(tx, &dead, node, expired_by).await?;
-                release(tx, node, &never_invited(&left), DUE_AS_THEY_WERE).await?;
-                *seen_inside.lock() = left;
+                let orphaned =
+                    attempts::platform_side::take_over(tx, &dead, node, expired_by).await?;
+                release(tx, node, &never_invited(&orphaned), ORIGINAL_DUE_TIME).await?;
+                *inherited_in_tx.lock() = orphaned;
                 Ok::<_, StoreError>(())
             })
         })
         .await;
-    let left = std::mem::take(&mut *seen.lock());
+    let orphaned = std::mem::take(&mut *inherited.lock());
     if let Err(error) = written {
-        // The others are queued or the dead node's still: whoever is next finds them.
-        let invited = left.into_iter().filter(|attempt| attempt.invited_at.is_some());
-        doubtful.extend(invited.map(|attempt| (attempt.id, attempt)));
+        // Uninvited rows are either queued or still the dead node's, so the next takeover finds
+        // them.
+        let invited = orphaned.into_iter().filter(|attempt| attempt.invited_at.is_some());
+        in_doubt.extend(invited.map(|attempt| (attempt.id, attempt)));
         return Err(error);
     }
-    for attempt in &left {
-        doubtful.remove(&attempt.id);
+    for attempt in &orphaned {
+        in_doubt.remove(&attempt.id);
     }
-    tracing::warn!(node = from.node, rows = left.len(), "taking over the calls of a dead node");
-    context.app.poke().dispatcher();
+    tracing::warn!(node = from.node, rows = orphaned.len(), "taking over the calls of a dead node");
+    context.app.wake().dispatcher();
     // Before the CDRs, which link to the recordings.
-    if !left.is_empty()
+    if !orphaned.is_empty()
         && let Err(error) = settle_recordings(&context.app, &from.node).await
     {
         tracing::warn!(error = format!("{error:#}"), "failed to publish a dead node's recordings");
     }
-    Ok(interrupted(context, left))
+    Ok(group_interrupted(context, orphaned))
 }
 
-/// Gives those of the doubtful calls that are this node's indeed. What is over is forgotten; what is still
-/// another node's stays, for a commit may come to light late.
-pub(crate) async fn settle(
+/// Returns the in-doubt calls that did become this node's, and drops those that have ended. Calls
+/// that still belong to another node stay in doubt, because a commit may become visible late.
+pub(crate) async fn resolve_in_doubt(
     context: &CallContext,
-    doubtful: &mut Doubtful,
+    in_doubt: &mut InDoubtCalls,
 ) -> Result<Vec<Interrupted>, StoreError> {
     let (reader, own) = (context.app.store().reader(), context.node.to_string());
-    let (mut ours, mut over) = (Vec::new(), Vec::new());
-    for (id, attempt) in &*doubtful {
+    let (mut ours, mut ended) = (Vec::new(), Vec::new());
+    for (id, attempt) in &*in_doubt {
         let queued = &attempt.queued;
-        let row = attempts::of_call(reader, &queued.account, &queued.call_id).await?;
+        let row = attempts::for_call(reader, &queued.account, &queued.call_id).await?;
         let row = row.filter(|row| row.state != AttemptState::Ended);
         match row.map(|row| row.node) {
-            None => over.push(*id),
+            None => ended.push(*id),
             Some(node) if node.as_ref() == Some(&own) => ours.push(*id),
             Some(_) => {}
         }
     }
-    for id in over {
-        doubtful.remove(&id);
+    for id in ended {
+        in_doubt.remove(&id);
     }
-    // In the order in which they were queued: a conversation's first leg is its first row.
+    // Sort into queue order: a conversation's first leg is its first row.
     ours.sort_unstable();
-    let ours = ours.iter().filter_map(|id| doubtful.remove(id)).collect();
-    Ok(interrupted(context, ours))
+    let ours = ours.iter().filter_map(|id| in_doubt.remove(id)).collect();
+    Ok(group_interrupted(context, ours))
 }
 
 /// Repairs and publishes what a dead process of `node` was recording. A recording whose file is not
@@ -141,38 +143,43 @@ pub(crate) async fn settle_recordings(app: &App, node: &str) -> anyhow::Result<(
         .with_context(|| format!("recordings.folder {}: cannot be read", root.display()))?;
     let found: Vec<_> = repaired
         .into_iter()
-        .map(|one| Found { path: one.path, duration_ms: one.duration_ms, octets: one.octets })
+        .map(|file| RepairedFile {
+            path: file.path,
+            duration_ms: file.duration_ms,
+            bytes: file.bytes,
+        })
         .collect();
-    recordings::settle(app, node, &found)
+    recordings::recover_after_crash(app, node, &found)
         .await
         .context("recordings: failed to publish those that a crash interrupted")?;
     Ok(())
 }
 
-/// Their time is long past.
-const DUE_AS_THEY_WERE: Micros = Micros(i64::MIN);
+/// A time far in the past, so that released rows retain their due time.
+const ORIGINAL_DUE_TIME: Micros = Micros(i64::MIN);
 
-fn never_invited(left: &[Attempt]) -> Vec<i64> {
-    let claimed = left.iter().filter(|attempt| attempt.invited_at.is_none());
+fn never_invited(orphaned: &[Attempt]) -> Vec<i64> {
+    let claimed = orphaned.iter().filter(|attempt| attempt.invited_at.is_none());
     claimed.map(|attempt| attempt.id).collect()
 }
 
-/// Those that were invited, by conversation. Their lines are taken until the carrier has let go of them.
-fn interrupted(context: &CallContext, left: Vec<Attempt>) -> Vec<Interrupted> {
+/// Groups the invited attempts by conversation. Each holds a permit until the carrier has released
+/// the call.
+fn group_interrupted(context: &CallContext, orphaned: Vec<Attempt>) -> Vec<Interrupted> {
     let mut interrupted: Vec<Interrupted> = Vec::new();
     let mut conversations: HashMap<ConversationId, usize> = HashMap::new();
     let directory = context.app.directory();
-    for attempt in left.into_iter().filter(|attempt| attempt.invited_at.is_some()) {
+    for attempt in orphaned.into_iter().filter(|attempt| attempt.invited_at.is_some()) {
         let trunk = attempt.trunk.as_deref().unwrap_or_default();
         let account = &attempt.queued.account;
-        let above = directory.above(account).map(|above| &above.id);
-        let permit = context.admission.hold(account, above, trunk);
-        if attempt.queued.has_legs() {
+        let above = directory.parent_of(account).map(|above| &above.id);
+        let permit = context.admission.force_acquire(account, above, trunk);
+        if attempt.queued.is_multi_leg() {
             let next = interrupted.len();
-            let place =
+            let index =
                 *conversations.entry(attempt.queued.conversation_id.clone()).or_insert(next);
-            if let Some(of_its_conversation) = interrupted.get_mut(place) {
-                of_its_conversation.legs.push((attempt, permit));
+            if let Some(group) = interrupted.get_mut(index) {
+                group.legs.push((attempt, permit));
                 continue;
             }
         }
@@ -181,7 +188,7 @@ fn interrupted(context: &CallContext, left: Vec<Attempt>) -> Vec<Interrupted> {
     interrupted
 }
 
-/// The calls of a conversation of an earlier process, at least one, and their shares of the limits.
+/// The legs of an interrupted conversation (at least one), with their permits.
 pub(crate) struct Interrupted {
     legs: Vec<(Attempt, Permit)>,
 }
@@ -189,7 +196,7 @@ pub(crate) struct Interrupted {
 /// Ends every interrupted call at the carrier, and records its conversation.
 pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>) {
     stream::iter(interrupted)
-        .for_each_concurrent(AT_ONCE, |Interrupted { legs }| async move {
+        .for_each_concurrent(MAX_CONCURRENT_REAPS, |Interrupted { legs }| async move {
             let Some((first, _)) = legs.first() else { return };
             let span = tracing::info_span!(
                 "recovery",
@@ -209,62 +216,64 @@ pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>
 
 async fn recover_one(context: &CallContext, legs: Vec<(Attempt, Permit)>) {
     let (mut legs, permits): (Vec<_>, Vec<_>) = legs.into_iter().unzip();
-    let told = reap(context, &legs).await;
+    let outcomes = reap(context, &legs).await;
     drop(permits);
-    runtime::interrupted(context, legs.swap_remove(0), &told).await;
+    runtime::finish_interrupted(context, legs.swap_remove(0), &outcomes).await;
 }
 
-/// Ends the orphans of one conversation at the carrier; gives what the carrier said of each. Those
-/// that had left their conversation before are over.
+/// Ends one conversation's orphaned legs at the carrier, and returns the outcome of each. Legs that
+/// had already ended are skipped.
 async fn reap(context: &CallContext, legs: &[Attempt]) -> Vec<(CallId, Option<Reaped>)> {
-    let mut told: Vec<(CallId, Option<Reaped>)> =
+    let mut outcomes: Vec<(CallId, Option<Reaped>)> =
         legs.iter().map(|attempt| (attempt.queued.call_id.clone(), None)).collect();
-    let Some(first) = legs.first() else { return told };
+    let Some(first) = legs.first() else { return outcomes };
     let mut route = context.routes.open();
-    let anchor = Anchor::new(context.app.clock().now());
+    let anchor = ClockAnchor::new(context.app.clock().now());
     sip_trace::open(context.app.sip_traces(), route.owner(), &first.queued, &anchor);
     let mut awaited = 0;
-    for (attempt, (_, reaped)) in legs.iter().zip(&mut told) {
+    for (attempt, (_, reaped)) in legs.iter().zip(&mut outcomes) {
         if attempt.ended_at.is_some() {
             continue;
         }
         match send_reap(context, attempt, route.owner()) {
             Ok(()) => awaited += 1,
-            // Nobody knows what became of it: it was up for as long as its node was.
+            // The outcome is unknown, so the call counts as up for as long as its node was.
             Err(termination) => *reaped = Some(Reaped { was_up: false, termination }),
         }
     }
-    let all_told = async {
+    let all_reported = async {
         while awaited > 0 {
             let event = route.next().await;
             if let EventKind::Reaped { outcome } = event.kind {
                 awaited -= 1;
                 tracing::info!(leg = %event.leg, ?outcome, "ended an interrupted call");
-                let leg = told.iter_mut().find(|(call, _)| call.as_str() == event.leg.as_str());
+                let leg = outcomes.iter_mut().find(|(call, _)| call.as_str() == event.leg.as_str());
                 if let Some((_, reaped)) = leg {
-                    *reaped = Some(self::reaped(outcome));
+                    *reaped = Some(self::to_reaped(outcome));
                 }
             }
         }
     };
-    if tokio::time::timeout(REAP_WITHIN, all_told).await.is_err() {
+    if tokio::time::timeout(REAP_TIMEOUT, all_reported).await.is_err() {
         tracing::warn!("the engine did not report the outcome of an interrupted call");
-        let asked = legs.iter().map(|attempt| attempt.ended_at.is_none());
-        let silent =
-            told.iter_mut().zip(asked).filter(|((_, reaped), asked)| *asked && reaped.is_none());
+        let was_requested = legs.iter().map(|attempt| attempt.ended_at.is_none());
+        let silent = outcomes
+            .iter_mut()
+            .zip(was_requested)
+            .filter(|((_, reaped), was_requested)| *was_requested && reaped.is_none());
         for ((_, reaped), _) in silent {
             let termination = Termination::new(EndKind::NoReply);
             *reaped = Some(Reaped { was_up: false, termination });
         }
     }
-    told
+    outcomes
 }
 
-/// Asks the engine to end an orphan, which it will tell of; where it cannot be asked, gives what is
-/// said of the call instead.
+/// Requests that the engine end an orphan; the outcome arrives as an event. If the command cannot
+/// be sent, returns the termination to record instead.
 fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(), Termination> {
     let unreachable = |text: String| Termination { text, ..Termination::new(EndKind::Unreachable) };
-    let Some(orphan) = orphan(context, attempt) else {
+    let Some(orphan) = to_orphan(context, attempt) else {
         tracing::warn!(
             trunk = attempt.trunk,
             "cannot end an interrupted leg: it has no trunk or dialog"
@@ -279,7 +288,7 @@ fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(
     })
 }
 
-fn reaped(outcome: ReapOutcome) -> Reaped {
+fn to_reaped(outcome: ReapOutcome) -> Reaped {
     let (was_up, termination) = match outcome {
         ReapOutcome::NeverAnswered(termination) | ReapOutcome::Unknown(termination) => {
             (false, termination)
@@ -289,7 +298,7 @@ fn reaped(outcome: ReapOutcome) -> Reaped {
     Reaped { was_up, termination: map::termination(&termination) }
 }
 
-fn orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
+fn to_orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     let (directory, settings) = (context.app.directory(), &context.app.settings().calls);
 
     let dialog =
@@ -306,7 +315,7 @@ fn orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     Some(Orphan::Invited {
         peer,
         attempt: attempt.try_no.saturating_sub(1),
-        to: trunk::called(&number(&attempt.queued.to_number)?, dialled, settings),
+        to: trunk::called_number(&number(&attempt.queued.to_number)?, dialled, settings),
         from: trunk::caller_id(&number(attempt.queued.from_number.as_deref()?)?, dialled),
     })
 }

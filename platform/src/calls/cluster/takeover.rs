@@ -1,5 +1,5 @@
-//! Calls of nodes that are gone and do not come back, on PostgreSQL or under a number of their own:
-//! without an heir their numbers would have no result, and their batches no end.
+//! Takes over the calls of dead nodes that do not return (on PostgreSQL, or under another node
+//! number). Otherwise those calls would get no result, and their batches would never finish.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -7,88 +7,89 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 use yunling_store::StoreError;
-use yunling_store::attempts::platform_side::{GoneNode, gone_nodes};
+use yunling_store::attempts::platform_side::{LostNode, lost_nodes};
 
-use super::recovery::{self, Doubtful};
+use super::recovery::{self, InDoubtCalls};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 
-/// How long a node's lease must stand still before its calls are taken over.
+/// How long a node's lease must go unrenewed before its calls are taken over.
 pub(super) const TAKEOVER: Duration = Duration::from_secs(30);
-/// How often calls are searched for whose node this one never saw alive.
+/// How often to scan for calls of nodes that this node never saw alive.
 #[cfg(not(test))]
-const EVERY: Duration = TAKEOVER;
+const SCAN_INTERVAL: Duration = TAKEOVER;
 #[cfg(test)]
-const EVERY: Duration = TICK;
+const SCAN_INTERVAL: Duration = TICK;
 const TICK: Duration = Duration::from_millis(500);
 
 /// Runs until the node drains.
 ///
-/// A node is dead when its lease has stood still for [`TAKEOVER`]: either the cluster has watched it
-/// that long, or two searches in a row find the same expired lease. Expiry alone proves nothing
+/// A node is dead when its lease has not changed for [`TAKEOVER`]: either the cluster has watched
+/// it that long, or two consecutive scans find the same expired lease. Expiry alone proves nothing
 /// after a database outage, or when clocks differ.
 pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken) {
-    let (mut missed, mut doubtful) = (HashSet::new(), Doubtful::new());
-    let (mut searched_at, mut settled) = (Instant::now(), HashSet::new());
+    let (mut suspects, mut in_doubt) = (HashSet::new(), InDoubtCalls::new());
+    let (mut scanned_at, mut taken_over) = (Instant::now(), HashSet::new());
     while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
         let mut silent = context.hub.cluster().map(|it| it.diallers()).unwrap_or_default();
         silent.retain(|other| other.silent_for >= TAKEOVER);
-        settled.retain(|process| silent.iter().any(|other| other.process == *process));
+        taken_over.retain(|process| silent.iter().any(|other| other.process == *process));
         for dead in silent {
-            if settled.contains(&dead.process) {
+            if taken_over.contains(&dead.process) {
                 continue;
             }
-            match Box::pin(take_over(&context, &dead.node, &mut doubtful)).await {
-                Ok(()) => _ = settled.insert(dead.process),
+            match Box::pin(take_over(&context, &dead.node, &mut in_doubt)).await {
+                Ok(()) => _ = taken_over.insert(dead.process),
                 Err(error) => {
                     tracing::warn!(%error, node = dead.node, "failed to take over a dead node")
                 }
             }
         }
-        if searched_at.elapsed() >= EVERY {
-            missed =
-                Box::pin(search(&context, &missed, &mut doubtful)).await.unwrap_or_else(|error| {
+        if scanned_at.elapsed() >= SCAN_INTERVAL {
+            suspects =
+                Box::pin(scan(&context, &suspects, &mut in_doubt)).await.unwrap_or_else(|error| {
                     tracing::warn!(%error, "failed to scan for calls of dead nodes");
                     HashSet::new()
                 });
-            searched_at = Instant::now();
+            scanned_at = Instant::now();
         }
     }
 }
 
-/// Takes over a node that the cluster has watched, without waiting for its calls' own leases.
+/// Takes over a node that the cluster has seen die, without waiting for its calls' own leases to
+/// expire.
 async fn take_over(
     context: &CallContext,
     node: &str,
-    doubtful: &mut Doubtful,
+    in_doubt: &mut InDoubtCalls,
 ) -> Result<(), StoreError> {
     let expired_by = context.app.clock().now().plus_ms(LEASE_MS);
-    let gone = gone_nodes(context.app.store().reader(), context.node, expired_by).await?;
-    // The lease is compared again in the write, so it must be the one that was seen standing still.
+    let gone = lost_nodes(context.app.store().reader(), context.node, expired_by).await?;
+    // The write compares the lease again, so it must be the one that was observed unchanged.
     let Some(cluster) = context.hub.cluster() else { return Ok(()) };
     cluster.refresh().await?;
     for dead in gone.iter().filter(|gone| gone.node == node && !cluster.is_live(node)) {
-        let interrupted = recovery::inherit(context, dead, expired_by, doubtful).await?;
+        let interrupted = recovery::inherit(context, dead, expired_by, in_doubt).await?;
         recovery::end_all(context, interrupted).await;
     }
     Ok(())
 }
 
-/// Takes over the nodes that the last search missed too, and returns those that are missed now.
+/// Takes over the nodes that the previous scan also suspected, and returns the current suspects.
 ///
-/// If the connection was lost during a takeover's commit, the calls may be this node's, and no other
-/// would ever take them. So each search settles those first.
-async fn search(
+/// If the connection was lost during a takeover's commit, the calls may belong to this node, and no
+/// other node would ever take them. Each scan therefore resolves those first.
+async fn scan(
     context: &CallContext,
-    missed: &HashSet<GoneNode>,
-    doubtful: &mut Doubtful,
-) -> Result<HashSet<GoneNode>, StoreError> {
-    let settled = recovery::settle(context, doubtful).await?;
-    recovery::end_all(context, settled).await;
+    suspects: &HashSet<LostNode>,
+    in_doubt: &mut InDoubtCalls,
+) -> Result<HashSet<LostNode>, StoreError> {
+    let resolved = recovery::resolve_in_doubt(context, in_doubt).await?;
+    recovery::end_all(context, resolved).await;
     let (reader, now) = (context.app.store().reader(), context.app.clock().now());
-    let gone: HashSet<_> = gone_nodes(reader, context.node, now).await?.into_iter().collect();
-    for node in gone.intersection(missed) {
-        let interrupted = recovery::inherit(context, node, now, doubtful).await?;
+    let gone: HashSet<_> = lost_nodes(reader, context.node, now).await?.into_iter().collect();
+    for node in gone.intersection(suspects) {
+        let interrupted = recovery::inherit(context, node, now, in_doubt).await?;
         recovery::end_all(context, interrupted).await;
     }
     Ok(gone)

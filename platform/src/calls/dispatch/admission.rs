@@ -1,4 +1,5 @@
-//! Who may have one more call now: the gauges of accounts and trunks. A permit gives back what it took when it is dropped.
+//! Admission control: the concurrency and rate limits of accounts and trunks. Dropping a permit
+//! releases its capacity.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,99 +13,94 @@ use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, Micros};
 use yunling_switch_contract::PortReservation;
 
-/// When a call that waits for a lease asks again.
+/// How soon a call that waits for a lease tries again.
 const LEASE_POLL_MS: i64 = 5;
 
-/// A commit that takes this long has stalled, and then probably on every node.
+/// A commit that takes this long has stalled, probably on every node.
 const STALL_MS: i64 = 250;
 
-/// Whose gauge it is.
+/// Identifies the limit that a gauge tracks.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub(crate) enum Holder {
+pub(crate) enum LimitKey {
     Account(Arc<str>),
     Trunk(Arc<str>),
-    /// The pace of an account's batches.
+    /// The call rate of an account's batches.
     AccountBatches(Arc<str>),
-    /// The pace of all batches on a trunk.
+    /// The call rate of all batches on a trunk.
     TrunkBatches(Arc<str>),
 }
 
-/// The gauges.
+/// Issues permits within the limits of accounts and trunks.
 #[derive(Default)]
 pub(crate) struct Admission {
     pub(super) gauges: Mutex<Gauges>,
-    /// Notified when a lease should be changed at once.
+    /// Notified when a lease needs changing immediately.
     pub(crate) needs_lease: tokio::sync::Notify,
-    /// Told whenever a permit comes back: calls that waited may start.
+    /// Notified whenever a permit is released, so that waiting calls can start.
     pub(crate) released: tokio::sync::Notify,
 }
 
 #[derive(Default)]
 pub(super) struct Gauges {
-    pub(super) by_holder: HashMap<Holder, Gauge>,
+    pub(super) by_key: HashMap<LimitKey, Gauge>,
     /// This node's leases, while other nodes share the limits.
-    pub(super) leases: Option<HashMap<Holder, Lease>>,
-    /// The other live nodes that dial.
+    pub(super) leases: Option<HashMap<LimitKey, Lease>>,
+    /// The number of other live nodes that dial.
     pub(super) other_nodes: u32,
 }
 
 /// One call's share of an account's and a trunk's limits, or of a trunk's alone.
 pub(crate) struct Permit {
     admission: Arc<Admission>,
-    held: Vec<Holder>,
+    held: Vec<LimitKey>,
     /// The RTP port of its next INVITE.
     pub(crate) port: Option<PortReservation>,
 }
 
-/// A gauge that a call takes from.
-struct Wanted {
-    holder: Holder,
+/// A call's demand on one gauge.
+struct GaugeRequest {
+    key: LimitKey,
     limits: Limits,
-    /// A call that leaves room for others starts only below so many calls at once, whoever made
-    /// them.
-    below: Option<u32>,
+    /// A call that must leave capacity for others starts only while fewer calls than this, of any
+    /// kind, are in progress.
+    threshold: Option<u32>,
 }
 
-/// How much of the limits a call may take of.
+/// The portion of the limits that a call may use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Share {
-    /// All: somebody waits for it.
-    Whole,
-    /// A batch's: so many percent of the calls at once stay free for others, and its pace is that
-    /// much slower.
-    AllBut {
-        /// Percent.
-        percent: u32,
-    },
+    /// All of it, because a person is waiting for the call.
+    Full,
+    /// A batch's share: `percent` of the concurrent calls stay free for others, and its call rate
+    /// is that much lower.
+    Reduced { percent: u32 },
 }
 
-/// Why no call can start, and which limit it waits for.
+/// The reason why a call cannot start yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Full {
-    /// For what.
+pub(crate) struct Blocked {
     pub(crate) waits_for: WaitsFor,
-    /// When to ask again; absent: when a permit comes back.
+    /// When to try again. `None` means when a permit is released.
     pub(crate) until: Option<Micros>,
-    /// The limit may not be reached: the cluster is being asked.
+    /// The limit may not have been reached: a lease is being requested from the cluster.
     pub(crate) is_leasing: bool,
 }
 
-/// What a call that cannot start waits for.
+/// The resource that a blocked call waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WaitsFor {
-    /// A line of `account` or of the trunk of this name, or one of the node's `rtp_ports`.
+    /// A line under the named limit: `account`, a trunk's name, or the node's `rtp_ports`.
     Line(String),
     /// One of its trunks to come up.
     Trunks,
 }
 
-impl Full {
-    /// Whether it waits for a trunk to come up.
-    pub(crate) fn is_for_trunks(&self) -> bool {
+impl Blocked {
+    pub(crate) fn is_waiting_for_trunks(&self) -> bool {
         self.waits_for == WaitsFor::Trunks
     }
 
-    /// Its name in stories and logs.
+    /// Returns the limit's name for timelines and logs.
     pub(crate) fn limit(&self) -> &str {
         match &self.waits_for {
             WaitsFor::Line(limit) => limit,
@@ -112,7 +108,7 @@ impl Full {
         }
     }
 
-    /// The rule and the fault of a call that has waited in vain.
+    /// Returns the rule and fault to record if the call expires while waiting.
     pub(crate) fn expiry(&self) -> (&'static str, Fault) {
         match self.waits_for {
             WaitsFor::Line(_) => ("queue_max_wait", Fault::Platform),
@@ -122,152 +118,163 @@ impl Full {
 }
 
 impl Admission {
-    /// A call of these `accounts` (its own, and the one above a sub-account: all of them together have
-    /// no more than that one) over `trunk`: takes from every gauge concerned or from none.
-    pub(crate) fn take(
+    /// Acquires a permit for a call over `trunk`, from every gauge involved or from none.
+    /// `accounts` holds the call's account and, for a sub-account, its parent, whose limits cover
+    /// all of its sub-accounts together.
+    pub(crate) fn acquire(
         self: &Arc<Self>,
         accounts: &[&Arc<Account>],
         trunk: &Trunk,
         share: Share,
         now: Micros,
-    ) -> Result<Permit, Full> {
-        let mut wanted = Vec::new();
+    ) -> Result<Permit, Blocked> {
+        let mut requests = Vec::new();
         for account in accounts {
-            let holder = Holder::Account(account.id.as_str().into());
-            wanted.extend(share.of(holder, Holder::AccountBatches, account.limits));
+            let key = LimitKey::Account(account.id.as_str().into());
+            requests.extend(share.gauge_requests(key, LimitKey::AccountBatches, account.limits));
         }
-        let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        wanted.extend(share.of(holder, Holder::TrunkBatches, trunk.limits));
-        self.take_each(&wanted, now)
+        let key = LimitKey::Trunk(Arc::clone(&trunk.name));
+        requests.extend(share.gauge_requests(key, LimitKey::TrunkBatches, trunk.limits));
+        self.acquire_all(&requests, now)
     }
 
-    /// Another trunk for a call whose account's share is already held.
-    pub(crate) fn take_trunk(
+    /// Acquires another trunk for a call that already holds its account's permit.
+    pub(crate) fn acquire_trunk(
         self: &Arc<Self>,
         trunk: &Trunk,
         share: Share,
         now: Micros,
-    ) -> Result<Permit, Full> {
-        let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        let wanted = share.of(holder, Holder::TrunkBatches, trunk.limits);
-        self.take_each(&wanted, now)
+    ) -> Result<Permit, Blocked> {
+        let key = LimitKey::Trunk(Arc::clone(&trunk.name));
+        let requests = share.gauge_requests(key, LimitKey::TrunkBatches, trunk.limits);
+        self.acquire_all(&requests, now)
     }
 
-    /// The share of a call that is up already, whatever the limits say: an earlier process's. `above`
-    /// is the account above a sub-account.
-    pub(crate) fn hold(
+    /// Acquires a permit regardless of the limits, for a call that an earlier process left up.
+    /// `above` is a sub-account's parent.
+    pub(crate) fn force_acquire(
         self: &Arc<Self>,
         account: &AccountId,
         above: Option<&AccountId>,
         trunk: &str,
     ) -> Permit {
-        let held = Holder::of_call(account, above, trunk);
-        let gauges = &mut self.gauges.lock().by_holder;
-        for holder in &held {
-            let gauge =
-                gauges.entry(holder.clone()).or_insert_with(|| Gauge::new(Limits::default()));
+        let held = LimitKey::for_call(account, above, trunk);
+        let gauges = &mut self.gauges.lock().by_key;
+        for key in &held {
+            let gauge = gauges.entry(key.clone()).or_insert_with(|| Gauge::new(Limits::default()));
             *gauge = Gauge::with_in_use(gauge.limits(), gauge.in_use() + 1);
-            holder.show(gauge.in_use());
+            key.export_metric(gauge.in_use());
         }
         Permit { admission: Arc::clone(self), held, port: None }
     }
 
-    /// Channels are leased first, in one order on all nodes. Call starts expire, so they come last
-    /// and are requested together.
+    /// Checks the leases. Channels are leased first, in the same order on all nodes. Call starts
+    /// expire, so they come last and are requested together.
     fn check_leases(
         &self,
-        leases: &mut HashMap<Holder, Lease>,
-        wanted: &[Wanted],
+        leases: &mut HashMap<LimitKey, Lease>,
+        requests: &[GaugeRequest],
         now: Micros,
-    ) -> Result<(), Full> {
-        let mut full: Option<Full> = None;
-        for Wanted { holder, limits, .. } in wanted {
-            let lease = leases.entry(holder.clone()).or_default();
+    ) -> Result<(), Blocked> {
+        let mut blocked: Option<Blocked> = None;
+        for GaugeRequest { key, limits, .. } in requests {
+            let lease = leases.entry(key.clone()).or_default();
             if let Err(shortage) = lease.check_line(*limits, now) {
-                full = Some(holder.full(shortage, now));
+                blocked = Some(key.blocked(shortage, now));
                 break;
             }
         }
-        let has_lines = full.is_none();
-        for Wanted { holder, limits, .. } in wanted.iter().filter(|_| has_lines) {
-            let lease = leases.entry(holder.clone()).or_default();
+        let has_lines = blocked.is_none();
+        for GaugeRequest { key, limits, .. } in requests.iter().filter(|_| has_lines) {
+            let lease = leases.entry(key.clone()).or_default();
             if let Err(shortage) = lease.check_rate(*limits, now) {
-                full = Some(holder.full(shortage, now));
+                blocked = Some(key.blocked(shortage, now));
                 if shortage != Shortage::Leasing {
                     break;
                 }
             }
         }
-        if full.as_ref().is_some_and(|full| full.is_leasing) {
+        if blocked.as_ref().is_some_and(|blocked| blocked.is_leasing) {
             self.needs_lease.notify_one();
         }
-        full.map_or(Ok(()), Err)
+        blocked.map_or(Ok(()), Err)
     }
 
-    fn take_each(self: &Arc<Self>, wanted: &[Wanted], now: Micros) -> Result<Permit, Full> {
-        let Gauges { by_holder: gauges, leases, .. } = &mut *self.gauges.lock();
-        for Wanted { holder, limits, .. } in wanted {
-            let gauge = gauges.entry(holder.clone()).or_insert_with(|| Gauge::new(*limits));
+    fn acquire_all(
+        self: &Arc<Self>,
+        requests: &[GaugeRequest],
+        now: Micros,
+    ) -> Result<Permit, Blocked> {
+        let Gauges { by_key: gauges, leases, .. } = &mut *self.gauges.lock();
+        for GaugeRequest { key, limits, .. } in requests {
+            let gauge = gauges.entry(key.clone()).or_insert_with(|| Gauge::new(*limits));
             if gauge.limits() != *limits {
                 gauge.set_limits(*limits);
             }
         }
-        for Wanted { holder, below, .. } in wanted {
-            let Some(gauge) = gauges.get(holder) else { continue };
-            let lease = leases.as_mut().and_then(|leases| leases.get_mut(holder));
+        for GaugeRequest { key, threshold, .. } in requests {
+            let Some(gauge) = gauges.get(key) else { continue };
+            let lease = leases.as_mut().and_then(|leases| leases.get_mut(key));
             let elsewhere = lease.as_ref().map_or(0, |lease| lease.elsewhere());
-            if below.is_some_and(|below| gauge.in_use().saturating_add(elsewhere) >= below) {
+            if threshold
+                .is_some_and(|threshold| gauge.in_use().saturating_add(elsewhere) >= threshold)
+            {
                 if let Some(lease) = lease {
                     lease.watch(now);
                 }
-                return Err(holder.full(Shortage::Wait(Wait::ForRelease), now));
+                return Err(key.blocked(Shortage::Wait(Wait::ForRelease), now));
             }
-            gauge.check(now).map_err(|wait| holder.full(Shortage::Wait(wait), now))?;
+            gauge.check(now).map_err(|wait| key.blocked(Shortage::Wait(wait), now))?;
         }
         if let Some(leases) = leases {
-            self.check_leases(leases, wanted, now)?;
-            for Wanted { holder, .. } in wanted {
-                leases.entry(holder.clone()).or_default().take(now);
+            self.check_leases(leases, requests, now)?;
+            for GaugeRequest { key, .. } in requests {
+                leases.entry(key.clone()).or_default().take(now);
             }
         }
-        for Wanted { holder, .. } in wanted {
-            if let Some(gauge) = gauges.get_mut(holder) {
+        for GaugeRequest { key, .. } in requests {
+            if let Some(gauge) = gauges.get_mut(key) {
                 // Checked under the same lock just above.
                 let _ = try_take_all(&mut [gauge], now);
-                holder.show(gauge.in_use());
+                key.export_metric(gauge.in_use());
             }
         }
-        let held = wanted.iter().map(|wanted| wanted.holder.clone()).collect();
+        let held = requests.iter().map(|requests| requests.key.clone()).collect();
         Ok(Permit { admission: Arc::clone(self), held, port: None })
     }
 }
 
 impl Share {
-    /// What a call of this share takes of an account's or a trunk's limits: from its gauge, and from
-    /// the one that paces batches.
-    fn of(self, holder: Holder, batches: fn(Arc<str>) -> Holder, limits: Limits) -> Vec<Wanted> {
-        let Self::AllBut { percent } = self else {
-            return vec![Wanted { holder, limits, below: None }];
+    /// Returns what a call with this share needs from an account or trunk: its main gauge and, for
+    /// a batch, the gauge that paces batches.
+    fn gauge_requests(
+        self,
+        key: LimitKey,
+        batches: fn(Arc<str>) -> LimitKey,
+        limits: Limits,
+    ) -> Vec<GaugeRequest> {
+        let Self::Reduced { percent } = self else {
+            return vec![GaugeRequest { key, limits, threshold: None }];
         };
-        let Limits { max_calls, max_cps } = limits.less(percent);
-        let pace = Wanted {
-            holder: batches(holder.key()),
+        let Limits { max_calls, max_cps } = limits.minus_reserve(percent);
+        let pace = GaugeRequest {
+            key: batches(key.id()),
             limits: Limits { max_calls: None, max_cps },
-            below: None,
+            threshold: None,
         };
-        vec![Wanted { holder, limits, below: max_calls }, pace]
+        vec![GaugeRequest { key, limits, threshold: max_calls }, pace]
     }
 }
 
 impl TrunkLoads for Admission {
     fn calls(&self, trunk: &str) -> u32 {
-        self.gauges.lock().by_holder.get(&Holder::Trunk(trunk.into())).map_or(0, Gauge::in_use)
+        self.gauges.lock().by_key.get(&LimitKey::Trunk(trunk.into())).map_or(0, Gauge::in_use)
     }
 }
 
-impl Holder {
-    /// Those whose lines a call takes.
-    pub(crate) fn of_call(
+impl LimitKey {
+    /// Returns the limits that a call counts against.
+    pub(crate) fn for_call(
         account: &AccountId,
         above: Option<&AccountId>,
         trunk: &str,
@@ -277,29 +284,28 @@ impl Holder {
         accounts.chain([Self::Trunk(trunk.into())]).collect()
     }
 
-    /// The name of its ledger.
-    pub(crate) fn ledger(&self) -> String {
+    pub(crate) fn ledger_name(&self) -> String {
         let kind = match self {
             Self::Account(_) => "account",
             Self::Trunk(_) => "trunk",
             Self::AccountBatches(_) => "account-batches",
             Self::TrunkBatches(_) => "trunk-batches",
         };
-        format!("{kind}/{}", self.key())
+        format!("{kind}/{}", self.id())
     }
 
-    fn full(&self, shortage: Shortage, now: Micros) -> Full {
+    fn blocked(&self, shortage: Shortage, now: Micros) -> Blocked {
         let until = match shortage {
             Shortage::Leasing => Some(now.plus_ms(LEASE_POLL_MS)),
             Shortage::Wait(Wait::Until(at)) => Some(at),
             Shortage::Wait(Wait::ForRelease) => None,
         };
         let waits_for = WaitsFor::Line(self.name().to_owned());
-        Full { waits_for, until, is_leasing: shortage == Shortage::Leasing }
+        Blocked { waits_for, until, is_leasing: shortage == Shortage::Leasing }
     }
 
-    /// A trunk's calls as a figure. Accounts have none: figures carry no tenants.
-    fn show(&self, calls: u32) {
+    /// Exports a trunk's call count. Accounts are omitted, because metrics carry no tenant labels.
+    fn export_metric(&self, calls: u32) {
         if let Self::Trunk(name) = self {
             metrics::gauge!("yunling_trunk_calls", "trunk" => name.to_string()).set(calls);
         }
@@ -312,8 +318,8 @@ impl Holder {
         }
     }
 
-    /// Whose it is.
-    fn key(&self) -> Arc<str> {
+    /// Returns the account ID or trunk name.
+    fn id(&self) -> Arc<str> {
         let (Self::Account(key)
         | Self::AccountBatches(key)
         | Self::Trunk(key)
@@ -323,13 +329,13 @@ impl Holder {
 }
 
 impl Permit {
-    /// Whether it has a share of this trunk.
+    /// Whether the permit covers this trunk.
     pub(crate) fn is_for(&self, trunk: &Arc<str>) -> bool {
-        self.held.contains(&Holder::Trunk(Arc::clone(trunk)))
+        self.held.contains(&LimitKey::Trunk(Arc::clone(trunk)))
     }
 
-    /// Takes over what another permit holds, so that both end together.
-    pub(crate) fn join(&mut self, mut other: Self) {
+    /// Absorbs another permit, so that both are released together.
+    pub(crate) fn merge(&mut self, mut other: Self) {
         self.held.append(&mut other.held);
         self.port = other.port.take();
     }
@@ -339,41 +345,43 @@ impl Permit {
     /// Permits are taken at the allowed rate, but one slow commit releases many calls at once. After
     /// a stall, each node takes only its share of the rate.
     pub(crate) fn schedule_invite(&self, committing_at: Micros, now: Micros) -> Micros {
-        let Gauges { by_holder, other_nodes, .. } = &mut *self.admission.gauges.lock();
+        let Gauges { by_key, other_nodes, .. } = &mut *self.admission.gauges.lock();
         let nodes = if now.ms_since(committing_at) >= STALL_MS { *other_nodes + 1 } else { 1 };
         let limits = || {
-            self.held.iter().filter(|held| matches!(held, Holder::Account(_) | Holder::Trunk(_)))
+            self.held
+                .iter()
+                .filter(|held| matches!(held, LimitKey::Account(_) | LimitKey::Trunk(_)))
         };
-        let times = limits().filter_map(|holder| Some(by_holder.get(holder)?.send_at(now)));
+        let times = limits().filter_map(|key| Some(by_key.get(key)?.send_at(now)));
         let at = times.max().unwrap_or(now);
-        for holder in limits() {
-            if let Some(gauge) = by_holder.get_mut(holder) {
+        for key in limits() {
+            if let Some(gauge) = by_key.get_mut(key) {
                 gauge.count_send(at, nodes);
             }
         }
         at
     }
 
-    /// Gives back a trunk's share: the call has left that trunk for the next.
-    pub(crate) fn leave_trunk(&mut self, trunk: &Arc<str>) {
-        for holder in [Holder::Trunk(Arc::clone(trunk)), Holder::TrunkBatches(Arc::clone(trunk))] {
-            if let Some(index) = self.held.iter().position(|held| *held == holder) {
+    /// Releases a trunk's part of the permit when the call fails over to the next trunk.
+    pub(crate) fn release_trunk(&mut self, trunk: &Arc<str>) {
+        for key in [LimitKey::Trunk(Arc::clone(trunk)), LimitKey::TrunkBatches(Arc::clone(trunk))] {
+            if let Some(index) = self.held.iter().position(|held| *held == key) {
                 self.held.swap_remove(index);
-                self.admission.give_back(&[holder]);
+                self.admission.release(&[key]);
             }
         }
     }
 }
 
 impl Admission {
-    fn give_back(&self, held: &[Holder]) {
+    fn release(&self, held: &[LimitKey]) {
         let mut gauges = self.gauges.lock();
-        for holder in held {
-            let Some(gauge) = gauges.by_holder.get_mut(holder) else { continue };
+        for key in held {
+            let Some(gauge) = gauges.by_key.get_mut(key) else { continue };
             gauge.release();
-            holder.show(gauge.in_use());
+            key.export_metric(gauge.in_use());
             let is_limited = gauge.limits().max_calls.is_some();
-            let lease = gauges.leases.as_mut().and_then(|leases| leases.get_mut(holder));
+            let lease = gauges.leases.as_mut().and_then(|leases| leases.get_mut(key));
             if is_limited && lease.is_some_and(Lease::release) {
                 self.needs_lease.notify_one();
             }
@@ -385,7 +393,7 @@ impl Admission {
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        self.admission.give_back(&self.held);
+        self.admission.release(&self.held);
     }
 }
 
@@ -396,16 +404,18 @@ mod tests {
     use super::*;
 
     const LIMITS: Limits = Limits { max_calls: Some(10), max_cps: None };
-    const BATCH: Share = Share::AllBut { percent: 20 };
+    const BATCH: Share = Share::Reduced { percent: 20 };
 
-    /// Calls of a trunk with these shares one after another; whether each started, and the calls.
-    fn started(shares: &[Share]) -> (Vec<bool>, Arc<Admission>, Vec<Permit>) {
+    /// Starts one call per share on a trunk, in order. Returns which started, the `Admission` and
+    /// the permits.
+    fn start_calls(shares: &[Share]) -> (Vec<bool>, Arc<Admission>, Vec<Permit>) {
         let admission = Arc::<Admission>::default();
         let mut permits = Vec::new();
         let mut started = Vec::new();
         for share in shares {
-            let wanted = share.of(Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
-            let taken = admission.take_each(&wanted, Micros(0));
+            let requests =
+                share.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
+            let taken = admission.acquire_all(&requests, Micros(0));
             started.push(taken.is_ok());
             permits.extend(taken);
         }
@@ -413,44 +423,45 @@ mod tests {
     }
 
     #[test]
-    fn a_batch_always_leaves_room_for_who_waits() {
+    fn batch_always_leaves_capacity_for_other_calls() {
         let many = |share, count| vec![share; count];
         for (name, shares, expected) in [
             ("a batch alone", many(BATCH, 10), vec![true; 8]),
-            ("others alone", many(Share::Whole, 10), vec![true; 10]),
+            ("others alone", many(Share::Full, 10), vec![true; 10]),
             (
                 "a batch before others",
-                [many(BATCH, 8), many(Share::Whole, 2)].concat(),
+                [many(BATCH, 8), many(Share::Full, 2)].concat(),
                 vec![true; 10],
             ),
             (
                 "a batch beside others",
-                [many(Share::Whole, 5), many(BATCH, 5)].concat(),
+                [many(Share::Full, 5), many(BATCH, 5)].concat(),
                 vec![true; 8],
             ),
         ] {
-            let (mut taken, ..) = started(&shares);
+            let (mut taken, ..) = start_calls(&shares);
             taken.retain(|taken| *taken);
             assert_eq!(taken, expected, "{name}");
         }
     }
 
     #[test]
-    fn a_batch_of_a_node_that_joins_leaves_room_too() {
+    fn batch_on_joining_node_leaves_capacity_too() {
         // (calls of the other node, share, calls that start)
         for (elsewhere, share, expected) in
-            [(4, BATCH, 4), (7, BATCH, 1), (9, BATCH, 0), (9, Share::Whole, 1)]
+            [(4, BATCH, 4), (7, BATCH, 1), (9, BATCH, 0), (9, Share::Full, 1)]
         {
-            let wanted = share.of(Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
+            let requests =
+                share.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
             let (admission, mut ledger) = (Arc::<Admission>::default(), Ledger::default());
             admission.set_shared(true);
             let mut permits = Vec::new();
             for _ in 0..30 {
-                permits.extend(admission.take_each(&wanted, Micros(0)));
-                for holder in admission.due(Micros(0)) {
+                permits.extend(admission.acquire_all(&requests, Micros(0)));
+                for key in admission.due_limits(Micros(0)) {
                     let grant =
-                        admission.plan(&holder, &mut ledger, ("a", elsewhere), Micros(0), 0);
-                    admission.commit(&holder, grant, Micros(0));
+                        admission.plan_lease(&key, &mut ledger, ("a", elsewhere), Micros(0), 0);
+                    admission.commit_lease(&key, grant, Micros(0));
                 }
             }
             assert_eq!(permits.len(), expected, "{share:?} beside {elsewhere}");
@@ -458,13 +469,14 @@ mod tests {
     }
 
     #[test]
-    fn a_release_lets_a_batch_go_on() {
-        let (_, admission, mut permits) = started(&[BATCH; 8]);
-        let wanted = BATCH.of(Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
-        let full = admission.take_each(&wanted, Micros(0)).err();
+    fn released_permit_unblocks_batch() {
+        let (_, admission, mut permits) = start_calls(&[BATCH; 8]);
+        let requests =
+            BATCH.gauge_requests(LimitKey::Trunk("t".into()), LimitKey::TrunkBatches, LIMITS);
+        let blocked = admission.acquire_all(&requests, Micros(0)).err();
         let waits_for = WaitsFor::Line("t".into());
-        assert_eq!(full, Some(Full { waits_for, until: None, is_leasing: false }));
+        assert_eq!(blocked, Some(Blocked { waits_for, until: None, is_leasing: false }));
         permits.pop();
-        assert!(admission.take_each(&wanted, Micros(0)).is_ok());
+        assert!(admission.acquire_all(&requests, Micros(0)).is_ok());
     }
 }

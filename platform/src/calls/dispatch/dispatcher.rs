@@ -1,5 +1,5 @@
-//! The one that dials: claims rows that are due, asks the gate, takes permits, starts
-//! conversations. Everything that is to be called comes to it as a row.
+//! The dispatcher claims due attempts, passes them through the gate, takes permits and starts
+//! conversations. Every call reaches it as an attempt row.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,78 +15,77 @@ use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::event::EventBody;
 use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::platform_side::{
-    Claim, Claimed, Outlook, claim_seen, look, release, renew_leases,
+    Backlog, ClaimRequest, ClaimedAttempts, claim_from_backlog, read_backlog, release, renew_leases,
 };
 use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_store::batches::platform_side::park;
 use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
 
-use super::admission::Full;
+use super::admission::Blocked;
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
-use super::gate::{Passed, Verdict, Wanted};
+use super::gate::{Clearance, DialRequest, Verdict};
 use super::halted::Halt;
-use super::origin::Origin;
-use super::waiting::{CLAIM, Waiter, Waiting};
+use super::limit_group::LimitGroup;
+use super::waiting::{MAX_CLAIM, WaitQueue, WaitingRow};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::runtime;
-use crate::calls::runtime::Undialled;
+use crate::calls::runtime::UndialledReason;
 use crate::calls::runtime::event_log::EventLog;
 
-/// How often leases are renewed.
-const RENEW_EVERY: Duration = Duration::from_secs(15);
-/// The longest sleep: pokes may be lost, rows are the truth.
-const SWEEP_MS: i64 = 1_000;
-/// While so many ends of calls wait to be written, no rows are claimed that may be over at once: a cancelled
-/// batch would leave ten thousands of them in memory, and callbacks wait behind them.
-const ENDS_WAITING: usize = 256;
-/// When to look again then: no row tells when they are written.
-const ENDS_LOOK: Duration = Duration::from_millis(50);
-/// How long to leave the database alone after it failed.
-const AFTER_FAILURE: Duration = Duration::from_millis(500);
+const RENEW_INTERVAL: Duration = Duration::from_secs(15);
+/// The longest sleep. Wake-ups can be lost, so the rows are polled at least this often.
+const SWEEP_INTERVAL_MS: i64 = 1_000;
+/// While this many call endings wait for the writer, no rows that may end immediately are claimed.
+/// A cancelled batch would otherwise put tens of thousands of endings in memory, and callbacks
+/// would wait behind them.
+const MAX_PENDING_ENDS: usize = 256;
+/// The polling interval while the writer is backlogged, because nothing signals that it has caught
+/// up.
+const PENDING_ENDS_POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The delay after a database failure.
+const FAILURE_BACKOFF: Duration = Duration::from_millis(500);
 
-/// When a row comes again whose batch was resumed before this node has heard of it.
-const PARK_LOOK_MS: i64 = 250;
-/// When a batch's row comes again whose account is suspended, or that came outside of the hours.
-const SUSPENDED_LOOK_MS: i64 = 15_000;
+/// The retry delay of a parked row whose batch was resumed before this node noticed.
+const RESUMED_RETRY_MS: i64 = 250;
+/// The retry delay of a batch row whose account is suspended, or that is outside the calling hours.
+const WITHHELD_RETRY_MS: i64 = 15_000;
 
-/// The dispatcher of one node.
 pub(crate) struct Dispatcher {
     context: Arc<CallContext>,
-    poked: Arc<Notify>,
-    /// Cancelled when the node drains: nothing is claimed any more.
+    wake: Arc<Notify>,
+    /// Cancelled when the node drains, which stops all claims.
     draining: CancellationToken,
     running: TaskTracker,
-    waiting: Waiting,
-    /// Rows of paused batches, on their way back into the queue.
+    waiting: WaitQueue,
+    /// Rows of paused batches, to be requeued.
     parked: Vec<i64>,
-    /// The same of suspended accounts and outside of the hours, and what was held for longer than its
-    /// lease.
+    /// Rows to be requeued because their account is suspended, calling hours are closed, or their
+    /// lease has lapsed.
     withheld: Vec<i64>,
-    /// When the leases of claimed rows were renewed.
+    /// When the leases of claimed rows were last renewed.
     renewed_at: Micros,
     /// The configuration version at the last claim. No claimed row was accepted under a later one,
     /// and none is dialled under an earlier one.
     config_version: i64,
-    /// What waited in the database at the last look.
-    outlook: Outlook,
-    /// When to look again even if nothing of that can be claimed.
-    look_at: Instant,
+    /// The database's queue at the last poll.
+    backlog: Backlog,
+    /// When to poll again even if nothing in the backlog can be claimed.
+    next_poll_at: Instant,
 }
 
 impl Dispatcher {
-    /// A dispatcher that has claimed nothing yet.
     pub(crate) fn new(
         context: Arc<CallContext>,
-        poked: Arc<Notify>,
+        wake: Arc<Notify>,
         draining: CancellationToken,
         running: TaskTracker,
     ) -> Self {
-        let (waiting, parked, withheld) = (Waiting::default(), Vec::new(), Vec::new());
+        let (waiting, parked, withheld) = (WaitQueue::default(), Vec::new(), Vec::new());
         let renewed_at = context.app.clock().now();
         Self {
             context,
-            poked,
+            wake,
             draining,
             running,
             waiting,
@@ -94,129 +93,132 @@ impl Dispatcher {
             withheld,
             renewed_at,
             config_version: 0,
-            outlook: Outlook::default(),
-            look_at: Instant::now(),
+            backlog: Backlog::default(),
+            next_poll_at: Instant::now(),
         }
     }
 
-    /// Dispatches until the node drains; gives back what it held and did not dial.
+    /// Dispatches until the node drains, then releases the rows that it claimed but did not dial.
     pub(crate) async fn run(mut self) {
-        let mut renew = tokio::time::interval(RENEW_EVERY);
+        let mut renew = tokio::time::interval(RENEW_INTERVAL);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         while !self.draining.is_cancelled() {
             let sleep = match self.round().await {
                 Ok(sleep) => sleep,
                 Err(error) => {
                     tracing::warn!(%error, "the dispatcher failed to claim attempts");
-                    AFTER_FAILURE
+                    FAILURE_BACKOFF
                 }
             };
             tokio::select! {
                 () = self.draining.cancelled() => {}
-                () = self.poked.notified() => self.look_at = Instant::now(),
-                // With nobody waiting here too: an account that had enough here has more in the database.
+                () = self.wake.notified() => self.next_poll_at = Instant::now(),
+                // Wake even if no row waits here: a saturated account may have more rows in the
+                // database.
                 () = self.context.admission.released.notified() => {}
                 () = tokio::time::sleep(sleep) => {}
                 _ = renew.tick() => self.renew_leases().await,
             }
         }
-        self.give_back().await;
+        self.release_claims().await;
     }
 
-    /// Starts whatever may start now; says how long there is nothing to do.
+    /// Starts every call that may start now. Returns how long to sleep.
     async fn round(&mut self) -> Result<Duration, StoreError> {
         let now = self.context.app.clock().now();
         self.context.monitor.tick(now);
         self.context.conversations.expire();
-        self.let_go_of_lapsed(now);
+        self.drop_lapsed_claims(now);
         self.context.app.catch_up(self.config_version).await?;
         let mut more = true;
         while more && !self.draining.is_cancelled() {
             self.start_waiting();
-            // At the end of the hours these are all batches' rows: more than one statement takes.
+            // When calling hours end, this is every batch's rows, which is too many for one
+            // statement.
             if self.parked.len().max(self.withheld.len()) >= BULK_ROWS {
                 self.park().await?;
             }
-            let room = self.waiting.room(self.context.app.clock().now());
-            let claimed = self.claim(room).await?;
+            let capacity = self.waiting.claim_capacity(self.context.app.clock().now());
+            let claimed = self.claim(capacity).await?;
             let caught_up = self.context.app.catch_up(self.config_version).await;
-            more = claimed.expired.len() == CLAIM
-                || room.iter().any(|room| *room > 0 && claimed.due.len() >= *room);
+            more = claimed.expired.len() == MAX_CLAIM
+                || capacity.iter().any(|capacity| *capacity > 0 && claimed.due.len() >= *capacity);
             for attempt in claimed.expired {
-                let log = self.log_of(&attempt);
+                let log = self.new_event_log(&attempt);
                 if attempt.cancelled_at.is_some() {
                     self.end_cancelled(attempt, log);
                     continue;
                 }
                 let (rule, fault) = expiry(&attempt);
-                self.drop_row(attempt, log, rule, fault);
+                self.end_refused(attempt, log, rule, fault);
             }
             let now = self.context.app.clock().now();
             for attempt in claimed.due {
-                let log = self.log_of(&attempt);
-                self.waiting.claimed(Waiter::new(attempt, log, None), now);
+                let log = self.new_event_log(&attempt);
+                self.waiting.push_claimed(WaitingRow::new(attempt, log, None), now);
             }
-            // Only now, so that the claimed rows are kept for the next round.
+            // Propagate the error only now, so that the claimed rows stay for the next round.
             caught_up?;
         }
         self.start_waiting();
         if self.park().await? {
-            // What became due meanwhile is seen as due now, and nobody has claimed it.
-            let before = self.outlook.next_due_at;
-            self.look().await?;
-            self.outlook.next_due_at = self.outlook.next_due_at.into_iter().chain(before).min();
+            // Rows that became due meanwhile are still unclaimed, so retain the earlier due time.
+            let before = self.backlog.next_due_at;
+            self.refresh_backlog().await?;
+            self.backlog.next_due_at = self.backlog.next_due_at.into_iter().chain(before).min();
         }
-        self.waiting.settle();
+        self.waiting.reset_if_empty();
         metrics::gauge!("yunling_calls_waiting_for_a_line").set(self.waiting.len() as f64);
-        Ok(self.idle_for())
+        Ok(self.idle_time())
     }
 
-    async fn look(&mut self) -> Result<(), StoreError> {
+    async fn refresh_backlog(&mut self) -> Result<(), StoreError> {
         let app = &self.context.app;
-        self.outlook = look(app.store().reader(), app.clock().now()).await?;
-        self.look_at = Instant::now() + Duration::from_millis(SWEEP_MS.unsigned_abs());
+        self.backlog = read_backlog(app.store().reader(), app.clock().now()).await?;
+        self.next_poll_at =
+            Instant::now() + Duration::from_millis(SWEEP_INTERVAL_MS.unsigned_abs());
         Ok(())
     }
 
-    /// Claims what waits, where it may.
+    /// Claims due rows, up to each lane's capacity.
     async fn claim(
         &mut self,
-        room: [usize; AttemptLane::ALL.len()],
-    ) -> Result<Claimed, StoreError> {
+        capacity: [usize; AttemptLane::ALL.len()],
+    ) -> Result<ClaimedAttempts, StoreError> {
         let now = self.context.app.clock().now();
-        let mut claim = Claim {
+        let mut claim = ClaimRequest {
             node: self.context.node,
             now,
             lease_until: now.plus_ms(LEASE_MS),
-            limits: room.map(|room| u32::try_from(room).unwrap_or(u32::MAX)),
-            expired_limit: u32::try_from(CLAIM).unwrap_or(u32::MAX),
+            limits: capacity.map(|capacity| u32::try_from(capacity).unwrap_or(u32::MAX)),
+            expired_limit: u32::try_from(MAX_CLAIM).unwrap_or(u32::MAX),
             skip: self.waiting.saturated(),
             skip_requests: self.waiting.waiting_for_speech(),
         };
-        if self.is_record_behind() {
+        if self.is_writer_backlogged() {
             claim.expired_limit = 0;
             let lanes = AttemptLane::ALL.into_iter().zip(&mut claim.limits);
             lanes.filter(|(lane, _)| *lane == AttemptLane::Batch).for_each(|(_, limit)| *limit = 0);
         }
         // Most rounds follow the end of a call and change nothing in the queue.
-        let is_stale = self.look_at <= Instant::now()
-            || self.outlook.next_due_at.is_some_and(|at| at <= now)
-            || self.poked.notified().now_or_never().is_some();
-        if is_stale || claim.is_worth_it(&self.outlook) {
-            // If the look fails, the next round repeats it.
-            self.look_at = Instant::now();
-            self.look().await?;
+        let is_stale = self.next_poll_at <= Instant::now()
+            || self.backlog.next_due_at.is_some_and(|at| at <= now)
+            || self.wake.notified().now_or_never().is_some();
+        if is_stale || claim.has_work(&self.backlog) {
+            // If the poll fails, the next round repeats it.
+            self.next_poll_at = Instant::now();
+            self.refresh_backlog().await?;
         }
-        if !claim.is_worth_it(&self.outlook) {
-            return Ok(Claimed::default());
+        if !claim.has_work(&self.backlog) {
+            return Ok(ClaimedAttempts::default());
         }
         claim.now = self.context.app.clock().now();
-        let outlook = self.outlook.clone();
+        let backlog = self.backlog.clone();
         let writer = self.context.app.store().express_writer();
         let (claimed, version) = writer
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
-                    let claimed = claim_seen(tx, &claim, &outlook).await?;
+                    let claimed = claim_from_backlog(tx, &claim, &backlog).await?;
                     Ok((claimed, resources::config_version(tx).await?))
                 })
             })
@@ -225,105 +227,113 @@ impl Dispatcher {
         Ok(claimed)
     }
 
-    fn is_record_behind(&self) -> bool {
-        self.context.app.store().writer().waiting(Lane::Record) >= ENDS_WAITING
+    fn is_writer_backlogged(&self) -> bool {
+        self.context.app.store().writer().waiting(Lane::Record) >= MAX_PENDING_ENDS
     }
 
-    /// How long nothing can become due, at most [`SWEEP_MS`].
-    fn idle_for(&self) -> Duration {
+    /// Returns the time until a row can next become due, at most [`SWEEP_INTERVAL_MS`].
+    fn idle_time(&self) -> Duration {
         let now = self.context.app.clock().now();
-        let next = [self.outlook.next_due_at, self.waiting.next_at()].into_iter().flatten().min();
-        let at = next.map_or(now.plus_ms(SWEEP_MS), |next| next.min(now.plus_ms(SWEEP_MS)));
-        // A millisecond more: a timer that fires just before its row is due would spin.
-        let ms = at.ms_since(now).clamp(0, SWEEP_MS) + 1;
+        let next =
+            [self.backlog.next_due_at, self.waiting.next_check_at()].into_iter().flatten().min();
+        let at = next.map_or(now.plus_ms(SWEEP_INTERVAL_MS), |next| {
+            next.min(now.plus_ms(SWEEP_INTERVAL_MS))
+        });
+        // Add a millisecond, or a timer that fires just before its row is due would spin.
+        let ms = at.ms_since(now).clamp(0, SWEEP_INTERVAL_MS) + 1;
         let idle = Duration::from_millis(ms.unsigned_abs());
-        let idle = idle.min(self.look_at.saturating_duration_since(Instant::now()));
-        if self.is_record_behind() { idle.min(ENDS_LOOK) } else { idle }
+        let idle = idle.min(self.next_poll_at.saturating_duration_since(Instant::now()));
+        if self.is_writer_backlogged() { idle.min(PENDING_ENDS_POLL_INTERVAL) } else { idle }
     }
 
-    /// Tries every row that waits, the most urgent first.
+    /// Tries to start every waiting row, the most urgent first.
     fn start_waiting(&mut self) {
         let directory = self.context.app.directory();
         let now = self.context.app.clock().now();
-        // Rows of the same origin meet the same limits: asking once a round is enough.
-        let mut full: HashMap<Origin, Full> = HashMap::new();
-        for mut row in self.waiting.take() {
+        // Rows in the same group meet the same limits, so one blocked verdict serves the whole
+        // round.
+        let mut blocked: HashMap<LimitGroup, Blocked> = HashMap::new();
+        for mut row in self.waiting.take_sorted() {
             if row.attempt.cancelled_at.is_some() {
                 self.end_cancelled(row.attempt, row.log);
                 continue;
             }
             if row.attempt.queued.deadline_at <= now {
                 let (rule, fault) = match row.waited_for {
-                    _ if row.texts.delay_notice(&row.attempt.queued) => {
+                    _ if row.speech.is_delaying_notice(&row.attempt.queued) => {
                         (SPEECH_RULE, Fault::Platform)
                     }
-                    Some(full) => full.expiry(),
+                    Some(blocked) => blocked.expiry(),
                     None => WAITED_TOO_LONG,
                 };
-                self.drop_row(row.attempt, row.log, rule, fault);
+                self.end_refused(row.attempt, row.log, rule, fault);
                 continue;
             }
-            if row.attempt.queued.lane == AttemptLane::Talk {
+            if row.attempt.queued.lane == AttemptLane::Interactive {
                 self.start_click_to_call(row, &directory, now);
                 continue;
             }
             if row.until.is_some_and(|until| until > now) {
-                self.waiting.put(row);
+                self.waiting.push(row);
                 continue;
             }
-            match self.context.halted.of(&row.attempt.queued.request_id) {
+            match self.context.halted.get(&row.attempt.queued.request_id) {
                 None => {}
                 Some(Halt::Paused) => {
                     self.parked.push(row.attempt.id);
                     continue;
                 }
-                Some(Halt::Closed) => {
+                Some(Halt::OutsideHours) => {
                     self.withheld.push(row.attempt.id);
                     continue;
                 }
                 Some(Halt::Cancelled) => {
                     let (rule, fault) = CANCELLED;
-                    self.drop_row(row.attempt, row.log, rule, fault);
+                    self.end_refused(row.attempt, row.log, rule, fault);
                     continue;
                 }
                 Some(Halt::Withdrawn(rule)) => {
-                    self.drop_row(row.attempt, row.log, rule, Fault::Client);
+                    self.end_refused(row.attempt, row.log, rule, Fault::Client);
                     continue;
                 }
             }
             let queued = &row.attempt.queued;
             let account = directory.account(&queued.account);
-            // Nobody waits for it: a batch goes on when its account does.
+            // No person is waiting for a batch, so it resumes when its account does.
             if queued.lane == AttemptLane::Batch && account.is_some_and(|account| account.suspended)
             {
                 self.withheld.push(row.attempt.id);
                 continue;
             }
-            match row.texts.are_ready(&self.context, queued) {
+            match row.speech.poll_ready(&self.context, queued) {
                 Ok(true) => {}
                 Ok(false) => {
-                    self.waiting.put(row);
+                    self.waiting.push(row);
                     continue;
                 }
                 Err((rule, fault)) => {
-                    self.drop_row(row.attempt, row.log, rule, fault);
+                    self.end_refused(row.attempt, row.log, rule, fault);
                     continue;
                 }
             }
-            let origin = Origin::of(&row.attempt, &directory);
-            let verdict = match full.get(&origin) {
+            let group = LimitGroup::new(&row.attempt, &directory);
+            let verdict = match blocked.get(&group) {
                 Some(known) => Verdict::Wait(known.clone()),
-                None => self.context.gate.ask(&directory, Wanted::by_row(&row.attempt.queued), now),
+                None => self.context.gate.admit(
+                    &directory,
+                    DialRequest::from_row(&row.attempt.queued),
+                    now,
+                ),
             };
             match verdict {
                 Verdict::Pass(passed) => {
-                    self.waiting.served(&row.attempt.queued.account);
+                    self.waiting.mark_served(&row.attempt.queued.account);
                     self.start(row, passed);
                 }
                 Verdict::Wait(limit) if limit.is_leasing => {
                     row.until = limit.until;
-                    full.insert(origin, limit);
-                    self.waiting.put(row);
+                    blocked.insert(group, limit);
+                    self.waiting.push(row);
                 }
                 Verdict::Wait(limit) => {
                     if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
@@ -337,25 +347,24 @@ impl Dispatcher {
                     }
                     row.until = limit.until;
                     row.waited_for = Some(limit.clone());
-                    full.insert(origin, limit);
-                    self.waiting.put(row);
+                    blocked.insert(group, limit);
+                    self.waiting.push(row);
                 }
                 Verdict::Defer { rule, until } => {
                     tracing::debug!(conversation = %row.attempt.queued.conversation_id, rule = rule.name(), "deferred by the outbound policy");
                     row.until = Some(until);
-                    self.waiting.put(row);
+                    self.waiting.push(row);
                 }
                 Verdict::Refuse { code, rule } => {
                     tracing::info!(conversation = %row.attempt.queued.conversation_id, code = code.name, rule, "rejected by the outbound policy when due");
-                    self.drop_row(row.attempt, row.log, rule, code.fault);
+                    self.end_refused(row.attempt, row.log, rule, code.fault);
                 }
             }
         }
     }
 
-    /// Puts rows of paused batches back, due when the batch goes on, and those of suspended accounts
-    /// and outside of the hours. Where that fails they are tried again with the next round. Gives
-    /// whether there were any.
+    /// Requeues the parked rows, due when their batch resumes, and the withheld rows. On failure,
+    /// the next round tries again. Returns whether there were any.
     async fn park(&mut self) -> Result<bool, StoreError> {
         if self.parked.is_empty() && self.withheld.is_empty() {
             return Ok(false);
@@ -366,44 +375,43 @@ impl Dispatcher {
         writer
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
-                    park(tx, node, &parked, now.plus_ms(PARK_LOOK_MS)).await?;
-                    release(tx, node, &withheld, now.plus_ms(SUSPENDED_LOOK_MS)).await?;
+                    park(tx, node, &parked, now.plus_ms(RESUMED_RETRY_MS)).await?;
+                    release(tx, node, &withheld, now.plus_ms(WITHHELD_RETRY_MS)).await?;
                     Ok::<_, StoreError>(())
                 })
             })
             .await?;
-        self.look_at = Instant::now();
+        self.next_poll_at = Instant::now();
         self.parked.clear();
         self.withheld.clear();
         Ok(true)
     }
 
-    /// The beginning of a row's story.
-    fn log_of(&self, attempt: &Attempt) -> EventLog {
-        EventLog::of(&attempt.queued, self.context.app.clone())
+    fn new_event_log(&self, attempt: &Attempt) -> EventLog {
+        EventLog::new(&attempt.queued, self.context.app.clone())
     }
 
-    fn start(&self, row: Waiter, passed: Box<Passed>) {
-        let registration = self.context.conversations.begin(&row.attempt.queued, &row.log);
+    fn start(&self, row: WaitingRow, passed: Box<Clearance>) {
+        let registration = self.context.conversations.register(&row.attempt.queued, &row.log);
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
             row.attempt,
-            runtime::Launch::Dispatched(passed, row.texts.into_speech()),
+            runtime::Launch::Dispatched(passed, row.speech.into_speech()),
             registration,
         ));
     }
 
-    /// Starts a click's conversation with the line that was reserved for it. It waits for none: at a
-    /// limit it is ended at once (RESOLUTIONS, at its limit).
-    fn start_click_to_call(&mut self, row: Waiter, directory: &Directory, now: Micros) {
-        let Waiter { attempt, log, .. } = row;
+    /// Starts a click-to-call conversation on its reserved line. It does not wait for a line: at a
+    /// limit it ends immediately (RESOLUTIONS, at its limit).
+    fn start_click_to_call(&mut self, row: WaitingRow, directory: &Directory, now: Micros) {
+        let WaitingRow { attempt, log, .. } = row;
         if attempt.cancelled_at.is_some() {
             return self.end_cancelled(attempt, log);
         }
-        let mut registration = self.context.conversations.begin(&attempt.queued, &log);
+        let mut registration = self.context.conversations.register(&attempt.queued, &log);
         let held = registration.permit.take();
-        let wanted = Wanted { held, ..Wanted::by_row(&attempt.queued) };
-        let (rule, fault) = match self.context.gate.ask(directory, wanted, now) {
+        let request = DialRequest { held, ..DialRequest::from_row(&attempt.queued) };
+        let (rule, fault) = match self.context.gate.admit(directory, request, now) {
             Verdict::Pass(passed) => {
                 let context = Arc::clone(&self.context);
                 let run = runtime::supervise(
@@ -415,36 +423,42 @@ impl Dispatcher {
                 self.running.spawn(run);
                 return;
             }
-            Verdict::Wait(full) if full.is_leasing => {
+            Verdict::Wait(blocked) if blocked.is_leasing => {
                 self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
-                return self.waiting.put(Waiter::new(attempt, log, full.until));
+                return self.waiting.push(WaitingRow::new(attempt, log, blocked.until));
             }
-            Verdict::Wait(full) => (full.limit().to_owned(), full.expiry().1),
+            Verdict::Wait(blocked) => (blocked.limit().to_owned(), blocked.expiry().1),
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
             Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
         tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click-to-call was rejected when due");
-        self.drop_row(attempt, log, &rule, fault);
+        self.end_refused(attempt, log, &rule, fault);
     }
 
-    /// Ends a click that was cancelled before anybody was dialled.
+    /// Ends a click-to-call that was cancelled before it was dialled.
     fn end_cancelled(&self, attempt: Attempt, log: EventLog) {
         let context = Arc::clone(&self.context);
-        self.running.spawn(runtime::never_dialled(context, attempt, log, Undialled::Cancelled));
+        self.running.spawn(runtime::finish_undialled(
+            context,
+            attempt,
+            log,
+            UndialledReason::Cancelled,
+        ));
     }
 
-    /// Ends a row that no call is made for.
-    fn drop_row(&self, attempt: Attempt, log: EventLog, rule: &str, fault: Fault) {
+    /// Ends a row without dialling it, recording the rule and fault.
+    fn end_refused(&self, attempt: Attempt, log: EventLog, rule: &str, fault: Fault) {
         let context = Arc::clone(&self.context);
-        let why = Undialled::Refused(rule.to_owned(), fault);
-        self.running.spawn(runtime::never_dialled(context, attempt, log, why));
+        let reason = UndialledReason::Refused(rule.to_owned(), fault);
+        self.running.spawn(runtime::finish_undialled(context, attempt, log, reason));
     }
 
-    /// Waits for nothing any more whose lease may have run out, because the node or the database was away:
-    /// another node may dial it by now. What is still this one's comes again.
-    fn let_go_of_lapsed(&mut self, now: Micros) {
+    /// Gives up all waiting rows if their leases may have lapsed while the node or the database was
+    /// unavailable, because another node may have claimed them. Rows that this node still owns are
+    /// requeued.
+    fn drop_lapsed_claims(&mut self, now: Micros) {
         if now > self.renewed_at.plus_ms(LEASE_MS) {
-            self.withheld.extend(self.waiting.take().into_iter().map(|row| row.attempt.id));
+            self.withheld.extend(self.waiting.take_sorted().into_iter().map(|row| row.attempt.id));
             self.renewed_at = now;
         }
     }
@@ -452,7 +466,7 @@ impl Dispatcher {
     async fn renew_leases(&mut self) {
         let node = self.context.node;
         let now = self.context.app.clock().now();
-        self.let_go_of_lapsed(now);
+        self.drop_lapsed_claims(now);
         let until = now.plus_ms(LEASE_MS);
         let writer = self.context.app.store().writer();
         let renewed = writer
@@ -468,10 +482,11 @@ impl Dispatcher {
         }
     }
 
-    /// Puts what was claimed and not dialled back into the queue. Where that fails, the next start
-    /// finds the rows as this node's orphans.
-    async fn give_back(&mut self) {
-        let mut ids: Vec<i64> = self.waiting.take().iter().map(|row| row.attempt.id).collect();
+    /// Requeues the rows that were claimed but not dialled. If that fails, the next start recovers
+    /// them as orphans.
+    async fn release_claims(&mut self) {
+        let mut ids: Vec<i64> =
+            self.waiting.take_sorted().iter().map(|row| row.attempt.id).collect();
         ids.append(&mut self.parked);
         ids.append(&mut self.withheld);
         let node = self.context.node;

@@ -1,16 +1,16 @@
-//! The rule and the fault of a row that is given up.
+//! The rule and fault recorded for a row that ends without being dialled.
 
 use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{Fault, campaign};
 use yunling_store::attempts::Attempt;
 
-/// Why a row is given up that no line came free for.
+/// No line became free in time.
 pub(super) const WAITED_TOO_LONG: (&str, Fault) = ("queue_max_wait", Fault::Platform);
 
-/// Why a row of a cancelled batch is given up.
+/// The row's batch was cancelled.
 pub(super) const CANCELLED: (&str, Fault) = (CANCELLED_RULE, Fault::Client);
 
-/// Why a row is given up whose deadline has passed.
+/// Returns the rule and fault for a row whose deadline has passed.
 pub(super) fn expiry(attempt: &Attempt) -> (&'static str, Fault) {
     match attempt.queued.rule.as_deref() {
         Some(CANCELLED_RULE) => CANCELLED,

@@ -1,5 +1,5 @@
-//! The gate and the permit for one leg: decided in one step, at the moment of dialling, with the
-//! configuration that is in force then.
+//! Applies the outbound policy to a leg and acquires its permit in one step, at dial time, under
+//! the configuration in force then.
 
 use std::iter;
 use std::sync::Arc;
@@ -7,18 +7,19 @@ use std::sync::Arc;
 use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::{App, Directory};
 use yunling_domain::numbers::Prefix;
-use yunling_domain::policy::{self, CalleeFacts, Decision, Facts, Rule};
+use yunling_domain::policy::{self, CalleeFacts, Decision, GateInput, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_switch_contract::Engine;
 
-use super::admission::{Admission, Full, Permit, Share, WaitsFor};
+use super::admission::{Admission, Blocked, Permit, Share, WaitsFor};
 use crate::calls::trunks::TrunkMonitor;
 
-/// When a call that waits for an RTP port asks again: no event reports the end of a port's rest.
+/// How soon a call that waits for an RTP port tries again. No event reports the end of a port's
+/// cool-down.
 const PORT_POLL_MS: i64 = 100;
 
-/// What decides whether a leg goes out. Cheap to clone.
+/// Decides whether a leg may be dialled. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct Gate {
     pub(crate) app: App,
@@ -27,23 +28,22 @@ pub(crate) struct Gate {
     pub(crate) engine: Arc<dyn Engine>,
 }
 
-/// A leg that is to be dialled.
-pub(crate) struct Wanted<'a> {
+/// A request to dial one leg.
+pub(crate) struct DialRequest<'a> {
     pub(crate) account: &'a AccountId,
     pub(crate) application: &'a ApplicationId,
-    /// Decides how much of the limits it may take of.
+    /// Determines the leg's share of the limits.
     pub(crate) lane: AttemptLane,
-    /// Whom to call, as stored.
+    /// The number to call, in stored form.
     pub(crate) to: &'a str,
-    /// The caller ID asked for, as stored.
+    /// The requested caller ID, in stored form.
     pub(crate) from: Option<&'a str>,
-    /// A line that was taken for it before.
+    /// A permit that was reserved for the leg earlier.
     pub(crate) held: Option<Permit>,
 }
 
-impl<'a> Wanted<'a> {
-    /// A row's.
-    pub(crate) fn by_row(queued: &'a NewAttempt) -> Self {
+impl<'a> DialRequest<'a> {
+    pub(crate) fn from_row(queued: &'a NewAttempt) -> Self {
         Self {
             account: &queued.account,
             application: &queued.application,
@@ -55,8 +55,8 @@ impl<'a> Wanted<'a> {
     }
 }
 
-/// A call that may go out now.
-pub(crate) struct Passed {
+/// Permission to dial a leg now, with its route and permit.
+pub(crate) struct Clearance {
     pub(crate) application: Arc<Application>,
     /// The trunks to try, in order; the permit is for the first.
     pub(crate) trunks: Vec<Arc<Trunk>>,
@@ -64,21 +64,21 @@ pub(crate) struct Passed {
     pub(crate) to: Number,
     pub(crate) from: Number,
     pub(crate) rule: Rule,
-    /// The route that chose the trunks, where one did.
+    /// The route that chose the trunks, if any.
     pub(crate) route: Option<Prefix>,
 }
 
-/// What the gate and the limits said.
+/// The decision of the outbound policy and the limits.
 pub(crate) enum Verdict {
-    Pass(Box<Passed>),
-    /// Not now: some limit is reached.
-    Wait(Full),
-    /// Not at all: the configuration has changed since the request was accepted.
+    Pass(Box<Clearance>),
+    /// A limit has been reached, so the leg must wait.
+    Wait(Blocked),
+    /// The leg is rejected, because the configuration has changed since the request was accepted.
     Refuse {
         code: ErrorCode,
         rule: &'static str,
     },
-    /// The rules allow it later.
+    /// The policy allows the leg later.
     Defer {
         rule: Rule,
         until: Micros,
@@ -86,53 +86,66 @@ pub(crate) enum Verdict {
 }
 
 impl Gate {
-    /// Asks the gate, and takes the permit.
-    pub(crate) fn ask(&self, directory: &Directory, wanted: Wanted<'_>, now: Micros) -> Verdict {
+    /// Applies the outbound policy and acquires a permit.
+    pub(crate) fn admit(
+        &self,
+        directory: &Directory,
+        request: DialRequest<'_>,
+        now: Micros,
+    ) -> Verdict {
         let refuse = |code, rule| Verdict::Refuse { code, rule };
-        let Some(account) = directory.account(wanted.account) else {
+        let Some(account) = directory.account(request.account) else {
             return refuse(error_code::UNKNOWN_APPLICATION, "account_exists");
         };
         if account.suspended {
             return refuse(error_code::ACCOUNT_SUSPENDED, "account_active");
         }
-        let Some(application) = account.applications.get(wanted.application) else {
+        let Some(application) = account.applications.get(request.application) else {
             return refuse(error_code::UNKNOWN_APPLICATION, "application_exists");
         };
-        let to = Number::parse_dialable(wanted.to);
-        let from = wanted.from.map(Number::parse_dialable).transpose();
+        let to = Number::parse_dialable(request.to);
+        let from = request.from.map(Number::parse_dialable).transpose();
         let (Ok(to), Ok(from)) = (to, from) else {
             return refuse(error_code::BAD_PARAMETER, "number_readable");
         };
-        let closed = self.app.trunks().closed();
-        let facts = Facts {
+        let closed = self.app.trunks().unavailable();
+        let facts = GateInput {
             to: &to,
             from: from.as_ref(),
             caller_ids: &application.caller_ids,
-            open_classes: &application.open_classes,
+            allowed_classes: &application.open_classes,
             routes: directory.routes(),
             trunks_down: &closed,
-            // Asked when the call is about to begin: rows wait here, and the list grows
-            // (`runtime::program`).
+            // The callee is checked just before dialling (`runtime::program`), because the
+            // do-not-call list can grow while rows wait.
             callee: CalleeFacts::default(),
         };
         match policy::decide(&facts, now) {
-            // It was accepted, so it waits for one of them to come up.
-            Decision::Refuse { rule: Rule::TrunksDown, .. } => {
-                Verdict::Wait(Full { waits_for: WaitsFor::Trunks, until: None, is_leasing: false })
-            }
+            // The request was already accepted, so it waits for a trunk to come up.
+            Decision::Refuse { rule: Rule::TrunksDown, .. } => Verdict::Wait(Blocked {
+                waits_for: WaitsFor::Trunks,
+                until: None,
+                is_leasing: false,
+            }),
             Decision::Refuse { code, rule } => refuse(code, rule.name()),
             Decision::Defer { rule, until } => Verdict::Defer { rule, until },
-            Decision::Allow { trunks, passed_over, from, route, rule } => {
+            Decision::Allow { trunks, skipped_trunks: passed_over, from, route, rule } => {
                 let trunks: Vec<_> =
                     trunks.iter().filter_map(|name| directory.trunk(name)).cloned().collect();
-                let above = directory.above(wanted.account);
+                let above = directory.parent_of(request.account);
                 let accounts: Vec<_> = iter::once(account).chain(above).collect();
-                match self.permit(&accounts, &trunks, wanted.held, self.share(wanted.lane), now) {
+                match self.acquire_permit(
+                    &accounts,
+                    &trunks,
+                    request.held,
+                    self.share(request.lane),
+                    now,
+                ) {
                     Ok((permit, first)) => {
                         for trunk in &passed_over {
-                            self.monitor.passed_over(trunk);
+                            self.monitor.skipped(trunk);
                         }
-                        Verdict::Pass(Box::new(Passed {
+                        Verdict::Pass(Box::new(Clearance {
                             application: Arc::clone(application),
                             trunks: trunks[first..].to_vec(),
                             permit,
@@ -143,81 +156,81 @@ impl Gate {
                         }))
                     }
                     Err(None) => refuse(error_code::NO_TRUNK, Rule::TrunkConfigured.name()),
-                    Err(Some(full)) => Verdict::Wait(full),
+                    Err(Some(blocked)) => Verdict::Wait(blocked),
                 }
             }
         }
     }
 
-    /// How much of the limits a lane may take of: somebody waits for all but a batch's calls.
+    /// Returns a lane's share of the limits. A person is waiting for every call except a batch's.
     pub(crate) fn share(&self, lane: AttemptLane) -> Share {
         match lane {
-            AttemptLane::Talk | AttemptLane::Captcha | AttemptLane::Notice => Share::Whole,
+            AttemptLane::Interactive | AttemptLane::Captcha | AttemptLane::Notice => Share::Full,
             AttemptLane::Batch => {
-                Share::AllBut { percent: self.app.settings().calls.live_share_percent }
+                Share::Reduced { percent: self.app.settings().calls.live_share_percent }
             }
         }
     }
 
-    /// Reserves an RTP port for the permit that `take` gets. The port comes first, because a call
-    /// start cannot be given back.
+    /// Reserves an RTP port, then gets a permit from `acquire`. The port comes first, because a
+    /// call start cannot be returned to the rate limit.
     pub(crate) fn with_port(
         &self,
         share: Share,
         now: Micros,
-        take: impl FnOnce() -> Result<Permit, Full>,
-    ) -> Result<Permit, Full> {
+        acquire: impl FnOnce() -> Result<Permit, Blocked>,
+    ) -> Result<Permit, Blocked> {
         let spare_percent = match share {
-            Share::Whole => 0,
-            Share::AllBut { percent } => percent,
+            Share::Full => 0,
+            Share::Reduced { percent } => percent,
         };
-        let port = self.engine.reserve_port(spare_percent).ok_or_else(|| Full {
+        let port = self.engine.reserve_port(spare_percent).ok_or_else(|| Blocked {
             waits_for: WaitsFor::Line("rtp_ports".to_owned()),
             until: Some(now.plus_ms(PORT_POLL_MS)),
             is_leasing: false,
         })?;
-        let mut permit = take()?;
+        let mut permit = acquire()?;
         permit.port = Some(port);
         Ok(permit)
     }
 
-    /// The first trunk with room, counted from 0, and the permit for it; the trunk of a permit that
-    /// is held already, if it may still be used. A full trunk is passed over while a later one of
-    /// the caller ID's list has room. Nothing where there is no trunk at all.
-    fn permit(
+    /// Returns a permit for the first trunk with capacity, and that trunk's index. A `held` permit
+    /// is reused if its trunk is still in the list. Returns `Err(None)` if there are no trunks.
+    fn acquire_permit(
         &self,
         accounts: &[&Arc<Account>],
         trunks: &[Arc<Trunk>],
         held: Option<Permit>,
         share: Share,
         now: Micros,
-    ) -> Result<(Permit, usize), Option<Full>> {
+    ) -> Result<(Permit, usize), Option<Blocked>> {
         if let Some(permit) = held
             && let Some(index) = trunks.iter().position(|trunk| permit.is_for(&trunk.name))
         {
             return Ok((permit, index));
         }
-        let mut soonest: Option<Full> = None;
+        let mut earliest: Option<Blocked> = None;
         for (index, trunk) in trunks.iter().enumerate() {
-            match self.with_port(share, now, || self.admission.take(accounts, trunk, share, now)) {
+            match self.with_port(share, now, || self.admission.acquire(accounts, trunk, share, now))
+            {
                 Ok(permit) => return Ok((permit, index)),
-                // The preferred trunk may have room.
-                Err(full) if full.is_leasing => return Err(Some(full)),
-                Err(full) => {
-                    let sooner = match &soonest {
+                // The preferred trunk may have capacity once its lease arrives.
+                Err(blocked) if blocked.is_leasing => return Err(Some(blocked)),
+                Err(blocked) => {
+                    let is_earlier = match &earliest {
                         None => true,
-                        Some(known) => match (full.until, known.until) {
+                        Some(known) => match (blocked.until, known.until) {
                             (Some(this), Some(other)) => this < other,
                             (Some(_), None) => true,
                             (None, _) => false,
                         },
                     };
-                    if sooner {
-                        soonest = Some(full);
+                    if is_earlier {
+                        earliest = Some(blocked);
                     }
                 }
             }
         }
-        Err(soonest)
+        Err(earliest)
     }
 }

@@ -15,33 +15,33 @@ use yunling_store::{StoreError, batches, campaigns};
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 const IDLE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// What keeps the numbers of a batch or a campaign from being dialled.
+/// The reason why a batch's or campaign's numbers must not be dialled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Halt {
-    /// It goes on later.
+    /// The batch is paused until it is resumed.
     Paused,
-    /// It goes on by itself, when batches may call again.
-    Closed,
-    /// Its numbers only get their results.
+    /// The batch resumes automatically when calling hours open.
+    OutsideHours,
+    /// The batch is cancelled. Its numbers get results but no calls.
     Cancelled,
-    /// It is a campaign, and its number goes back by this rule.
+    /// The number is returned to its campaign under this rule.
     Withdrawn(&'static str),
 }
 
 /// Halted batches and campaigns, as of the last refresh.
 #[derive(Debug, Default)]
-pub(crate) struct Halted(RwLock<HashMap<RequestId, Halt>>);
+pub(crate) struct HaltedBatches(RwLock<HashMap<RequestId, Halt>>);
 
-impl Halted {
-    pub(crate) fn of(&self, id: &RequestId) -> Option<Halt> {
+impl HaltedBatches {
+    pub(crate) fn get(&self, id: &RequestId) -> Option<Halt> {
         self.0.read().get(id).copied()
     }
 
     /// Must succeed once before the first call is dialled. Returns whether any batch or campaign is live.
     pub(crate) async fn refresh(&self, app: &App) -> Result<bool, StoreError> {
         let (reader, now) = (app.store().reader(), app.clock().now());
-        let batches = batches::platform_side::live(reader, None).await?;
-        let campaigns = campaigns::platform_side::live(reader, None).await?;
+        let batches = batches::platform_side::list_live(reader, None).await?;
+        let campaigns = campaigns::platform_side::list_live(reader, None).await?;
         let any_live = !batches.is_empty() || !campaigns.is_empty();
         let waiting: f64 = batches.iter().map(|live| f64::from(live.batch.unqueued)).sum();
         metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);
@@ -51,7 +51,7 @@ impl Halted {
                 BatchState::Paused => Halt::Paused,
                 BatchState::Cancelled => Halt::Cancelled,
                 BatchState::Running if closed_until(app, &live.batch.account, now).is_some() => {
-                    Halt::Closed
+                    Halt::OutsideHours
                 }
                 BatchState::Loading | BatchState::Running | BatchState::Finished => return None,
             };

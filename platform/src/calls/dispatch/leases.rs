@@ -1,12 +1,12 @@
-//! The side of [`Admission`] that the cluster's ledgers change.
+//! The [`Admission`] methods that synchronise its leases with the cluster's ledgers.
 
 use yunling_domain::Micros;
-use yunling_domain::admission::{Grant, Ledger, Situation};
+use yunling_domain::admission::{Grant, LeaseContext, Ledger};
 
-use super::admission::{Admission, Gauges, Holder};
+use super::admission::{Admission, Gauges, LimitKey};
 
 impl Admission {
-    /// Says whether other nodes share the limits. A node that dials alone needs no leases.
+    /// Sets whether other nodes share the limits. A node that dials alone needs no leases.
     pub(crate) fn set_shared(&self, is_shared: bool) {
         let leases = &mut self.gauges.lock().leases;
         if leases.is_some() != is_shared {
@@ -15,48 +15,54 @@ impl Admission {
         }
     }
 
-    /// Says how many other live nodes dial.
+    /// Sets the number of other live nodes that dial.
     pub(crate) fn set_other_nodes(&self, count: usize) {
         self.gauges.lock().other_nodes = u32::try_from(count).unwrap_or(0);
     }
 
-    /// Gives up every spare channel: the other nodes may have dropped this one's leases.
-    pub(crate) fn doubt_leases(&self) {
-        self.gauges.lock().leases.iter_mut().flatten().for_each(|(_, lease)| lease.doubt());
+    /// Gives up every spare channel, because the other nodes may have dropped this node's leases.
+    pub(crate) fn drop_spare_leases(&self) {
+        self.gauges
+            .lock()
+            .leases
+            .iter_mut()
+            .flatten()
+            .for_each(|(_, lease)| lease.mark_uncertain());
     }
 
-    /// The limits whose ledgers need to be consulted.
-    pub(crate) fn due(&self, now: Micros) -> Vec<Holder> {
-        let Gauges { by_holder, leases: Some(leases), .. } = &mut *self.gauges.lock() else {
+    /// Returns the limits whose ledgers need to be read.
+    pub(crate) fn due_limits(&self, now: Micros) -> Vec<LimitKey> {
+        let Gauges { by_key, leases: Some(leases), .. } = &mut *self.gauges.lock() else {
             return Vec::new();
         };
-        let due = by_holder.iter().filter(|(holder, gauge)| {
-            leases.entry((*holder).clone()).or_default().is_due(gauge.limits(), gauge.in_use(), now)
+        let due = by_key.iter().filter(|(key, gauge)| {
+            leases.entry((*key).clone()).or_default().is_due(gauge.limits(), gauge.in_use(), now)
         });
-        due.map(|(holder, _)| holder.clone()).collect()
+        due.map(|(key, _)| key.clone()).collect()
     }
 
-    /// Changes a ledger for this `process`. `unlisted` counts the calls of nodes that it lacks.
-    pub(crate) fn plan(
+    /// Updates a ledger for this `process`. `unlisted` counts the calls of nodes that are not in
+    /// the ledger.
+    pub(crate) fn plan_lease(
         &self,
-        holder: &Holder,
+        key: &LimitKey,
         ledger: &mut Ledger,
         (process, unlisted): (&str, u32),
         now: Micros,
         clock_offset_us: i64,
     ) -> Option<Grant> {
-        let Gauges { by_holder, leases, .. } = &mut *self.gauges.lock();
-        let gauge = by_holder.get(holder)?;
+        let Gauges { by_key, leases, .. } = &mut *self.gauges.lock();
+        let gauge = by_key.get(key)?;
         let (limits, in_use) = (gauge.limits(), gauge.in_use());
-        let situation = Situation { process, limits, in_use, unlisted, now, clock_offset_us };
-        Some(leases.as_mut()?.get_mut(holder)?.plan(ledger, &situation))
+        let situation = LeaseContext { process, limits, in_use, unlisted, now, clock_offset_us };
+        Some(leases.as_mut()?.get_mut(key)?.plan(ledger, &situation))
     }
 
-    /// Takes a grant whose ledger is stored.
-    pub(crate) fn commit(&self, holder: &Holder, grant: Option<Grant>, now: Micros) {
-        let Gauges { by_holder, leases, .. } = &mut *self.gauges.lock();
-        let lease = leases.as_mut().and_then(|leases| leases.get_mut(holder));
-        if let (Some(grant), Some(gauge), Some(lease)) = (grant, by_holder.get(holder), lease)
+    /// Applies a grant once its ledger is stored.
+    pub(crate) fn commit_lease(&self, key: &LimitKey, grant: Option<Grant>, now: Micros) {
+        let Gauges { by_key, leases, .. } = &mut *self.gauges.lock();
+        let lease = leases.as_mut().and_then(|leases| leases.get_mut(key));
+        if let (Some(grant), Some(gauge), Some(lease)) = (grant, by_key.get(key), lease)
             && lease.commit(grant, gauge.in_use(), now)
         {
             self.released.notify_one();

@@ -6,7 +6,7 @@ mod expiry;
 pub(super) mod gate;
 pub(super) mod halted;
 mod leases;
-mod origin;
+mod limit_group;
 pub(super) mod requeue;
 mod speech;
 pub(super) mod waiting;

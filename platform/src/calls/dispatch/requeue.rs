@@ -1,4 +1,4 @@
-//! Back into the queue with what was claimed and could not be dialled.
+//! Requeues rows that were claimed but could not be dialled.
 
 use std::time::Duration;
 
@@ -7,20 +7,19 @@ use yunling_store::attempts::{self, Attempt};
 use yunling_store::{Lane, StoreError};
 
 use crate::calls::context::CallContext;
-use crate::calls::runtime::{Reaped, interrupted};
+use crate::calls::runtime::{Reaped, finish_interrupted};
 
-/// How long a row that could not be dialled for the database's sake is left alone.
-const NOT_STARTED_PAUSE_MS: i64 = 500;
+/// The delay before retrying a row that a database failure kept from being dialled.
+const RETRY_DELAY_MS: i64 = 500;
 
-/// Puts a row back that was claimed and not dialled.
 pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
-    context.traces.forget(&attempt.queued.conversation_id);
+    context.traces.discard(&attempt.queued.conversation_id);
     let mut in_doubt = false;
     loop {
-        let due_at = context.app.clock().now().plus_ms(NOT_STARTED_PAUSE_MS);
+        let due_at = context.app.clock().now().plus_ms(RETRY_DELAY_MS);
         let (node, id, row) = (context.node, attempt.id, attempt.queued.clone());
         // A queue campaign's call belongs on the node that has the agents.
-        let home = row.info.as_ref().and_then(|_| context.hub.home_elsewhere(&row.account));
+        let home = row.info.as_ref().and_then(|_| context.hub.remote_home(&row.account));
         let writer = context.app.store().writer();
         let released = writer
             .write(Lane::Live, move |tx| {
@@ -34,21 +33,24 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
                 })
             })
             .await;
-        // Told apart from a row that another node has by now, which must get no record of ours.
+        // Distinguish a row that this node still holds from one that another node now owns, which
+        // must not get a CDR from here.
         let is_held = match released {
-            Ok(1..) => return context.app.poke().dispatcher(),
+            Ok(1..) => return context.app.wake().dispatcher(),
             Ok(0) => is_held(context, &attempt).await,
             Err(error) => Err(error),
         };
         match is_held {
             Ok(false) => return,
-            // It was marked as invited though that was reported as failed: it is never dialled now.
+            // The row was marked as invited although that write reported a failure, so it is never
+            // dialled.
             Ok(true) => {
-                // No INVITE has left, unless an earlier try put it back and it was claimed anew.
-                let termination = Termination::new(EndKind::NoRoom);
-                let never_left = (!in_doubt).then_some(Reaped { was_up: false, termination });
-                let reaped = [(attempt.queued.call_id.clone(), never_left)];
-                return interrupted(context, attempt, &reaped).await;
+                // No INVITE was sent, unless an earlier try requeued the row and it was claimed
+                // again.
+                let termination = Termination::new(EndKind::NoCapacity);
+                let never_sent = (!in_doubt).then_some(Reaped { was_up: false, termination });
+                let reaped = [(attempt.queued.call_id.clone(), never_sent)];
+                return finish_interrupted(context, attempt, &reaped).await;
             }
             Err(error) => {
                 in_doubt = true;
@@ -56,18 +58,18 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
             }
         }
         tokio::select! {
-            () = tokio::time::sleep(Duration::from_millis(NOT_STARTED_PAUSE_MS.unsigned_abs())) => {}
-            // The next start finds the row as this node's orphan.
+            () = tokio::time::sleep(Duration::from_millis(RETRY_DELAY_MS.unsigned_abs())) => {}
+            // The next start recovers the row as an orphan.
             () = context.closing.cancelled() => return,
         }
     }
 }
 
-/// Whether this node still has the row. It has not where an earlier try put it back and nobody said so,
-/// nor where another node has taken this one for gone.
+/// Whether this node still owns the row. It does not if an earlier try requeued it without
+/// confirmation, or if another node has taken over this node's calls.
 async fn is_held(context: &CallContext, attempt: &Attempt) -> Result<bool, StoreError> {
     let queued = &attempt.queued;
     let reader = context.app.store().reader();
-    let stored = attempts::of_call(reader, &queued.account, &queued.call_id).await?;
+    let stored = attempts::for_call(reader, &queued.account, &queued.call_id).await?;
     Ok(stored.is_some_and(|stored| stored.node == Some(context.node.to_string())))
 }

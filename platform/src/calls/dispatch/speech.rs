@@ -6,52 +6,52 @@ use futures_util::FutureExt as _;
 use tokio::sync::oneshot::{self, error::TryRecvError};
 use yunling_app::AppError;
 use yunling_app::campaigns::call_speech;
-use yunling_app::media::speech::Speech;
+use yunling_app::media::speech::SynthesisedTexts;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
 use crate::calls::context::CallContext;
 
-/// How long a row whose batch or campaign was just paused waits for this node to see that.
-const PAUSE_SEEN_MS: i64 = 1_000;
+/// How long a row waits for this node to notice that its batch or campaign was just paused.
+const PAUSE_RETRY_MS: i64 = 1_000;
 
-/// The result of [`call_speech::run`].
-type Outcome = Result<Option<Speech>, AppError>;
+/// The result of [`call_speech::synthesise_call`].
+type Outcome = Result<Option<SynthesisedTexts>, AppError>;
 
-/// The state of a row's texts. Dropping it cancels their synthesis.
+/// The synthesis state of a row's texts. Dropping it cancels the synthesis.
 #[derive(Default)]
-pub(crate) enum Texts {
+pub(crate) enum SpeechState {
     #[default]
-    Unread,
+    NotStarted,
     Pending(oneshot::Receiver<Outcome>),
-    /// The provider is at fault. The row is tried again from then on, unless it is still paused.
+    /// The provider failed. The row is retried from this time, unless it is still paused.
     Paused(Micros),
-    Ready(Speech),
+    Ready(SynthesisedTexts),
 }
 
-impl Texts {
-    /// Whether the row may take a line. The first call begins the synthesis.
+impl SpeechState {
+    /// Returns whether the row may take a line. The first call starts the synthesis.
     ///
     /// # Errors
-    /// The rule and the fault of a row that must not be dialled.
-    pub(super) fn are_ready(
+    /// The rule and fault of a row that must not be dialled.
+    pub(super) fn poll_ready(
         &mut self,
         context: &Arc<CallContext>,
         row: &NewAttempt,
     ) -> Result<bool, (&'static str, Fault)> {
         let may_have_text = match row.lane {
-            // A batch can outlast the provider's settings.
+            // A batch can outlive the provider's configuration.
             AttemptLane::Batch => true,
             AttemptLane::Notice => context.app.settings().speech.has_provider(),
-            AttemptLane::Talk | AttemptLane::Captcha => false,
+            AttemptLane::Interactive | AttemptLane::Captcha => false,
         };
         let now = context.app.clock().now();
         let outcome = match self {
             Self::Ready(_) => return Ok(true),
-            Self::Unread if !may_have_text => return Ok(true),
+            Self::NotStarted if !may_have_text => return Ok(true),
             Self::Paused(until) if now < *until => None,
-            Self::Unread | Self::Paused(_) => self.begin(context, row),
+            Self::NotStarted | Self::Paused(_) => self.start(context, row),
             Self::Pending(outcome) => match outcome.try_recv() {
                 Ok(outcome) => Some(outcome),
                 Err(TryRecvError::Empty) => None,
@@ -60,14 +60,15 @@ impl Texts {
         };
         let Some(outcome) = outcome else { return Ok(false) };
         let speech = outcome.map_err(|error| (SPEECH_RULE, error.code.fault))?;
-        *self = speech.map_or(Self::Paused(now.plus_ms(PAUSE_SEEN_MS)), Self::Ready);
-        Ok(!self.are_pending())
+        *self = speech.map_or(Self::Paused(now.plus_ms(PAUSE_RETRY_MS)), Self::Ready);
+        Ok(!self.is_pending())
     }
 
-    /// Returns the outcome if it needs no waiting, as for most rows of a batch.
-    fn begin(&mut self, context: &Arc<CallContext>, row: &NewAttempt) -> Option<Outcome> {
+    /// Starts the synthesis. Returns the outcome if it is ready immediately, as it is for most rows
+    /// of a batch.
+    fn start(&mut self, context: &Arc<CallContext>, row: &NewAttempt) -> Option<Outcome> {
         let (app, row) = (context.app.clone(), row.clone());
-        let mut work = Box::pin(async move { call_speech::run(&app, &row).await });
+        let mut work = Box::pin(async move { call_speech::synthesise_call(&app, &row).await });
         if let Some(outcome) = (&mut work).now_or_never() {
             return Some(outcome);
         }
@@ -80,25 +81,25 @@ impl Texts {
                 () = sender.closed() => return,
             };
             let _ = sender.send(outcome);
-            // Wakes the dispatcher without making it look at the database.
+            // Wakes the dispatcher without making it poll the database.
             admission.released.notify_one();
         });
         None
     }
 
     /// Whether this is a single notice that still waits for its texts.
-    pub(super) fn delay_notice(&self, row: &NewAttempt) -> bool {
-        row.lane == AttemptLane::Notice && self.are_pending()
+    pub(super) fn is_delaying_notice(&self, row: &NewAttempt) -> bool {
+        row.lane == AttemptLane::Notice && self.is_pending()
     }
 
-    pub(super) fn are_pending(&self) -> bool {
+    pub(super) fn is_pending(&self) -> bool {
         matches!(self, Self::Pending(_) | Self::Paused(_))
     }
 
-    pub(super) fn into_speech(self) -> Speech {
+    pub(super) fn into_speech(self) -> SynthesisedTexts {
         match self {
             Self::Ready(speech) => speech,
-            Self::Unread | Self::Pending(_) | Self::Paused(_) => Speech::default(),
+            Self::NotStarted | Self::Pending(_) | Self::Paused(_) => SynthesisedTexts::default(),
         }
     }
 }

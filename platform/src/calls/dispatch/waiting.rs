@@ -1,41 +1,42 @@
-//! Rows that this node has claimed and that wait for a line: held in memory with their lease, so
-//! that a full trunk costs no writes.
+//! Claimed rows that wait for a line. They stay in memory under their lease, so a full trunk costs
+//! no writes.
 
 use std::collections::HashMap;
 
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::attempts::{Attempt, AttemptLane};
 
-use super::admission::Full;
-use super::speech::Texts;
+use super::admission::Blocked;
+use super::speech::SpeechState;
 use crate::calls::runtime::event_log::EventLog;
 
-/// How many rows of a lane wait here at most; the others wait in the database. Each lane has its
-/// own places, so that a flood of notices keeps no captcha out.
-const CAPACITY: usize = 2_048;
-/// From how many rows of one account and lane on no more of them are claimed: enough to fill every
-/// line that comes free until the next round, and few enough to leave the places to others.
-const ENOUGH: usize = 8;
-/// The same for rows whose trunks are all down: more, because they keep none of the account's other
-/// rows from lines that are free, and with an end, because they take the places of other accounts.
-const ENOUGH_FOR_TRUNKS: usize = 64;
-/// The same for batch rows that wait for speech. Each batch or campaign stops at [`ENOUGH`] itself.
-const ENOUGH_FOR_SPEECH: usize = 256;
+/// The most rows of one lane that wait in memory; the rest wait in the database. The limit is per
+/// lane, so a flood of notices cannot shut out captchas.
+const LANE_CAPACITY: usize = 2_048;
+/// No more rows of an account and lane are claimed once this many are waiting. That is enough to
+/// fill the lines that come free before the next round, and leaves space for other accounts.
+const ACCOUNT_QUOTA: usize = 8;
+/// The quota for rows whose trunks are all down. It is higher so that they do not block the
+/// account's other rows from free lines, but bounded because they take space from other accounts.
+const TRUNKS_DOWN_QUOTA: usize = 64;
+/// The quota for batch rows that wait for speech. Each batch or campaign is also limited to
+/// [`ACCOUNT_QUOTA`].
+const SPEECH_QUOTA: usize = 256;
 
-/// Rows of a lane that are claimed at a time.
-pub(super) const CLAIM: usize = 64;
+/// The most rows of one lane per claim.
+pub(super) const MAX_CLAIM: usize = 64;
 
-/// Rows that wait, in the order in which they are to be tried.
+/// The waiting rows, with round-robin state for their accounts.
 #[derive(Default)]
-pub(crate) struct Waiting {
-    rows: Vec<Waiter>,
-    /// In which turn an account that waits was served last.
-    served: HashMap<AccountId, u64>,
-    turn: u64,
+pub(crate) struct WaitQueue {
+    rows: Vec<WaitingRow>,
+    /// The value of `serve_count` when each account was last served.
+    last_served: HashMap<AccountId, u64>,
+    serve_count: u64,
     batch_claims: RecentClaims,
 }
 
-/// Rows claimed in the current second and in the one before.
+/// The number of rows claimed in the current second and in the previous one.
 #[derive(Default)]
 struct RecentClaims {
     second: i64,
@@ -43,7 +44,7 @@ struct RecentClaims {
 }
 
 impl RecentClaims {
-    fn at(&self, now: Micros) -> [usize; 2] {
+    fn counts_at(&self, now: Micros) -> [usize; 2] {
         match now.0 / 1_000_000 - self.second {
             0 => self.rows,
             1 => [0, self.rows[0]],
@@ -52,122 +53,132 @@ impl RecentClaims {
     }
 
     fn add(&mut self, now: Micros) {
-        let [current, before] = self.at(now);
+        let [current, before] = self.counts_at(now);
         *self = Self { second: now.0 / 1_000_000, rows: [current + 1, before] };
     }
 
-    /// How many rows to claim next, while so many still wait.
-    fn next(&self, now: Micros, waiting: usize) -> usize {
-        self.at(now).iter().sum::<usize>().saturating_sub(waiting).clamp(ENOUGH, CLAIM)
+    /// Returns how many rows to claim next, given the number that are still waiting.
+    fn next_claim_size(&self, now: Micros, waiting: usize) -> usize {
+        self.counts_at(now)
+            .iter()
+            .sum::<usize>()
+            .saturating_sub(waiting)
+            .clamp(ACCOUNT_QUOTA, MAX_CLAIM)
     }
 }
 
-/// One row that waits.
-pub(crate) struct Waiter {
+pub(crate) struct WaitingRow {
     pub(crate) attempt: Attempt,
     pub(crate) log: EventLog,
-    /// Not before this instant, where the limit says so.
+    /// The earliest time to try again, if a limit gives one.
     pub(crate) until: Option<Micros>,
-    /// What it waited for when it was last looked at; its story has told so.
-    pub(crate) waited_for: Option<Full>,
-    pub(super) texts: Texts,
+    /// The limit that blocked the row at its last check. It is already in the event log.
+    pub(crate) waited_for: Option<Blocked>,
+    pub(super) speech: SpeechState,
 }
 
-impl Waiter {
+impl WaitingRow {
     pub(super) fn new(attempt: Attempt, log: EventLog, until: Option<Micros>) -> Self {
-        Self { attempt, log, until, waited_for: None, texts: Texts::default() }
+        Self { attempt, log, until, waited_for: None, speech: SpeechState::default() }
     }
 
     fn is_batch_awaiting_speech(&self) -> bool {
-        self.attempt.queued.lane == AttemptLane::Batch && self.texts.are_pending()
+        self.attempt.queued.lane == AttemptLane::Batch && self.speech.is_pending()
     }
 
-    /// How many rows of its account and lane may wait for the same thing.
-    fn allowance(&self) -> usize {
-        let for_trunks = self.waited_for.as_ref().is_some_and(Full::is_for_trunks);
+    /// Returns how many rows of this account and lane may wait for the same reason.
+    fn quota(&self) -> usize {
+        let for_trunks = self.waited_for.as_ref().is_some_and(Blocked::is_waiting_for_trunks);
         if self.is_batch_awaiting_speech() {
-            ENOUGH_FOR_SPEECH
-        } else if for_trunks || self.texts.are_pending() {
+            SPEECH_QUOTA
+        } else if for_trunks || self.speech.is_pending() {
             // A notice that waits for speech holds no line either.
-            ENOUGH_FOR_TRUNKS
+            TRUNKS_DOWN_QUOTA
         } else {
-            ENOUGH
+            ACCOUNT_QUOTA
         }
     }
 }
 
-impl Waiting {
-    /// How many rows of each lane the next claim may take. Batch rows are claimed no faster than they
-    /// leave, because a batch that starts later cannot pass the rows that wait here.
-    pub(crate) fn room(&self, now: Micros) -> [usize; AttemptLane::ALL.len()] {
+impl WaitQueue {
+    /// Returns how many rows of each lane the next claim may take. Batch rows are claimed no faster
+    /// than they leave, because a batch that starts later cannot overtake the rows that wait here.
+    pub(crate) fn claim_capacity(&self, now: Micros) -> [usize; AttemptLane::ALL.len()] {
         AttemptLane::ALL.map(|lane| {
             let rows = self.rows.iter().filter(|row| row.attempt.queued.lane == lane).count();
             let is_batch = lane == AttemptLane::Batch;
-            let claim = if is_batch { self.batch_claims.next(now, rows) } else { CLAIM };
-            CAPACITY.saturating_sub(rows).min(claim)
+            let claim =
+                if is_batch { self.batch_claims.next_claim_size(now, rows) } else { MAX_CLAIM };
+            LANE_CAPACITY.saturating_sub(rows).min(claim)
         })
     }
 
-    /// Accounts that have enough rows of a lane here.
+    /// Returns the lanes and accounts that have reached a quota.
     pub(crate) fn saturated(&self) -> Vec<(AttemptLane, AccountId)> {
         let waiters = self
             .rows
             .iter()
-            .map(|row| (row.attempt.queued.lane, &row.attempt.queued.account, row.allowance()));
+            .map(|row| (row.attempt.queued.lane, &row.attempt.queued.account, row.quota()));
         saturated(waiters)
     }
 
-    /// Batches and campaigns that have enough rows waiting for the speech provider.
+    /// Returns the batches and campaigns that have reached their quota of rows waiting for the
+    /// speech provider.
     pub(crate) fn waiting_for_speech(&self) -> Vec<RequestId> {
         let mut counts: HashMap<&RequestId, usize> = HashMap::new();
         for row in self.rows.iter().filter(|row| row.is_batch_awaiting_speech()) {
             *counts.entry(&row.attempt.queued.request_id).or_default() += 1;
         }
-        counts.into_iter().filter(|(_, rows)| *rows >= ENOUGH).map(|(id, _)| id.clone()).collect()
+        counts
+            .into_iter()
+            .filter(|(_, rows)| *rows >= ACCOUNT_QUOTA)
+            .map(|(id, _)| id.clone())
+            .collect()
     }
 
-    /// Takes all rows out in the order in which they are to be tried: by lane, within a lane the
-    /// accounts in turns (whoever was served longest ago comes first), each account's by age.
-    pub(crate) fn take(&mut self) -> Vec<Waiter> {
+    /// Removes all rows and returns them in dispatch order: by lane, then round-robin across
+    /// accounts (least recently served first), then by age.
+    pub(crate) fn take_sorted(&mut self) -> Vec<WaitingRow> {
         let mut rows = std::mem::take(&mut self.rows);
         rows.sort_by_key(|row| (row.attempt.queued.due_at, row.attempt.id));
-        let origins = rows.iter().map(|row| (row.attempt.queued.lane, &row.attempt.queued.account));
-        let places = places(origins, &self.served);
-        let mut placed: Vec<_> = places.into_iter().zip(rows).collect();
-        // Stable: what is alike stays in the order of age.
-        placed.sort_by_key(|(place, _)| *place);
-        placed.into_iter().map(|(_, row)| row).collect()
+        let lanes_and_accounts =
+            rows.iter().map(|row| (row.attempt.queued.lane, &row.attempt.queued.account));
+        let keys = sort_keys(lanes_and_accounts, &self.last_served);
+        let mut keyed: Vec<_> = keys.into_iter().zip(rows).collect();
+        // The sort is stable, so rows with equal keys stay in order of age.
+        keyed.sort_by_key(|(key, _)| *key);
+        keyed.into_iter().map(|(_, row)| row).collect()
     }
 
-    /// Notes that an account got a line.
-    pub(crate) fn served(&mut self, account: &AccountId) {
-        self.turn += 1;
-        self.served.insert(account.clone(), self.turn);
+    /// Records that an account got a line.
+    pub(crate) fn mark_served(&mut self, account: &AccountId) {
+        self.serve_count += 1;
+        self.last_served.insert(account.clone(), self.serve_count);
     }
 
-    /// Forgets whom it served once nobody waits.
-    pub(crate) fn settle(&mut self) {
+    /// Clears the round-robin state if no rows are waiting.
+    pub(crate) fn reset_if_empty(&mut self) {
         if self.rows.is_empty() {
-            self.served.clear();
+            self.last_served.clear();
         }
     }
 
     /// Adds a row that was just claimed.
-    pub(crate) fn claimed(&mut self, row: Waiter, now: Micros) {
+    pub(crate) fn push_claimed(&mut self, row: WaitingRow, now: Micros) {
         if row.attempt.queued.lane == AttemptLane::Batch {
             self.batch_claims.add(now);
         }
-        self.put(row);
+        self.push(row);
     }
 
-    /// Keeps a row for the next round.
-    pub(crate) fn put(&mut self, row: Waiter) {
+    /// Holds a row for the next round.
+    pub(crate) fn push(&mut self, row: WaitingRow) {
         self.rows.push(row);
     }
 
-    /// When a row has to be looked at again though no line comes free: the earliest of what the
-    /// limits and the deadlines say.
-    pub(crate) fn next_at(&self) -> Option<Micros> {
+    /// Returns when a row next needs checking even if no line comes free: the earliest retry time
+    /// or deadline.
+    pub(crate) fn next_check_at(&self) -> Option<Micros> {
         self.rows
             .iter()
             .map(|row| {
@@ -178,13 +189,12 @@ impl Waiting {
             .min()
     }
 
-    /// How many wait.
     pub(crate) fn len(&self) -> usize {
         self.rows.len()
     }
 }
 
-/// The lanes and accounts that have used up an allowance. Each row comes with its own.
+/// Returns the lanes and accounts that have used up a quota. Each row comes with its own quota.
 fn saturated<'a>(
     waiters: impl Iterator<Item = (AttemptLane, &'a AccountId, usize)>,
 ) -> Vec<(AttemptLane, AccountId)> {
@@ -192,25 +202,25 @@ fn saturated<'a>(
     for waiter in waiters {
         *counts.entry(waiter).or_default() += 1;
     }
-    let full = counts.into_iter().filter(|((.., allowance), rows)| rows >= allowance);
+    let full = counts.into_iter().filter(|((.., quota), rows)| rows >= quota);
     full.map(|((lane, account, _), _)| (lane, account.clone())).collect()
 }
 
-/// A row's place in the order: its lane, the how manieth of its account it is there, and when that
-/// account was served last.
-type Place = (AttemptLane, usize, u64);
+/// A row's lane, its rank among its account's rows in that lane, and when that account was last
+/// served.
+type SortKey = (AttemptLane, usize, u64);
 
-/// The places of rows that come in the order of their age.
-fn places<'a>(
-    origins: impl Iterator<Item = (AttemptLane, &'a AccountId)>,
-    served: &HashMap<AccountId, u64>,
-) -> Vec<Place> {
+/// Returns the sort keys of rows that are given oldest first.
+fn sort_keys<'a>(
+    lanes_and_accounts: impl Iterator<Item = (AttemptLane, &'a AccountId)>,
+    last_served: &HashMap<AccountId, u64>,
+) -> Vec<SortKey> {
     let mut ranks: HashMap<(AttemptLane, &AccountId), usize> = HashMap::new();
-    origins
+    lanes_and_accounts
         .map(|(lane, account)| {
             let rank = ranks.entry((lane, account)).or_default();
             *rank += 1;
-            (lane, *rank, served.get(account).copied().unwrap_or(0))
+            (lane, *rank, last_served.get(account).copied().unwrap_or(0))
         })
         .collect()
 }
@@ -220,25 +230,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_waits_for_trunks_has_an_end_too() {
+    fn rows_waiting_for_trunks_have_a_quota_too() {
         let account = AccountId::new("a");
-        for (rows, allowance, expected) in
-            [(7, ENOUGH, 0), (8, ENOUGH, 1), (63, ENOUGH_FOR_TRUNKS, 0), (64, ENOUGH_FOR_TRUNKS, 1)]
-        {
-            let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, allowance));
-            assert_eq!(saturated(waiters).len(), expected, "{rows} {allowance}");
+        for (rows, quota, expected) in [
+            (7, ACCOUNT_QUOTA, 0),
+            (8, ACCOUNT_QUOTA, 1),
+            (63, TRUNKS_DOWN_QUOTA, 0),
+            (64, TRUNKS_DOWN_QUOTA, 1),
+        ] {
+            let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, quota));
+            assert_eq!(saturated(waiters).len(), expected, "{rows} {quota}");
         }
     }
 
     #[test]
     fn batch_claims_follow_the_rate_at_which_rows_leave() {
         let (mut claims, start) = (RecentClaims::default(), Micros(7_000_000));
-        assert_eq!(claims.next(start, 0), ENOUGH);
+        assert_eq!(claims.next_claim_size(start, 0), ACCOUNT_QUOTA);
         (0..30).for_each(|_| claims.add(start));
-        assert_eq!([0, 10, 30].map(|waiting| claims.next(start, waiting)), [30, 20, ENOUGH]);
+        assert_eq!(
+            [0, 10, 30].map(|waiting| claims.next_claim_size(start, waiting)),
+            [30, 20, ACCOUNT_QUOTA]
+        );
         (0..40).for_each(|_| claims.add(start.plus_ms(1_000)));
-        let later = [1_000, 2_000, 3_000].map(|ms| claims.next(start.plus_ms(ms), 0));
-        assert_eq!(later, [CLAIM, 40, ENOUGH]);
+        let later = [1_000, 2_000, 3_000].map(|ms| claims.next_claim_size(start.plus_ms(ms), 0));
+        assert_eq!(later, [MAX_CLAIM, 40, ACCOUNT_QUOTA]);
     }
 
     #[test]
@@ -248,9 +264,10 @@ mod tests {
         // By age: a has a backlog, b and c came later; a was served last, b before it, c never.
         let rows =
             [(Notice, &a), (Notice, &a), (Batch, &c), (Notice, &a), (Notice, &b), (Captcha, &b)];
-        let served = HashMap::from([(a.clone(), 9), (b.clone(), 4)]);
-        let mut order: Vec<_> = places(rows.into_iter(), &served).into_iter().zip(rows).collect();
-        order.sort_by_key(|(place, _)| *place);
+        let last_served = HashMap::from([(a.clone(), 9), (b.clone(), 4)]);
+        let mut order: Vec<_> =
+            sort_keys(rows.into_iter(), &last_served).into_iter().zip(rows).collect();
+        order.sort_by_key(|(key, _)| *key);
         let order: Vec<_> =
             order.iter().map(|(_, (lane, account))| (*lane, account.as_str())).collect();
         let expected = [

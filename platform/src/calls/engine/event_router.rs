@@ -1,4 +1,4 @@
-//! Which conversation's task gets an engine event.
+//! Routes engine events to conversation tasks.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -18,28 +18,28 @@ use crate::calls::Hub;
 use crate::calls::sip_trace;
 use crate::calls::trunks::TrunkMonitor;
 
-/// How many events may wait for one conversation before the ones that only tell (keys, rings,
-/// marks) are dropped and counted. Facts that the machine waits for are never dropped.
-const WAITING_LIMIT: usize = 256;
+/// Once this many events are queued for a conversation, informational ones (DTMF, ringing, marks)
+/// are dropped and counted. Events that the state machine waits for are never dropped.
+const MAX_QUEUED_EVENTS: usize = 256;
 
 /// The engine's [`EventSink`]: hands each event to the task that owns the leg.
 #[derive(Debug, Default)]
 pub(crate) struct EventRouter {
     next: AtomicU64,
     owners: RwLock<HashMap<Owner, Arc<Mailbox>>>,
-    desk: OnceLock<TrunkMonitor>,
+    trunk_monitor: OnceLock<TrunkMonitor>,
     traces: OnceLock<Arc<SipTraces>>,
     hub: OnceLock<Arc<Hub>>,
 }
 
 #[derive(Debug)]
 struct Mailbox {
-    waiting: AtomicUsize,
+    queued: AtomicUsize,
     /// Boxed, because a channel allocates 32 slots at a time.
     sender: mpsc::UnboundedSender<Box<Event>>,
 }
 
-/// A conversation's end of a route; gone when dropped.
+/// A conversation's event receiver. Dropping it unregisters the route.
 #[derive(Debug)]
 pub(crate) struct Route {
     owner: Owner,
@@ -49,15 +49,15 @@ pub(crate) struct Route {
 }
 
 impl EventRouter {
-    /// Says who hears of trunks; to be said before the engine is asked to keep any.
-    pub(crate) fn tell_of_trunks(&self, desk: TrunkMonitor) {
-        // EventRouter serve one dispatcher.
-        let _ = self.desk.set(desk);
+    /// Sets the receiver of trunk events. Call it before any trunk is configured in the engine.
+    pub(crate) fn set_trunk_monitor(&self, trunk_monitor: TrunkMonitor) {
+        // A router serves only one dispatcher.
+        let _ = self.trunk_monitor.set(trunk_monitor);
     }
 
-    /// Says where the SIP messages of legs are gathered; to be said before the engine starts.
-    pub(crate) fn gather(&self, traces: Arc<SipTraces>) {
-        // EventRouter serve one engine.
+    /// Sets the collector of legs' SIP messages. Call it before the engine starts.
+    pub(crate) fn set_traces(&self, traces: Arc<SipTraces>) {
+        // A router serves only one engine.
         let _ = self.traces.set(traces);
     }
 
@@ -65,12 +65,12 @@ impl EventRouter {
     pub(crate) fn open(self: &Arc<Self>) -> Route {
         let owner = Owner(self.next.fetch_add(1, Ordering::Relaxed));
         let (sender, receiver) = mpsc::unbounded_channel();
-        let mailbox = Arc::new(Mailbox { waiting: AtomicUsize::new(0), sender });
+        let mailbox = Arc::new(Mailbox { queued: AtomicUsize::new(0), sender });
         self.owners.write().insert(owner, Arc::clone(&mailbox));
         Route { owner, mailbox, receiver, routes: Arc::clone(self) }
     }
 
-    /// The contact centre, which receives inbound calls and registrations.
+    /// Returns the contact-centre hub, which receives inbound calls and registrations.
     pub(crate) fn hub(&self, app: &App) -> &Arc<Hub> {
         self.hub.get_or_init(|| Hub::new(app))
     }
@@ -82,9 +82,9 @@ impl EventSink for EventRouter {
             tracing::debug!(leg = %event.leg, kind = ?event.kind, "event for a conversation that has ended");
             return;
         };
-        let waiting = mailbox.waiting.fetch_add(1, Ordering::Relaxed);
-        if waiting >= WAITING_LIMIT && only_tells(&event.kind) {
-            mailbox.waiting.fetch_sub(1, Ordering::Relaxed);
+        let queued = mailbox.queued.fetch_add(1, Ordering::Relaxed);
+        if queued >= MAX_QUEUED_EVENTS && is_droppable(&event.kind) {
+            mailbox.queued.fetch_sub(1, Ordering::Relaxed);
             metrics::counter!("yunling_conversation_events_dropped_total").increment(1);
             return;
         }
@@ -93,13 +93,13 @@ impl EventSink for EventRouter {
     }
 
     fn trunk(&self, event: TrunkEvent) {
-        if let Some(desk) = self.desk.get() {
-            desk.event(&event);
+        if let Some(trunk_monitor) = self.trunk_monitor.get() {
+            trunk_monitor.on_event(&event);
         }
     }
 
     fn wants_trace(&self) -> bool {
-        self.traces.get().is_some_and(|traces| traces.gathers())
+        self.traces.get().is_some_and(|traces| traces.is_enabled())
     }
 
     fn trace(&self, message: SipTrace) {
@@ -109,13 +109,13 @@ impl EventSink for EventRouter {
     }
 
     fn trunk_trace(&self, message: TrunkTrace) {
-        if let Some(desk) = self.desk.get() {
-            desk.said(message);
+        if let Some(trunk_monitor) = self.trunk_monitor.get() {
+            trunk_monitor.on_message(message);
         }
     }
 
     fn incoming(&self, call: Incoming) -> bool {
-        self.hub.get().is_some_and(|hub| hub.incoming(call))
+        self.hub.get().is_some_and(|hub| hub.queue_incoming(call))
     }
 
     fn route(&self, request: &Unrouted<'_>) -> Routed {
@@ -134,17 +134,17 @@ impl EventSink for EventRouter {
 
     fn bindings(&self, phone: &PhoneId, bindings: Vec<Binding>) {
         if let Some(hub) = self.hub.get() {
-            hub.bindings(phone, bindings);
+            hub.update_bindings(phone, bindings);
         }
     }
 }
 
-/// Whether the machine can do without the event.
-fn only_tells(kind: &EventKind) -> bool {
+/// Whether the state machine can do without the event.
+fn is_droppable(kind: &EventKind) -> bool {
     match kind {
         EventKind::Trying
         | EventKind::Ringing { .. }
-        | EventKind::Key { .. }
+        | EventKind::Dtmf { .. }
         | EventKind::EarlyAudio
         | EventKind::EarlyAudioStopped
         | EventKind::PlayMark { .. } => true,
@@ -162,15 +162,15 @@ fn only_tells(kind: &EventKind) -> bool {
 }
 
 impl Route {
-    /// The number to dial with.
+    /// Returns the owner ID to put in engine commands.
     pub(crate) fn owner(&self) -> Owner {
         self.owner
     }
 
-    /// The next event. Cancel-safe.
+    /// Receives the next event. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Event {
         let event = self.receiver.recv().await.expect("the route itself keeps a sender alive");
-        self.mailbox.waiting.fetch_sub(1, Ordering::Relaxed);
+        self.mailbox.queued.fetch_sub(1, Ordering::Relaxed);
         *event
     }
 }
@@ -185,7 +185,7 @@ impl Drop for Route {
 mod tests {
     use std::time::Instant;
 
-    use yunling_switch_contract::{KeySource, LegId, Termination, TerminationKind};
+    use yunling_switch_contract::{DtmfSource, LegId, Termination, TerminationKind};
 
     use super::*;
 
@@ -194,31 +194,31 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_flood_of_keys_is_cut_but_the_end_arrives() {
+    async fn dtmf_flood_is_dropped_but_end_event_arrives() {
         let routes = Arc::new(EventRouter::default());
         let mut route = routes.open();
-        for _ in 0..WAITING_LIMIT * 3 {
+        for _ in 0..MAX_QUEUED_EVENTS * 3 {
             routes.deliver(event(
                 route.owner(),
-                EventKind::Key { key: '1', source: KeySource::Info },
+                EventKind::Dtmf { key: '1', source: DtmfSource::Info },
             ));
         }
         let termination = Termination::new(TerminationKind::RemoteBye);
-        let figures = yunling_switch_contract::MediaFigures::default();
-        routes.deliver(event(route.owner(), EventKind::Ended { termination, figures }));
+        let stats = yunling_switch_contract::MediaStats::default();
+        routes.deliver(event(route.owner(), EventKind::Ended { termination, stats }));
         let mut keys = 0;
         loop {
             match route.next().await.kind {
-                EventKind::Key { .. } => keys += 1,
+                EventKind::Dtmf { .. } => keys += 1,
                 EventKind::Ended { .. } => break,
                 other => panic!("unexpected {other:?}"),
             }
         }
-        assert_eq!(keys, WAITING_LIMIT);
+        assert_eq!(keys, MAX_QUEUED_EVENTS);
     }
 
     #[test]
-    fn a_closed_route_takes_nothing() {
+    fn closed_route_ignores_events() {
         let routes = Arc::new(EventRouter::default());
         let owner = routes.open().owner();
         routes.deliver(event(owner, EventKind::Trying));

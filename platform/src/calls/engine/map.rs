@@ -1,12 +1,12 @@
-//! The one place where the engine's words become the domain's, and back. Every `match` is
-//! exhaustive: a new event or command of the engine fails to compile here until it has a meaning.
+//! Converts between the engine's types and the domain's. Every `match` is exhaustive, so a new
+//! engine event or command fails to compile until it is mapped here.
 
-use yunling_domain::conversation::{HangUpWhy, LegInput, PlayEnd};
+use yunling_domain::conversation::{HangUpReason, LegInput, PlayEnd};
 use yunling_domain::termination::{EndKind, Termination};
-use yunling_domain::trunk_health::TrunkFact;
+use yunling_domain::trunk_health::TrunkObservation;
 use yunling_switch_contract as engine;
 
-/// What an engine event of a leg means to the machine.
+/// Converts a leg's engine event to a state machine input.
 pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
     Some(match kind {
         engine::EventKind::Trying => LegInput::Trying,
@@ -20,14 +20,14 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
             let end = match end {
                 engine::PlayEnd::Completed => PlayEnd::Completed,
                 engine::PlayEnd::Refused => PlayEnd::Refused,
-                engine::PlayEnd::Cut | engine::PlayEnd::LegEnded => PlayEnd::Cut,
+                engine::PlayEnd::Interrupted | engine::PlayEnd::LegEnded => PlayEnd::Interrupted,
             };
             LegInput::PlayFinished { play: play.0, end }
         }
         engine::EventKind::PlayMark { play, mark } => LegInput::Mark { play: play.0, mark: *mark },
-        engine::EventKind::Key { key, source: _ } => LegInput::Dtmf(*key),
+        engine::EventKind::Dtmf { key, source: _ } => LegInput::Dtmf(*key),
         engine::EventKind::MediaLost { silent_ms } => LegInput::MediaLost { silent_ms: *silent_ms },
-        engine::EventKind::Ended { termination: ended, figures: _ } => {
+        engine::EventKind::Ended { termination: ended, stats: _ } => {
             LegInput::Ended(termination(ended))
         }
         engine::EventKind::Recorded { .. }
@@ -39,7 +39,6 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
     })
 }
 
-/// The network's fact in the domain's words.
 pub(crate) fn termination(ended: &engine::Termination) -> Termination {
     Termination {
         kind: match ended.kind {
@@ -55,7 +54,7 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
             engine::TerminationKind::Unreachable => EndKind::Unreachable,
             engine::TerminationKind::ConnectionLost => EndKind::ConnectionLost,
             engine::TerminationKind::SessionExpired => EndKind::SessionExpired,
-            engine::TerminationKind::NoRoom => EndKind::NoRoom,
+            engine::TerminationKind::NoCapacity => EndKind::NoCapacity,
             engine::TerminationKind::EngineFault => EndKind::EngineFault,
         },
         sip_code: ended.sip_code,
@@ -64,46 +63,45 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
     }
 }
 
-/// What the end of a call says of its trunk; nothing where we ended it ourselves.
-pub(crate) fn end_of_call(ended: &engine::Termination) -> Option<TrunkFact> {
+/// Returns what a call's end shows about its trunk's health, or `None` if this node ended the call.
+pub(crate) fn trunk_fact_from_call_end(ended: &engine::Termination) -> Option<TrunkObservation> {
     match ended.retry_after_s {
         Some(retry_after_s) => {
-            Some(TrunkFact::CallRefused { retry_after_s, text: ended.text.clone() })
+            Some(TrunkObservation::CallRefused { retry_after_s, text: ended.text.clone() })
         }
-        None => TrunkFact::of_call_end(&termination(ended)),
+        None => TrunkObservation::from_call_end(&termination(ended)),
     }
 }
 
-/// What the engine's news of a trunk say of its health.
-pub(crate) fn trunk_fact(kind: &engine::TrunkEventKind) -> TrunkFact {
+/// Converts an engine trunk event to a health observation.
+pub(crate) fn trunk_fact(kind: &engine::TrunkEventKind) -> TrunkObservation {
     match kind {
         engine::TrunkEventKind::Registered { expires_s } => {
-            TrunkFact::Registered { expires_s: *expires_s }
+            TrunkObservation::Registered { expires_s: *expires_s }
         }
         engine::TrunkEventKind::NotRegistered { sip_code, text, retry_ms: _ } => {
-            TrunkFact::NotRegistered { sip_code: *sip_code, text: text.clone() }
+            TrunkObservation::NotRegistered { sip_code: *sip_code, text: text.clone() }
         }
         engine::TrunkEventKind::Alive { sip_code: _, round_trip_ms } => {
-            TrunkFact::ProbeAnswered { round_trip_ms: *round_trip_ms }
+            TrunkObservation::ProbeAnswered { round_trip_ms: *round_trip_ms }
         }
-        engine::TrunkEventKind::Silent { sip_code, text, times } => {
-            TrunkFact::ProbeSilent { sip_code: *sip_code, text: text.clone(), times: *times }
+        engine::TrunkEventKind::ProbeFailed { sip_code, text, failures: times } => {
+            TrunkObservation::ProbeSilent { sip_code: *sip_code, text: text.clone(), count: *times }
         }
     }
 }
 
-/// Why the machine hangs up, in the engine's words.
-pub(crate) fn hang_up(why: HangUpWhy) -> engine::HangUpWhy {
-    match why {
-        HangUpWhy::Normal => engine::HangUpWhy::Normal,
-        HangUpWhy::RingTimeout => engine::HangUpWhy::RingTimeout,
-        HangUpWhy::NoReply => engine::HangUpWhy::NoReply,
-        HangUpWhy::MaxDuration => engine::HangUpWhy::MaxDuration,
-        HangUpWhy::AnsweredElsewhere => engine::HangUpWhy::AnsweredElsewhere,
-        HangUpWhy::Requested => engine::HangUpWhy::Requested,
-        HangUpWhy::OtherPartyLeft => engine::HangUpWhy::OtherPartyLeft,
-        // In case that it still hears us: all has been said.
-        HangUpWhy::MediaLost => engine::HangUpWhy::Normal,
-        HangUpWhy::PlatformFault => engine::HangUpWhy::PlatformFault,
+pub(crate) fn hang_up_reason(reason: HangUpReason) -> engine::HangUpReason {
+    match reason {
+        HangUpReason::Normal => engine::HangUpReason::Normal,
+        HangUpReason::RingTimeout => engine::HangUpReason::RingTimeout,
+        HangUpReason::NoReply => engine::HangUpReason::NoReply,
+        HangUpReason::MaxDuration => engine::HangUpReason::MaxDuration,
+        HangUpReason::AnsweredElsewhere => engine::HangUpReason::AnsweredElsewhere,
+        HangUpReason::Requested => engine::HangUpReason::Requested,
+        HangUpReason::OtherPartyLeft => engine::HangUpReason::OtherPartyLeft,
+        // Signal a normal end: the peer may still have heard everything.
+        HangUpReason::MediaLost => engine::HangUpReason::Normal,
+        HangUpReason::PlatformFault => engine::HangUpReason::PlatformFault,
     }
 }

@@ -1,29 +1,28 @@
-//! A conversation's own time: wall time read once, everything after by the monotonic clock, so
-//! that a clock that steps cannot make a call last minus three seconds.
+//! A conversation's clock. Wall time is read once and then advanced monotonically, so a clock step
+//! cannot give a call a negative duration.
 
 use std::time::Instant;
 
 use yunling_domain::Micros;
 
-/// The moment at which a conversation began, on both clocks.
+/// The start of a conversation on the wall clock and the monotonic clock.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Anchor {
+pub(crate) struct ClockAnchor {
     wall: Micros,
     monotonic: Instant,
 }
 
-impl Anchor {
-    /// Pairs the two clocks' readings of now.
+impl ClockAnchor {
+    /// Pairs the current wall time with the current monotonic time.
     pub(crate) fn new(wall: Micros) -> Self {
         Self { wall, monotonic: Instant::now() }
     }
 
-    /// Both clocks' readings of the same moment.
     pub(crate) fn clocks(&self) -> (Micros, Instant) {
         (self.wall, self.monotonic)
     }
 
-    /// The wall time of a monotonic reading.
+    /// Converts a monotonic instant to wall time.
     pub(crate) fn at(&self, instant: Instant) -> Micros {
         let micros =
             |duration: std::time::Duration| i64::try_from(duration.as_micros()).unwrap_or(i64::MAX);
@@ -33,7 +32,6 @@ impl Anchor {
         }
     }
 
-    /// Now.
     pub(crate) fn now(&self) -> Micros {
         self.at(Instant::now())
     }

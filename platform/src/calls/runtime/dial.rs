@@ -1,4 +1,5 @@
-//! Dials a leg: policy gate, a channel on the trunk, the commit that it is invited, then the INVITE.
+//! Dials a leg: passes the gate, acquires a trunk channel, commits the leg as invited, then sends
+//! the INVITE.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -12,12 +13,12 @@ use yunling_domain::{EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::AttemptLane;
 use yunling_switch_contract::{Command, Dial};
 
-use super::invitation::NotInvited;
-use super::leg::{Place, TrunkRoute};
+use super::invitation::InviteError;
+use super::leg::{LegStage, TrunkRoute};
 use super::program::NotStarted;
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;
-use crate::calls::dispatch::gate::{Passed, Verdict, Wanted};
+use crate::calls::dispatch::gate::{Clearance, DialRequest, Verdict};
 use crate::calls::trunks::trunk;
 
 /// How long a leg may wait for a channel while a person is on the phone.
@@ -25,8 +26,8 @@ const LIVE_WAIT_S: u32 = 2;
 /// How often a leg polls its next trunk for a free channel.
 const POLL_MS: u32 = 50;
 
-enum Channel {
-    Taken,
+enum ChannelResult {
+    Acquired,
     RetryIn(u32),
     Failed(EndKind, String),
 }
@@ -44,53 +45,54 @@ impl Task<'_> {
             Box::pin(self.dial_phone(at, party, info)).await;
             return Ok(());
         }
-        let longest = &self.context.app.settings().calls.queue_max_wait;
+        let max_wait = &self.context.app.settings().calls.queue_max_wait;
         let wait_s = match self.leg(party).row.lane {
-            AttemptLane::Talk => LIVE_WAIT_S,
-            AttemptLane::Captcha => longest.captchas_s,
-            AttemptLane::Notice | AttemptLane::Batch => longest.notices_s,
+            AttemptLane::Interactive => LIVE_WAIT_S,
+            AttemptLane::Captcha => max_wait.captchas_s,
+            AttemptLane::Notice | AttemptLane::Batch => max_wait.notices_s,
         };
         let leg = self.leg_mut(party);
-        (leg.attempt, leg.place) = (attempt, Place::Here);
+        (leg.attempt, leg.stage) = (attempt, LegStage::Pending);
         leg.deadline = Instant::now() + Duration::from_secs(wait_s.into());
         self.try_dial(at, party).await
     }
 
-    /// Dials if a channel is free. Waiting is a timer, so that the task keeps serving other legs.
+    /// Dials if a channel is free. Otherwise sets a timer, so that the task can serve other legs
+    /// while it waits.
     pub(super) async fn try_dial(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
         let is_first = self.leg(party).attempt == 0;
-        match if is_first { self.ask_gate(at, party) } else { self.fail_over(at, party) } {
-            Channel::Taken => self.invite(at, party).await?,
-            Channel::RetryIn(ms) => {
-                self.feed(at, Input::Leg(party, LegInput::Waits));
+        match if is_first { self.acquire_channel(at, party) } else { self.fail_over(at, party) } {
+            ChannelResult::Acquired => self.invite(at, party).await?,
+            ChannelResult::RetryIn(ms) => {
+                self.feed(at, Input::Leg(party, LegInput::WaitingForLine));
                 self.timers.arm(Alarm::Channel(party), Instant::now(), ms);
             }
-            Channel::Failed(kind, text) => self.fail(at, party, kind, &text),
+            ChannelResult::Failed(kind, text) => self.fail(at, party, kind, &text),
         }
         Ok(())
     }
 
-    fn ask_gate(&mut self, at: Micros, party: Party) -> Channel {
+    fn acquire_channel(&mut self, at: Micros, party: Party) -> ChannelResult {
         let leg = &mut self.legs[usize::from(party.0)];
-        let verdict = match leg.passed.take() {
-            Some(passed) => Verdict::Pass(passed),
-            None => self.context.gate.ask(
+        let verdict = match leg.clearance.take() {
+            Some(clearance) => Verdict::Pass(clearance),
+            None => self.context.gate.admit(
                 &self.context.app.directory(),
-                Wanted { held: leg.permit.take(), ..Wanted::by_row(&leg.row) },
+                DialRequest { held: leg.permit.take(), ..DialRequest::from_row(&leg.row) },
                 at,
             ),
         };
-        let is_soon =
+        let is_within_deadline =
             |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
         let (rule, fault) = match verdict {
-            Verdict::Pass(passed) => return self.pass(at, party, *passed),
-            // Only a rate limit is waited for (RESOLUTIONS, at its limit).
-            Verdict::Wait(full) => {
-                match (ms_until(full.until, at).filter(is_soon), &full.waits_for) {
-                    (Some(ms), _) => return Channel::RetryIn(ms),
-                    (None, WaitsFor::Line(limit)) => (limit.clone(), full.expiry().1),
+            Verdict::Pass(clearance) => return self.apply_clearance(at, party, *clearance),
+            // Wait only for a rate limit (RESOLUTIONS, at its limit).
+            Verdict::Wait(blocked) => {
+                match (ms_until(blocked.until, at).filter(is_within_deadline), &blocked.waits_for) {
+                    (Some(ms), _) => return ChannelResult::RetryIn(ms),
+                    (None, WaitsFor::Line(limit)) => (limit.clone(), blocked.expiry().1),
                     (None, WaitsFor::Trunks) => {
-                        (Rule::TrunksDown.name().to_owned(), full.expiry().1)
+                        (Rule::TrunksDown.name().to_owned(), blocked.expiry().1)
                     }
                 }
             }
@@ -98,13 +100,13 @@ impl Task<'_> {
             Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
         tracing::info!(%party, rule, "a leg was rejected by the outbound policy or a limit");
-        (leg.row.rule, leg.refused) = (Some(rule.clone()), Some(fault));
-        self.live.log.refused(at, party, rule.clone());
-        Channel::Failed(EndKind::Refused, rule)
+        (leg.row.rule, leg.refusal_fault) = (Some(rule.clone()), Some(fault));
+        self.live.log.emit_refusal(at, party, rule.clone());
+        ChannelResult::Failed(EndKind::Refused, rule)
     }
 
-    fn pass(&mut self, at: Micros, party: Party, passed: Passed) -> Channel {
-        let Passed { application: _, trunks, permit, to, from, rule, route } = passed;
+    fn apply_clearance(&mut self, at: Micros, party: Party, clearance: Clearance) -> ChannelResult {
+        let Clearance { application: _, trunks, permit, to, from, rule, route } = clearance;
         let decided = EventBody::GateDecided {
             rule: rule.name().to_owned(),
             allowed: true,
@@ -119,12 +121,12 @@ impl Task<'_> {
         leg.row.rule.get_or_insert_with(|| rule.name().to_owned());
         leg.route = Some(TrunkRoute { trunks, current: 0, to, from });
         leg.permit = Some(permit);
-        Channel::Taken
+        ChannelResult::Acquired
     }
 
     /// Releases the channel on the failed trunk, and takes one on the next.
-    fn fail_over(&mut self, at: Micros, party: Party) -> Channel {
-        let unreachable = |text: &str| Channel::Failed(EndKind::Unreachable, text.to_owned());
+    fn fail_over(&mut self, at: Micros, party: Party) -> ChannelResult {
+        let unreachable = |text: &str| ChannelResult::Failed(EndKind::Unreachable, text.to_owned());
         let (context, leg) = (self.context, self.leg_mut(party));
         let next = usize::from(leg.attempt);
         let route = leg.route.as_mut().filter(|route| next < route.trunks.len());
@@ -133,23 +135,26 @@ impl Task<'_> {
         };
         let (failed, trunk) = (&route.trunks[route.current].name, &route.trunks[next]);
         if context.monitor.is_closed(&trunk.name) {
-            context.monitor.passed_over(&trunk.name);
+            context.monitor.skipped(&trunk.name);
             return unreachable("the trunk is down or being drained");
         }
-        permit.leave_trunk(failed);
+        permit.release_trunk(failed);
         let share = context.gate.share(leg.row.lane);
-        match context.gate.with_port(share, at, || context.admission.take_trunk(trunk, share, at)) {
+        match context
+            .gate
+            .with_port(share, at, || context.admission.acquire_trunk(trunk, share, at))
+        {
             Ok(channel) => {
                 context.monitor.failed_over(failed);
-                permit.join(channel);
+                permit.merge(channel);
                 route.current = next;
-                Channel::Taken
+                ChannelResult::Acquired
             }
-            Err(full) if Instant::now() < leg.deadline => {
-                Channel::RetryIn(ms_until(full.until, at).map_or(POLL_MS, |ms| ms.min(POLL_MS)))
-            }
-            Err(full) => {
-                tracing::info!(trunk = %trunk.name, limit = full.limit(), "the next trunk has no free line");
+            Err(blocked) if Instant::now() < leg.deadline => ChannelResult::RetryIn(
+                ms_until(blocked.until, at).map_or(POLL_MS, |ms| ms.min(POLL_MS)),
+            ),
+            Err(blocked) => {
+                tracing::info!(trunk = %trunk.name, limit = blocked.limit(), "the next trunk has no free line");
                 unreachable("no line is free on this trunk")
             }
         }
@@ -160,17 +165,17 @@ impl Task<'_> {
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
         let committing_at = self.context.app.clock().now();
-        match leg.writer.invited(at, &leg.row, &chosen.name, attempt).await {
+        match leg.writer.mark_invited(at, &leg.row, &chosen.name, attempt).await {
             Ok(()) => {}
-            Err(NotInvited::Capped) => {
+            Err(InviteError::Capped) => {
                 return Err(NotStarted::Refused(Rule::CalleeCap.name(), Fault::Client));
             }
-            Err(NotInvited::Store(error)) => {
+            Err(InviteError::Store(error)) => {
                 tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
                 if (party, attempt) == (Party::FIRST, 0) && self.row.invited_at.is_none() {
                     return Err(NotStarted::Retry);
                 }
-                self.fail(at, party, EndKind::NoRoom, "failed to store the leg");
+                self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
                 return Ok(());
             }
         }
@@ -181,7 +186,7 @@ impl Task<'_> {
         let send_at = leg.permit.as_ref().map(|permit| permit.schedule_invite(committing_at, now));
         match ms_until(send_at.filter(|send_at| *send_at > now), now) {
             Some(ms) => {
-                self.feed(at, Input::Leg(party, LegInput::Waits));
+                self.feed(at, Input::Leg(party, LegInput::WaitingForLine));
                 self.timers.arm(Alarm::Invite(party), Instant::now(), ms);
             }
             None => self.send_invite(at, party).await,
@@ -191,11 +196,11 @@ impl Task<'_> {
 
     /// Sends the INVITE of a leg that is committed as invited.
     pub(super) async fn send_invite(&mut self, at: Micros, party: Party) {
-        self.note_forward(party);
+        self.register_forward(party);
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
-        if trace_context::is_on() {
+        if trace_context::is_enabled() {
             leg.span = tracing::info_span!("leg", call = %leg.id, trunk = %chosen.name, attempt, end = tracing::field::Empty);
         }
         let dial = Dial {
@@ -203,20 +208,20 @@ impl Task<'_> {
             owner: self.route.owner(),
             attempt,
             peer: trunk::peer(&chosen),
-            to: trunk::called(&route.to, &chosen, &self.context.app.settings().calls),
+            to: trunk::called_number(&route.to, &chosen, &self.context.app.settings().calls),
             from: trunk::caller_id(&route.from, &chosen),
             codecs: trunk::codecs(&chosen),
             max_forwards: self.max_forwards,
             port: leg.permit.as_mut().and_then(|permit| permit.port.take()),
         };
-        leg.place = Place::Engine;
-        // Taken first, so that no reply is stamped earlier.
+        leg.stage = LegStage::InEngine;
+        // Read before sending, so that no response has an earlier timestamp.
         let sent_at = self.anchor.now();
-        if self.engine.command(Command::Dial(Box::new(dial))).await {
+        if self.engine.send(Command::Dial(Box::new(dial))).await {
             self.context.monitor.dialled(&chosen.name, at);
-            self.feed(sent_at, Input::Leg(party, LegInput::Sent));
+            self.feed(sent_at, Input::Leg(party, LegInput::InviteSent));
         } else {
-            self.fail(at, party, EndKind::NoRoom, "the call engine is overloaded");
+            self.fail(at, party, EndKind::NoCapacity, "the call engine is overloaded");
         }
     }
 
@@ -224,7 +229,7 @@ impl Task<'_> {
     pub(super) fn fail(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
         self.timers.disarm(Alarm::Channel(party));
         self.timers.disarm(Alarm::Invite(party));
-        self.leg_mut(party).place = Place::Over;
+        self.leg_mut(party).stage = LegStage::Ended;
         let termination = Termination { text: text.to_owned(), ..Termination::new(kind) };
         self.feed(at, Input::Leg(party, LegInput::Ended(termination)));
     }

@@ -1,27 +1,28 @@
-//! A conversation's one event stream: numbered, kept for the record, told to whoever watches.
+//! A conversation's events, which are numbered, stored for its timeline and published to
+//! subscribers.
 
-use yunling_app::conversations::live::LiveStory;
+use yunling_app::conversations::live::LiveEventLog;
 use yunling_app::{App, trace_context};
 use yunling_domain::Micros;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_store::attempts::NewAttempt;
 
-/// The events of a live conversation. A clone tells the same story: what supervises a conversation
-/// goes on with it where its task is gone.
+/// The events of a live conversation. Clones share one log, so the supervisor can continue it after
+/// the task has died.
 #[derive(Clone)]
 pub(crate) struct EventLog {
-    told: LiveStory,
+    live: LiveEventLog,
     app: App,
-    /// The published events of a notice name no leg.
-    names_legs: bool,
+    /// False for a notice, whose published events name no leg.
+    includes_party: bool,
 }
 
 impl EventLog {
-    /// The story of a row that was taken: it begins with the request.
-    pub(crate) fn of(queued: &NewAttempt, app: App) -> Self {
-        let told = app.live_stories().begin(&queued.account, &queued.conversation_id);
-        let log = Self { told, app, names_legs: queued.has_legs() };
+    /// Starts the log of a claimed row. Its first event is the request.
+    pub(crate) fn new(queued: &NewAttempt, app: App) -> Self {
+        let live = app.live_event_logs().begin(&queued.account, &queued.conversation_id);
+        let log = Self { live, app, includes_party: queued.is_multi_leg() };
         let to = queued.to_shown.clone();
         let is_received =
             queued.info.as_ref().is_some_and(|info| info.is_inbound && info.agent.is_none());
@@ -35,13 +36,13 @@ impl EventLog {
 
     /// Adds an event of one leg, or of the whole conversation.
     pub(crate) fn emit(&self, at: Micros, party: Option<Party>, body: EventBody) {
-        let event = self.told.add(at, party.filter(|_| self.names_legs), body);
+        let event = self.live.add(at, party.filter(|_| self.includes_party), body);
         trace_context::event(event.kind());
-        self.app.events().publish(self.told.conversation(), &event);
+        self.app.events().publish(self.live.conversation(), &event);
     }
 
-    /// Adds that a rule or limit refused a leg.
-    pub(super) fn refused(&self, at: Micros, party: Party, rule: String) {
+    /// Adds an event for a leg that a rule or limit refused.
+    pub(super) fn emit_refusal(&self, at: Micros, party: Party, rule: String) {
         let event = EventBody::GateDecided {
             rule,
             allowed: false,
@@ -52,8 +53,8 @@ impl EventLog {
         self.emit(at, Some(party), event);
     }
 
-    /// What was told so far.
+    /// Returns the events so far.
     pub(crate) fn events(&self) -> Vec<ConversationEvent> {
-        self.told.events()
+        self.live.events()
     }
 }

@@ -6,10 +6,12 @@ use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::{conversations, trace_context};
 use yunling_domain::call_quality::{Measurements, Mos};
 use yunling_domain::conversation::centre::LegRole;
-use yunling_domain::conversation::{ByeType, EndedBy, Ending, HangUpWhy, Outcome, Party, Summary};
+use yunling_domain::conversation::{
+    ByeType, EndedBy, Ending, HangUpReason, Outcome, Party, Summary,
+};
 use yunling_domain::{Fault, RecordingId};
 use yunling_store::attempts::{Attempt, AttemptLane};
-use yunling_switch_contract::MediaFigures;
+use yunling_switch_contract::MediaStats;
 
 use super::event_log::EventLog;
 use super::interrupted;
@@ -17,12 +19,12 @@ use super::task::Task;
 use crate::calls::context::CallContext;
 use crate::calls::sip_trace;
 
-/// Pauses between attempts to write the end. The last one repeats.
-const RETRY_MS: [u64; 6] = [50, 200, 500, 1_000, 2_000, 5_000];
+/// Delays between attempts to write the end. The last one repeats.
+const RETRY_DELAYS_MS: [u64; 6] = [50, 200, 500, 1_000, 2_000, 5_000];
 
-/// Why a row ends without a call.
-pub(crate) enum Undialled {
-    /// By this rule.
+/// The reason why a row ends without being dialled.
+pub(crate) enum UndialledReason {
+    /// Refused by the named rule.
     Refused(String, Fault),
     Cancelled,
 }
@@ -30,22 +32,22 @@ pub(crate) enum Undialled {
 impl Task<'_> {
     /// Ends a conversation whose legs have ended. Returns a recording that is still being written.
     pub(super) async fn finish(&mut self, outcome: Outcome) -> Option<RecordingId> {
-        // A dropped command is answered as ended.
+        // The sender of a dropped command learns that the conversation has ended.
         self.commands.close();
         if let Some(centre) = &mut self.centre {
             centre.pending.reply = None;
         }
         while self.commands.try_recv().is_ok() {}
         for leg in &mut self.legs {
-            leg.passed = None;
-            // These writes are older than the end, so they go first.
-            self.context.closing.run_until_cancelled(leg.writer.settle_all()).await;
+            leg.clearance = None;
+            // The legs' pending writes must be stored before the end.
+            self.context.closing.run_until_cancelled(leg.writer.flush()).await;
         }
-        let mut recording = self.recording_facts().await;
+        let mut recording = self.wait_for_recording().await;
         if !self.earlier_recordings.is_empty() {
-            // The CDR names the first.
+            // The CDR refers to the first recording.
             let row = &self.row.queued;
-            recording = yunling_app::recordings::of_conversation(
+            recording = yunling_app::recordings::summary_for_conversation(
                 &self.context.app,
                 &row.account,
                 &row.conversation_id,
@@ -55,21 +57,26 @@ impl Task<'_> {
         }
         self.outbox.finish().await;
         if outcome.legs.is_empty() {
-            undialled(self.context, self.row.clone(), &self.live.log, Undialled::Cancelled).await;
+            finish_undialled(
+                self.context,
+                self.row.clone(),
+                &self.live.log,
+                UndialledReason::Cancelled,
+            )
+            .await;
             return None;
         }
         let legs = self.legs.iter().zip(outcome.legs).map(|(leg, mut outcome)| {
-            if leg.row.lane != AttemptLane::Talk {
+            if leg.row.lane != AttemptLane::Interactive {
                 // A notice also reports ringing that crossed its CANCEL.
                 outcome.ring_at = outcome.ring_at.or(leg.writer.ring_at);
             }
             let trunk = leg.trunk().or(leg.inbound_trunk.as_ref()).map(|trunk| trunk.name.clone());
-            let figures =
-                (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures));
+            let stats = (leg.stats != MediaStats::default()).then(|| stats_json(&leg.stats));
             LegRecord {
-                figures,
-                no_media: leg.figures.no_media,
-                mos: outcome.answered_at.and_then(|_| mos(&leg.figures)),
+                media_stats: stats,
+                no_media: leg.stats.no_media,
+                mos: outcome.answered_at.and_then(|_| estimate_mos(&leg.stats)),
                 ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk)
             }
         });
@@ -82,41 +89,46 @@ impl Task<'_> {
             ..ConversationFacts::new(self.row.clone(), outcome.summary, legs.collect())
         };
         write(self.context, facts, &self.live.log).await;
-        self.late.take()
+        self.late_recording.take()
     }
 }
 
-/// Ends a row without a call. It still gets a CDR, so that its `callid` can be looked up.
-pub(super) async fn undialled(context: &CallContext, row: Attempt, log: &EventLog, why: Undialled) {
+/// Ends a row without dialling it. It still gets a CDR, so that its `callid` can be queried.
+pub(super) async fn finish_undialled(
+    context: &CallContext,
+    row: Attempt,
+    log: &EventLog,
+    reason: UndialledReason,
+) {
     let now = context.app.clock().now();
     let mut leg = LegRecord::undialled(&row.queued, Party::FIRST, now, Fault::Client);
-    let by = match why {
-        Undialled::Refused(rule, fault) => {
-            log.refused(now, Party::FIRST, rule.clone());
+    let by = match reason {
+        UndialledReason::Refused(rule, fault) => {
+            log.emit_refusal(now, Party::FIRST, rule.clone());
             (leg.rule, leg.fault) = (Some(rule), fault);
             EndedBy::Platform
         }
-        Undialled::Cancelled => {
-            (leg.rule, leg.hangup_reason) = (None, HangUpWhy::Requested.name());
+        UndialledReason::Cancelled => {
+            (leg.rule, leg.hangup_reason) = (None, HangUpReason::Requested.name());
             EndedBy::Api
         }
     };
-    let Some(seq) = interrupted::complete_status(context, &row, &leg).await else { return };
+    let Some(seq) = interrupted::emit_completed_status(context, &row, &leg).await else { return };
     let legs = vec![leg];
-    let summary = summary_of_rows(&row, &legs, by, legs[0].hangup_reason);
+    let summary = summary_from_rows(&row, &legs, by, legs[0].hangup_reason);
     write(context, ConversationFacts { seq, ..ConversationFacts::new(row, summary, legs) }, log)
         .await;
 }
 
-/// The result of a program that did not run to its end (RESOLUTIONS, byeType).
-pub(super) fn summary_of_rows(
+/// Derives the summary of a program that did not run to completion (RESOLUTIONS, byeType).
+pub(super) fn summary_from_rows(
     row: &Attempt,
     legs: &[LegRecord],
     by: EndedBy,
     hangup_reason: &'static str,
 ) -> Summary {
     let answered = legs.iter().take_while(|leg| leg.answered_at.is_some()).count();
-    if !row.queued.has_legs() {
+    if !row.queued.is_multi_leg() {
         return Summary::Notice { input_key: row.input_key.filter(|_| answered > 0) };
     }
     let is_answered_as = |role| {
@@ -136,7 +148,7 @@ pub(super) fn summary_of_rows(
         1 => ByeType::CallerLeftEarly,
         _ => ByeType::CallerHungUp,
     };
-    Summary::ClickToCall { ending: Ending { bye_type, by }, hangup_reason }
+    Summary::MultiLeg { ending: Ending { bye_type, by }, hangup_reason }
 }
 
 /// Writes the end, retrying until it is stored or the node stops.
@@ -145,18 +157,18 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
     log.emit(ended_at, None, facts.summary.event(first.cause, first.fault));
     let (result, cause) = match facts.summary {
         Summary::Notice { .. } => {
-            // The published record of a notice always has them.
-            first.figures.get_or_insert_with(|| figures_json(&MediaFigures::default()));
+            // A notice's published record always has media stats.
+            first.media_stats.get_or_insert_with(|| stats_json(&MediaStats::default()));
             (u8::from(first.answered_at.is_none()), first.cause.as_str())
         }
-        Summary::ClickToCall { ending, hangup_reason } => (ending.bye_type.number(), hangup_reason),
+        Summary::MultiLeg { ending, hangup_reason } => (ending.bye_type.number(), hangup_reason),
     };
-    if trace_context::is_on() {
+    if trace_context::is_enabled() {
         let span = tracing::Span::current();
         span.record("result", result).record("cause", cause).record("fault", first.fault.name());
     }
     let has_failed = facts.legs.iter().any(sip_trace::is_failure);
-    context.traces.ended(&facts.attempt.queued.conversation_id, has_failed);
+    context.traces.on_ended(&facts.attempt.queued.conversation_id, has_failed);
     let events = log.events();
     for tries in 0.. {
         match Box::pin(conversations::finish(&context.app, &facts, &events)).await {
@@ -166,7 +178,7 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
                 tracing::warn!(%error, tries, "failed to store a call record; retrying")
             }
         }
-        let pause = Duration::from_millis(RETRY_MS[tries.min(RETRY_MS.len() - 1)]);
+        let pause = Duration::from_millis(RETRY_DELAYS_MS[tries.min(RETRY_DELAYS_MS.len() - 1)]);
         if context.closing.run_until_cancelled(tokio::time::sleep(pause)).await.is_none() {
             return tracing::error!(
                 "stopping before a call record was stored; the next start closes the call"
@@ -175,26 +187,26 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
     }
 }
 
-fn mos(figures: &MediaFigures) -> Option<Mos> {
+fn estimate_mos(stats: &MediaStats) -> Option<Mos> {
     Mos::estimate(&Measurements {
-        received_packets: figures.received_packets,
-        lost_packets: figures.lost_packets,
-        reported_loss: figures.reported_loss,
-        jitter_ms: figures.jitter_ms,
-        round_trip_ms: figures.round_trip_ms,
-        no_media: figures.no_media,
+        received_packets: stats.received_packets,
+        lost_packets: stats.lost_packets,
+        reported_loss: stats.reported_loss,
+        jitter_ms: stats.jitter_ms,
+        round_trip_ms: stats.round_trip_ms,
+        no_media: stats.no_media,
     })
 }
 
-fn figures_json(figures: &MediaFigures) -> serde_json::Value {
+fn stats_json(stats: &MediaStats) -> serde_json::Value {
     serde_json::json!({
-        "sent_packets": figures.sent_packets,
-        "received_packets": figures.received_packets,
-        "lost_packets": figures.lost_packets,
-        "foreign_packets": figures.foreign_packets,
-        "jitter_ms": figures.jitter_ms,
-        "reported_loss": figures.reported_loss,
-        "round_trip_ms": figures.round_trip_ms,
-        "worst_lateness_ms": figures.worst_lateness_ms,
+        "sent_packets": stats.sent_packets,
+        "received_packets": stats.received_packets,
+        "lost_packets": stats.lost_packets,
+        "foreign_packets": stats.foreign_packets,
+        "jitter_ms": stats.jitter_ms,
+        "reported_loss": stats.reported_loss,
+        "round_trip_ms": stats.round_trip_ms,
+        "worst_lateness_ms": stats.max_lateness_ms,
     })
 }

@@ -1,4 +1,4 @@
-//! A leg as the task knows it: its row, its route and its share of the limits.
+//! The conversation task's state for one leg: its row, route and permit.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -11,69 +11,70 @@ use yunling_domain::centre::Name;
 use yunling_domain::conversation::{LegOutcome, Party, Role};
 use yunling_domain::{Fault, Number};
 use yunling_store::attempts::NewAttempt;
-use yunling_switch_contract::{LegId, MediaFigures};
+use yunling_switch_contract::{LegId, MediaStats};
 
 use super::leg_writer::LegWriter;
 use super::music::Music;
 use crate::calls::centre::loops::Forward;
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::gate::Passed;
+use crate::calls::dispatch::gate::Clearance;
 
 pub(super) struct Leg {
     pub(super) role: Role,
     pub(super) id: LegId,
-    /// With the caller ID and the rule that the gate has decided on.
+    /// Includes the caller ID and rule that the gate chose.
     pub(super) row: NewAttempt,
     pub(super) writer: LegWriter,
-    pub(super) place: Place,
-    /// The gate's permission, if it was given before the leg was due.
-    pub(super) passed: Option<Box<Passed>>,
+    pub(super) stage: LegStage,
+    /// The gate's clearance, if it was given before the leg was due.
+    pub(super) clearance: Option<Box<Clearance>>,
     pub(super) route: Option<TrunkRoute>,
     pub(super) permit: Option<Permit>,
     pub(super) attempt: u8,
-    /// Until when it may wait for a channel.
+    /// The end of the leg's wait for a channel.
     pub(super) deadline: Instant,
-    /// Whose fault it is, if the gate or a limit refused it.
-    pub(super) refused: Option<Fault>,
-    pub(super) figures: MediaFigures,
+    /// The fault, if the gate or a limit refused the leg.
+    pub(super) refusal_fault: Option<Fault>,
+    pub(super) stats: MediaStats,
     pub(super) is_answered: bool,
-    /// Set from the answer to the first play.
+    /// Set at the answer, and cleared by the first play.
     pub(super) answered_at: Option<Instant>,
-    /// When a play last reached its end.
+    /// When a play last finished.
     pub(super) played_at: Option<Instant>,
     pub(super) announcements: u32,
-    /// Held back until its row is stored: recovery can only complete a leg that it finds.
+    /// The `initiated` status, held back until the row is stored, because recovery can only
+    /// complete a stored leg.
     pub(super) initiated: Option<LegStatus>,
     /// The trace span of the current attempt.
     pub(super) span: Span,
-    /// The trunk that an inbound leg came over.
+    /// The trunk on which an inbound leg arrived.
     pub(super) inbound_trunk: Option<Arc<Trunk>>,
-    /// Whether an agent's phone is asked to answer by itself.
+    /// Whether the agent's phone should answer automatically.
     pub(super) auto_answer: bool,
-    /// The agent whom its phone shows during a consultation.
+    /// The agent that this leg's phone displays during a consultation.
     pub(super) colleague: Option<Name>,
-    /// How far its music has played.
+    /// The music playback position.
     pub(super) music: Music,
-    /// The agent whose PSTN phone this leg keeps busy, if the ACD did not choose it.
-    pub(super) occupies: Option<Name>,
-    pub(super) hears: Vec<LegId>,
-    /// Set while it rings for an inbound call.
+    /// The agent whose PSTN phone this leg occupies, if the ACD did not choose that agent.
+    pub(super) occupied_agent: Option<Name>,
+    pub(super) listen_set: Vec<LegId>,
+    /// Set while the leg is ringing on behalf of an inbound call.
     pub(super) forward: Option<Arc<Forward>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum LegStage {
     /// Not dialled yet, or waiting for a channel.
-    Here,
+    Pending,
     /// In the engine, which will report its end.
-    Engine,
+    InEngine,
     /// Ended, unless it fails over.
-    Over,
+    Ended,
 }
 
 pub(super) struct TrunkRoute {
     pub(super) trunks: Vec<Arc<Trunk>>,
-    /// The index of the one that was tried last.
+    /// The index of the last trunk tried.
     pub(super) current: usize,
     pub(super) to: Number,
     pub(super) from: Number,
@@ -84,21 +85,21 @@ impl Leg {
         party: Party,
         row: NewAttempt,
         writer: LegWriter,
-        passed: Option<Box<Passed>>,
+        clearance: Option<Box<Clearance>>,
     ) -> Self {
         Self {
             role: role_of(&row, party),
             id: LegId::new(row.call_id.as_str()),
             row,
             writer,
-            place: Place::Here,
-            passed,
+            stage: LegStage::Pending,
+            clearance,
             route: None,
             permit: None,
             attempt: 0,
             deadline: Instant::now(),
-            refused: None,
-            figures: MediaFigures::default(),
+            refusal_fault: None,
+            stats: MediaStats::default(),
             is_answered: false,
             answered_at: None,
             played_at: None,
@@ -109,13 +110,13 @@ impl Leg {
             auto_answer: false,
             colleague: None,
             music: Music::default(),
-            occupies: None,
-            hears: Vec::new(),
+            occupied_agent: None,
+            listen_set: Vec::new(),
             forward: None,
         }
     }
 
-    /// The trunk that was tried last.
+    /// Returns the last trunk tried.
     pub(super) fn trunk(&self) -> Option<&Arc<Trunk>> {
         self.route.as_ref().map(|route| &route.trunks[route.current])
     }
@@ -124,8 +125,8 @@ impl Leg {
         self.row.from_number.clone().unwrap_or_default()
     }
 
-    /// The state machine does not know whose fault a refusal is.
+    /// Adds the fault of a refusal, which the state machine does not know, to an outcome.
     pub(super) fn with_fault(&self, outcome: LegOutcome) -> LegOutcome {
-        LegOutcome { fault: self.refused.unwrap_or(outcome.fault), ..outcome }
+        LegOutcome { fault: self.refusal_fault.unwrap_or(outcome.fault), ..outcome }
     }
 }

@@ -1,6 +1,5 @@
-//! What is stored of a call while it runs. That it may have been dialled is committed before the
-//! INVITE leaves; ringing and answer are written while the call goes on, so that nobody who has
-//! picked up waits for a disk.
+//! Stores a leg's progress. The invited mark is committed before the INVITE is sent. Ringing and
+//! answer are written in the background, so a party that has answered never waits for the disk.
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -13,38 +12,38 @@ use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
-use yunling_store::attempts::{self, AttemptLane, Invite, NewAttempt, Reply};
+use yunling_store::attempts::{self, AttemptLane, DialProgress, Invite, NewAttempt};
 use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
-use super::answer_spool::{self, Answer};
-use super::invitation::{Invitation, NotInvited};
+use super::answer_spool::{self, SpooledAnswer};
+use super::invitation::{Invitation, InviteError};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::engine::client::EngineClient;
 
-/// How long to leave the database alone after it refused a fact.
-const RETRY: Duration = Duration::from_millis(200);
+/// The delay before retrying a failed write.
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// How long an ACK waits for its answer to be stored. The callee repeats its answer after 500 ms.
-const ACK_WAIT: Duration = Duration::from_millis(350);
+/// How long an ACK waits for the answer to be stored. The callee retransmits its answer after 500
+/// ms.
+const ACK_TIMEOUT: Duration = Duration::from_millis(350);
 
-/// A fact on its way into the database.
-type Marking<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
+type WriteFuture<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
 
-/// Writes the facts of one call.
+/// Writes the progress of one leg.
 pub(crate) struct LegWriter {
     app: App,
     node: NodeNumber,
     account: AccountId,
-    /// The key of its row. A leg that joins gets one when it is first dialled.
+    /// The row ID. An added leg gets one when it is first dialled.
     id: Option<i64>,
-    /// What is still to be asked before the call leaves.
+    /// The callee cap to check before the INVITE.
     cap: Option<CapCheck>,
-    /// Of its ringing and answer.
+    /// The urgency of the ringing and answer writes.
     urgency: Urgency,
     pub(super) ring_at: Option<Micros>,
-    writing: JoinSet<Result<(), StoreError>>,
+    pending_writes: JoinSet<Result<(), StoreError>>,
 }
 
 impl LegWriter {
@@ -55,7 +54,7 @@ impl LegWriter {
         cap: Option<CapCheck>,
     ) -> Self {
         let (app, node) = (context.app.clone(), context.node);
-        let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
+        let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
         Self {
             app,
             node,
@@ -64,21 +63,21 @@ impl LegWriter {
             cap,
             urgency,
             ring_at: None,
-            writing: JoinSet::new(),
+            pending_writes: JoinSet::new(),
         }
     }
 
-    /// Commits that an INVITE is about to leave; after this the row is never dialled again.
+    /// Commits that an INVITE is about to be sent. After this, the row is never dialled again.
     ///
     /// # Errors
-    /// It was not committed, so nothing may be dialled.
-    pub(crate) async fn invited(
+    /// The write was not committed, so the leg must not be dialled.
+    pub(crate) async fn mark_invited(
         &mut self,
         at: Micros,
         row: &NewAttempt,
         trunk: &Arc<str>,
         attempt: u8,
-    ) -> Result<(), NotInvited> {
+    ) -> Result<(), InviteError> {
         let account = self.account.clone();
         let invite = Invite {
             node: self.node,
@@ -91,11 +90,13 @@ impl LegWriter {
         let writer = row.lane.writer(self.app.store());
         match self.id {
             Some(id) => {
-                // Once it has left, another trunk is no further call.
+                // Check the cap only once: failing over to another trunk is not a new call.
                 let cap = self.cap.take();
                 let urgency = match row.lane {
                     AttemptLane::Batch => self.urgency,
-                    AttemptLane::Talk | AttemptLane::Captcha | AttemptLane::Notice => Urgency::Now,
+                    AttemptLane::Interactive | AttemptLane::Captcha | AttemptLane::Notice => {
+                        Urgency::Now
+                    }
                 };
                 writer.merge(Lane::Live, urgency, Invitation { account, id, invite, cap }).await?
             }
@@ -114,20 +115,21 @@ impl LegWriter {
         }
     }
 
-    /// Notes the first ringing.
-    pub(crate) fn ringing(&mut self, at: Micros) {
+    /// Stores the first ringing.
+    pub(crate) fn mark_ringing(&mut self, at: Micros) {
         if self.ring_at.is_some() {
             return;
         }
         self.ring_at = Some(at);
-        if let Some(write) = self.reply(None) {
+        if let Some(write) = self.progress_write(None) {
             self.spawn(write);
         }
     }
 
     /// Stores the answer and its dialog, which a restarted node needs to end the call, and then has
-    /// the engine send the ACK. If the database is slow, a local file takes its place.
-    pub(crate) fn answered(
+    /// the engine send the ACK. If the database is slow, the dialog is spooled to a local file
+    /// first.
+    pub(crate) fn mark_answered(
         &mut self,
         at: Micros,
         dialog: &DialogState,
@@ -135,20 +137,20 @@ impl LegWriter {
         leg: &LegId,
     ) {
         let dialog = serde_json::to_value(dialog).unwrap_or(Value::Null);
-        let Some(write) = self.reply(Some((at, dialog.clone()))) else { return };
+        let Some(write) = self.progress_write(Some((at, dialog.clone()))) else { return };
         let (account, call) = (self.account.clone(), CallId::new(leg.as_str()));
-        let answer = Answer { account, call, ring_at: self.ring_at, at, dialog };
+        let answer = SpooledAnswer { account, call, ring_at: self.ring_at, at, dialog };
         let (app, engine) = (self.app.clone(), engine.clone());
         let acknowledge = Command::Acknowledge { leg: leg.clone() };
         self.spawn(async move {
             let mut write = pin!(write);
-            if let Ok(written) = tokio::time::timeout(ACK_WAIT, &mut write).await {
-                engine.command(acknowledge).await;
+            if let Ok(written) = tokio::time::timeout(ACK_TIMEOUT, &mut write).await {
+                engine.send(acknowledge).await;
                 return written;
             }
             let file = answer_spool::save(&app, &answer).await;
             let file = file.inspect_err(|error| tracing::warn!(%error, "failed to save an answer"));
-            engine.command(acknowledge).await;
+            engine.send(acknowledge).await;
             write.await?;
             if let Ok(file) = file {
                 let _ = tokio::fs::remove_file(file).await;
@@ -157,13 +159,15 @@ impl LegWriter {
         });
     }
 
-    /// The write of the ringing and the answer. None before the leg's row is stored.
-    fn reply(
+    /// Returns the write that stores ringing and answer, or `None` if the leg's row is not stored
+    /// yet.
+    fn progress_write(
         &self,
         answer: Option<(Micros, Value)>,
     ) -> Option<impl Future<Output = Result<(), StoreError>> + Send + use<>> {
         let id = self.id?;
-        let reply = Reply { account: self.account.clone(), id, ring_at: self.ring_at, answer };
+        let reply =
+            DialProgress { account: self.account.clone(), id, ring_at: self.ring_at, answer };
         let (store, urgency) = (self.app.store().clone(), self.urgency);
         Some(async move {
             if !persist(|| store.writer().merge(Lane::Live, urgency, reply.clone())).await? {
@@ -173,8 +177,8 @@ impl LegWriter {
         })
     }
 
-    /// Notes that the leg has left a conversation which may go on, and what it came to.
-    pub(crate) async fn left(&mut self, row: &NewAttempt, outcome: &LegOutcome) {
+    /// Stores the outcome of a leg that has left a conversation, which may continue without it.
+    pub(crate) async fn mark_left(&mut self, row: &NewAttempt, outcome: &LegOutcome) {
         let at = outcome.ended_at;
         let left_as = serde_json::to_value(outcome).unwrap_or(Value::Null);
         if self.id.is_none() {
@@ -183,25 +187,25 @@ impl LegWriter {
             let stored = self.app.store().writer().write(Lane::Live, move |tx| {
                 Box::pin(async move { attempts::insert_undialled(tx, &row, at, left_as).await })
             });
-            return report(Ok(stored.await));
+            return log_failure(Ok(stored.await));
         }
-        self.note(move |tx, account, id| {
+        self.write_in_background(move |tx, account, id| {
             let left_as = left_as.clone();
             Box::pin(async move { attempts::mark_left(tx, &account, id, at, left_as).await })
         });
     }
 
-    /// Notes the confirming key.
-    pub(crate) fn confirmed(&mut self, key: char) {
-        self.note(move |tx, account, id| {
+    /// Stores the DTMF key that confirmed the notice.
+    pub(crate) fn mark_confirmed(&mut self, key: char) {
+        self.write_in_background(move |tx, account, id| {
             Box::pin(async move { attempts::mark_confirmed(tx, &account, id, key).await })
         });
     }
 
-    /// Writes a fact beside the call.
-    fn note(
+    /// Updates the leg's row in the background.
+    fn write_in_background(
         &mut self,
-        mark: impl for<'t> Fn(&'t DatabaseTransaction, AccountId, i64) -> Marking<'t>
+        mark: impl for<'t> Fn(&'t DatabaseTransaction, AccountId, i64) -> WriteFuture<'t>
         + Clone
         + Send
         + 'static,
@@ -212,25 +216,28 @@ impl LegWriter {
         self.spawn(persist(move || {
             let (store, mark, account) = (store.clone(), mark.clone(), account.clone());
             async move {
-                store.writer().write_patiently(Lane::Live, move |tx| mark(tx, account, id)).await
+                store
+                    .writer()
+                    .write_with_backpressure(Lane::Live, move |tx| mark(tx, account, id))
+                    .await
             }
         }));
     }
 
     fn spawn(&mut self, write: impl Future<Output = Result<(), StoreError>> + Send + 'static) {
         // A finished task keeps its memory until it is joined, so the future is boxed.
-        self.writing.spawn(Box::pin(write));
+        self.pending_writes.spawn(Box::pin(write));
     }
 
-    /// Waits until none is under way.
-    pub(crate) async fn settle_all(&mut self) {
-        while let Some(written) = self.writing.join_next().await {
-            report(written);
+    /// Waits for all pending writes.
+    pub(crate) async fn flush(&mut self) {
+        while let Some(written) = self.pending_writes.join_next().await {
+            log_failure(written);
         }
     }
 
     /// Stores a leg that uses no outbound trunk, unless it is stored already.
-    pub(crate) async fn started(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
+    pub(crate) async fn ensure_stored(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
         if self.id.is_none() {
             let (lease, row) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
             let stored = self.app.store().writer().write(Lane::Live, move |tx| {
@@ -247,8 +254,8 @@ impl LegWriter {
         self.id.is_some()
     }
 
-    pub(crate) fn changed(&mut self, info: LegInfo) {
-        self.note(move |tx, account, id| {
+    pub(crate) fn update_info(&mut self, info: LegInfo) {
+        self.write_in_background(move |tx, account, id| {
             let info = info.clone();
             Box::pin(async move { attempts::set_info(tx, &account, id, &info).await })
         });
@@ -256,13 +263,13 @@ impl LegWriter {
 }
 
 impl Drop for LegWriter {
-    /// What was begun is written even where the conversation's task has panicked.
+    /// Lets pending writes finish even if the conversation's task has panicked.
     fn drop(&mut self) {
-        self.writing.detach_all();
+        self.pending_writes.detach_all();
     }
 }
 
-/// Repeats a write while the database is away.
+/// Retries a write while its errors are transient.
 async fn persist<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
@@ -272,12 +279,12 @@ where
             Err(error) if error.is_transient() => {}
             written => return written,
         }
-        tokio::time::sleep(RETRY).await;
+        tokio::time::sleep(RETRY_INTERVAL).await;
     }
 }
 
-/// A fact that could not be written is not lost: it is in the call record that ends the call.
-fn report(written: Result<Result<(), StoreError>, tokio::task::JoinError>) {
+/// Logs a failed write. The data is not lost, because the CDR includes it.
+fn log_failure(written: Result<Result<(), StoreError>, tokio::task::JoinError>) {
     match written {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "failed to store call progress"),

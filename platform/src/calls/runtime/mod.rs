@@ -23,7 +23,7 @@ mod task;
 mod timers;
 
 pub(super) use centre::{CentreCall, Invite};
-pub(super) use finish::Undialled;
-pub(super) use interrupted::{Reaped, interrupted};
+pub(super) use finish::UndialledReason;
+pub(super) use interrupted::{Reaped, finish_interrupted};
 pub(super) use registry::ConversationRegistry;
-pub(super) use supervisor::{Launch, join_trace, never_dialled, supervise};
+pub(super) use supervisor::{Launch, finish_undialled, join_trace, supervise};

@@ -13,7 +13,8 @@ pub(super) struct Music {
 }
 
 impl Music {
-    /// The items of a repeated play that continues `music`. Other music starts at its beginning.
+    /// Returns the items of a looping play that resumes `music`. Different music starts from its
+    /// beginning.
     pub(super) fn resume(&mut self, music: &Prompt, now: Micros) -> Vec<PlayItem> {
         self.pause(now);
         if self.name != music.name() {
@@ -39,7 +40,7 @@ mod tests {
 
     use super::*;
 
-    /// Four seconds, in which each sample is the number of its second.
+    /// Returns four seconds of audio in which each sample is the number of its second.
     fn music(name: &str) -> Prompt {
         let samples: Arc<[u8]> = (0..4).flat_map(|second| [second; 8_000]).collect();
         Prompt::new(name, Arc::clone(&samples), samples)

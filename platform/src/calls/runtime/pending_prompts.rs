@@ -1,4 +1,4 @@
-//! Prompts whose texts are being synthesised. The conversation handles keys and hang-ups meanwhile.
+//! Prompts whose texts are being synthesised. The conversation handles DTMF and hang-ups meanwhile.
 
 use std::task::Poll;
 
@@ -7,16 +7,21 @@ use parking_lot::Mutex;
 use yunling_app::media::render::Piece;
 use yunling_domain::conversation::Party;
 
-/// A prompt's audio, and why items were left out or replaced.
-pub(super) type Loaded = (Vec<Piece>, Vec<String>);
+/// A prompt's audio, and the reasons why items were omitted or replaced.
+pub(super) type LoadedPrompt = (Vec<Piece>, Vec<String>);
 
-/// At most one for each leg, with the number of its play. The mutex is never locked: it only makes
-/// the task `Sync`.
+/// At most one prompt per leg, with its play number. The mutex is never locked: it only makes the
+/// task `Sync`.
 #[derive(Default)]
-pub(super) struct PendingPrompts(Mutex<Vec<(Party, u32, BoxFuture<'static, Loaded>)>>);
+pub(super) struct PendingPrompts(Mutex<Vec<(Party, u32, BoxFuture<'static, LoadedPrompt>)>>);
 
 impl PendingPrompts {
-    pub(super) fn add(&mut self, party: Party, play: u32, loading: BoxFuture<'static, Loaded>) {
+    pub(super) fn add(
+        &mut self,
+        party: Party,
+        play: u32,
+        loading: BoxFuture<'static, LoadedPrompt>,
+    ) {
         self.0.get_mut().push((party, play, loading));
     }
 
@@ -24,8 +29,8 @@ impl PendingPrompts {
         self.0.get_mut().retain(|(waiting, ..)| *waiting != party);
     }
 
-    /// The next prompt that is ready. Safe to cancel.
-    pub(super) async fn next(&mut self) -> (Party, u32, Loaded) {
+    /// Waits for the next prompt to be ready. Cancel-safe.
+    pub(super) async fn next(&mut self) -> (Party, u32, LoadedPrompt) {
         std::future::poll_fn(|context| {
             for (party, play, loading) in self.0.get_mut() {
                 if let Poll::Ready(loaded) = loading.as_mut().poll(context) {

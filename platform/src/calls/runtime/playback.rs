@@ -7,7 +7,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
 use yunling_app::click_to_call::voices;
 use yunling_app::config::directory::Application;
-use yunling_app::media::render::{Piece, Rendered, render_prompt};
+use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
 use yunling_app::requests::click_spec::VoiceNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
@@ -16,27 +16,27 @@ use yunling_domain::conversation::{Input, LegInput, Party, PlayEnd, Segment};
 use yunling_domain::event::EventBody;
 use yunling_switch_contract::{Command, Play, PlayId, PlayItem, PlayMode, Prompt};
 
-use super::leg::Place;
-use super::pending_prompts::Loaded;
+use super::leg::LegStage;
+use super::pending_prompts::LoadedPrompt;
 use super::task::Task;
 
-/// Announcements are numbered from here, apart from the state machine's plays.
-const ANNOUNCEMENTS: u32 = 1 << 31;
+/// Announcement play IDs start here, so that they do not collide with the state machine's.
+const FIRST_ANNOUNCEMENT_ID: u32 = 1 << 31;
 
-/// Where a conversation's audio comes from.
+/// The source of a conversation's audio.
 pub(super) enum Prompts {
     /// Rendered before dialling.
-    Rendered(Rendered),
+    Rendered(RenderedNotice),
     /// Loaded from the application's library when played.
     Named { application: Arc<Application>, names: VoiceNames, last_minute: Option<String> },
 }
 
 impl Task<'_> {
-    /// Plays to one leg, in place of its current play.
-    pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, what: Segment) {
+    /// Plays a segment to one leg, replacing its current play.
+    pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, segment: Segment) {
         self.pending_prompts.cancel(party);
-        let loaded = match self.load(what) {
-            None => Loaded::default(),
+        let loaded = match self.load(segment) {
+            None => LoadedPrompt::default(),
             Some((false, loading)) => loading.await,
             Some((true, mut loading)) => match (&mut loading).now_or_never() {
                 Some(loaded) => loaded,
@@ -46,12 +46,12 @@ impl Task<'_> {
                 }
             },
         };
-        self.play_loaded(at, party, play, what, loaded).await;
+        self.play_loaded(at, party, play, segment, loaded).await;
     }
 
     /// Plays a prompt that had to wait for its texts, unless its leg has ended since.
-    pub(super) async fn play_pending(&mut self, party: Party, play: u32, loaded: Loaded) {
-        if !matches!(self.leg(party).place, Place::Over) {
+    pub(super) async fn play_pending(&mut self, party: Party, play: u32, loaded: LoadedPrompt) {
+        if !matches!(self.leg(party).stage, LegStage::Ended) {
             let at = self.anchor.now();
             Box::pin(self.play_loaded(at, party, play, Segment::Prompt, loaded)).await;
         }
@@ -62,16 +62,16 @@ impl Task<'_> {
         at: Micros,
         party: Party,
         play: u32,
-        what: Segment,
-        (pieces, problems): Loaded,
+        segment: Segment,
+        (pieces, problems): LoadedPrompt,
     ) {
-        for why in problems {
-            self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
+        for reason in problems {
+            self.emit(at, Some(party), EventBody::VoiceMissing { what: segment, why: reason });
         }
-        let mode = if what.repeats() { PlayMode::Repeated } else { PlayMode::Once };
-        if !self.start_play(at, party, play, what, mode, pieces).await {
+        let mode = if segment.repeats() { PlayMode::Repeated } else { PlayMode::Once };
+        if !self.start_play(at, party, play, segment, mode, pieces).await {
             self.stop_play(party, play.saturating_sub(1)).await;
-            if !what.repeats() {
+            if !segment.repeats() {
                 self.feed(
                     at,
                     Input::Leg(party, LegInput::PlayFinished { play, end: PlayEnd::Refused }),
@@ -85,14 +85,14 @@ impl Task<'_> {
         let now = self.anchor.now();
         self.leg_mut(party).music.pause(now);
         let leg = self.leg(party).id.clone();
-        self.engine.direct(Command::StopPlay { leg, play: PlayId(play) }).await;
+        self.engine.send_or_hang_up(Command::StopPlay { leg, play: PlayId(play) }).await;
     }
 
-    /// Plays over what a leg hears.
-    pub(super) async fn announce(&mut self, at: Micros, party: Party, what: Segment) {
+    /// Plays a segment on top of the leg's other audio.
+    pub(super) async fn announce(&mut self, at: Micros, party: Party, segment: Segment) {
         self.leg_mut(party).announcements += 1;
-        let play = ANNOUNCEMENTS + self.leg(party).announcements;
-        self.start_play(at, party, play, what, PlayMode::Over, Vec::new()).await;
+        let play = FIRST_ANNOUNCEMENT_ID + self.leg(party).announcements;
+        self.start_play(at, party, play, segment, PlayMode::Overlay, Vec::new()).await;
     }
 
     /// Returns false if the audio is missing.
@@ -101,64 +101,70 @@ impl Task<'_> {
         at: Micros,
         party: Party,
         play: u32,
-        what: Segment,
+        segment: Segment,
         mode: PlayMode,
         loaded: Vec<Piece>,
     ) -> bool {
         let app = &self.context.app;
         let mut items: Vec<PlayItem> = match &self.prompts {
-            _ if !loaded.is_empty() => loaded.iter().map(item).collect(),
-            _ if what == Segment::Prompt => return false,
-            Prompts::Rendered(rendered) if what == Segment::FinishVoice => {
-                rendered.finish_voice.iter().map(item).collect()
+            _ if !loaded.is_empty() => loaded.iter().map(to_play_item).collect(),
+            _ if segment == Segment::Prompt => return false,
+            Prompts::Rendered(rendered) if segment == Segment::FinishVoice => {
+                rendered.finish_voice.iter().map(to_play_item).collect()
             }
             Prompts::Rendered(rendered) => {
-                // Without a key window, nothing else separates two plays.
+                // Without a DTMF window, only this gap separates two plays.
                 let ms = app.settings().speech.replay_gap_ms;
-                let gap = (play > 1 && !rendered.listens).then_some(PlayItem::Silence { ms });
-                gap.into_iter().chain(rendered.contents.iter().map(item)).collect()
+                let gap = (play > 1 && !rendered.accepts_dtmf).then_some(PlayItem::Silence { ms });
+                gap.into_iter().chain(rendered.contents.iter().map(to_play_item)).collect()
             }
             Prompts::Named { application, names, last_minute } => {
                 let pieces =
-                    voices::segment(app, application, names, last_minute.as_deref(), what).await;
+                    voices::segment_audio(app, application, names, last_minute.as_deref(), segment)
+                        .await;
                 if pieces.is_empty() {
-                    let why =
+                    let reason =
                         "the file is not in the media library, and there is no default".to_owned();
-                    self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
+                    self.emit(
+                        at,
+                        Some(party),
+                        EventBody::VoiceMissing { what: segment, why: reason },
+                    );
                     return false;
                 }
                 // A long wait would fill the timeline with music.
-                if self.centre.is_none() || !what.repeats() {
-                    self.emit(at, Some(party), EventBody::VoiceStarted { what });
+                if self.centre.is_none() || !segment.repeats() {
+                    self.emit(at, Some(party), EventBody::VoiceStarted { what: segment });
                 }
-                pieces.iter().map(item).collect()
+                pieces.iter().map(to_play_item).collect()
             }
         };
         let music = &mut self.leg_mut(party).music;
-        match (what, &items[..]) {
+        match (segment, &items[..]) {
             (Segment::QueueMusic | Segment::HoldMusic, [PlayItem::Prompt(prompt)]) => {
                 items = music.resume(prompt, at)
             }
-            _ if mode != PlayMode::Over => music.pause(at),
+            _ if mode != PlayMode::Overlay => music.pause(at),
             _ => {}
         }
-        let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !what.repeats());
+        let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !segment.repeats());
         if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms)
         {
             items.insert(0, PlayItem::Silence { ms });
         }
         let play = Play { leg: self.leg(party).id.clone(), play: PlayId(play), items, mode };
-        self.engine.direct(Command::Play(Box::new(play))).await;
+        self.engine.send_or_hang_up(Command::Play(Box::new(play))).await;
         true
     }
 
-    /// How long a hang-up must wait, so that the party hears the end of the last prompt.
+    /// Returns how long a hang-up must wait for the party to hear the end of the last prompt.
     pub(super) fn lead_out_ms(&self, party: Party) -> u32 {
         let ms = self.context.app.settings().speech.lead_out_ms;
         self.silence_left_ms(party, self.leg(party).played_at, ms)
     }
 
-    /// What is left of `ms` from `since`. Only calls over a trunk need the silence.
+    /// Returns the part of `ms` that has not elapsed since `since`. Only calls over a trunk need
+    /// the silence.
     fn silence_left_ms(&self, party: Party, since: Option<Instant>, ms: u32) -> u32 {
         let is_pstn =
             self.leg(party).row.info.as_ref().is_none_or(|info| info.endpoint == PhoneType::Pstn);
@@ -167,10 +173,10 @@ impl Task<'_> {
         elapsed_ms.map_or(0, |elapsed_ms| ms.saturating_sub(elapsed_ms))
     }
 
-    /// Takes the prompt that the contact-centre program has loaded. Returns whether it has a text,
-    /// and its rendering.
-    fn load(&mut self, what: Segment) -> Option<(bool, BoxFuture<'static, Loaded>)> {
-        let is_loaded = matches!(what, Segment::Prompt | Segment::QueueMusic);
+    /// Takes the prompt that the contact-centre program has loaded. Returns whether it needs text
+    /// to speech, and the future that renders it.
+    fn load(&mut self, segment: Segment) -> Option<(bool, BoxFuture<'static, LoadedPrompt>)> {
+        let is_loaded = matches!(segment, Segment::Prompt | Segment::QueueMusic);
         let centre = self.centre.as_mut().filter(|_| is_loaded)?;
         let mut prompt = std::mem::take(&mut centre.pending.prompt);
         let library = prompt.library.as_ref().and_then(|id| centre.account.applications.get(id));
@@ -185,8 +191,8 @@ impl Task<'_> {
     }
 }
 
-/// The audio is shared, not copied.
-fn item(piece: &Piece) -> PlayItem {
+/// Converts a piece without copying its audio.
+fn to_play_item(piece: &Piece) -> PlayItem {
     match piece {
         Piece::Audio(audio) => PlayItem::Prompt(Prompt::new(
             audio.name.clone(),

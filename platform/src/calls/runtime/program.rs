@@ -1,15 +1,15 @@
-//! Loads the program that a row's request asks for, with its prompts.
+//! Loads the program and prompts for a row's request.
 
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 use yunling_app::agents::flow_calls::{FlowSpec, has_flow};
-use yunling_app::campaigns::brief::{self, Brief};
+use yunling_app::campaigns::prepare_call::{self, PreparedCall};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
-use yunling_app::conversations::status_callbacks::Listener;
-use yunling_app::media::speech::Speech;
+use yunling_app::conversations::status_callbacks::StatusTarget;
+use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::requests::cache::request_of;
-use yunling_app::requests::click_spec::{ClickSpec, Side, VoiceNames};
+use yunling_app::requests::click_spec::{ClickSpec, PartySpec, VoiceNames};
 use yunling_app::{App, AppError, media};
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
@@ -25,39 +25,40 @@ use yunling_store::requests::{NewRequest, Request, RequestState};
 
 use super::centre;
 use super::playback::Prompts;
-use crate::calls::dispatch::gate::Passed;
+use crate::calls::dispatch::gate::Clearance;
 use crate::calls::runtime::CentreCall;
 
 pub(crate) struct Program {
     pub(super) machine: Conversation,
     pub(super) prompts: Prompts,
     /// The second leg, if there is one.
-    pub(super) callee: Option<Side>,
+    pub(super) callee: Option<PartySpec>,
     /// Checked in the transaction that marks the first leg as invited.
     pub(super) cap: Option<CapCheck>,
-    /// Where status callbacks go.
-    pub(super) listener: Option<Listener>,
+    /// The destination of status callbacks.
+    pub(super) listener: Option<StatusTarget>,
     pub(super) is_masked: bool,
     pub(super) user_data: Option<String>,
     pub(super) centre: Option<Box<CentreCall>>,
 }
 
-/// Why a conversation's first leg was not dialled.
+/// The reason why a conversation's first leg was not dialled.
 pub(super) enum NotStarted {
     /// The database is unavailable: the row goes back into the queue.
     Retry,
-    /// By this rule.
+    /// Refused by the named rule.
     Refused(&'static str, Fault),
 }
 
 pub(super) async fn load(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
-    speech: &Speech,
+    clearance: &Clearance,
+    speech: &SynthesisedTexts,
 ) -> Result<Program, NotStarted> {
     // A queue campaign's call is left to the node that has the agents.
-    if row.info.is_some() && !app.centre().is_some_and(|centre| centre.runs(&row.account)) {
+    if row.info.is_some() && !app.centre().is_some_and(|centre| centre.accepts_calls(&row.account))
+    {
         return Err(NotStarted::Retry);
     }
     let loaded = async {
@@ -69,13 +70,13 @@ pub(super) async fn load(
             }
             RequestKind::Click => {
                 let request = Request { accepted: request, state: RequestState::Accepted };
-                click_to_call(app, row, passed, &request).map(Ok)
+                click_to_call_program(app, row, clearance, &request).map(Ok)
             }
-            RequestKind::Flow => flow(app, row, passed, request).await,
+            RequestKind::Flow => flow_program(app, row, clearance, request).await,
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
-            | RequestKind::Campaign => notice(app, row, passed, request, speech).await,
+            | RequestKind::Campaign => notice_program(app, row, clearance, request, speech).await,
         }
     };
     match loaded.await {
@@ -93,7 +94,7 @@ pub(super) async fn load(
             if [DATABASE_UNAVAILABLE, OVERLOADED, SHUTTING_DOWN].contains(&error.code) {
                 return Err(NotStarted::Retry);
             }
-            let rule = if row.lane == AttemptLane::Talk {
+            let rule = if row.lane == AttemptLane::Interactive {
                 "request_readable"
             } else {
                 "contents_renderable"
@@ -103,84 +104,86 @@ pub(super) async fn load(
     }
 }
 
-pub(super) fn spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T, AppError> {
+pub(super) fn parse_spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T, AppError> {
     T::deserialize(&request.spec).map_err(|error| {
         AppError::new(INTERNAL).with_detail(format!("invalid stored request: {error}"))
     })
 }
 
-/// The do-not-call list and the caps may have changed while the row waited.
+/// Checks the do-not-call list and the caps again, because they may have changed while the row
+/// waited.
 async fn check_callee(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    clearance: &Clearance,
     kind: RequestKind,
 ) -> Result<Result<Option<CapCheck>, &'static str>, AppError> {
     let directory = app.directory();
     let Some(account) = directory.account(&row.account) else { return Ok(Ok(None)) };
-    let callee = callee_caps::gather(app, account, kind, &passed.to, app.clock().now()).await?;
-    Ok(match policy::ask_of_callee(callee) {
-        Ok(_) => Ok(CapCheck::of(account, kind, &passed.to)),
+    let callee =
+        callee_caps::callee_facts(app, account, kind, &clearance.to, app.clock().now()).await?;
+    Ok(match policy::check_callee(callee) {
+        Ok(_) => Ok(CapCheck::new(account, kind, &clearance.to)),
         Err((_, rule)) => Err(rule.name()),
     })
 }
 
-async fn flow(
+async fn flow_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    clearance: &Clearance,
     request: NewRequest,
 ) -> Result<Result<Program, &'static str>, AppError> {
-    let cap = match check_callee(app, row, passed, request.kind).await? {
+    let cap = match check_callee(app, row, clearance, request.kind).await? {
         Ok(cap) => cap,
         Err(rule) => return Ok(Err(rule)),
     };
-    let (spec, user_data): (FlowSpec, _) = (spec(&request)?, request.userdata.clone());
+    let (spec, user_data): (FlowSpec, _) = (parse_spec(&request)?, request.userdata.clone());
     if !has_flow(app, &row.account, &spec.flow) {
         return Ok(Err("contents_renderable"));
     }
     let request = Request { accepted: request, state: RequestState::Accepted };
-    let listener = Listener::of(app, &request, &row.conversation_id, false);
-    let program = centre::flow_program(app, row, passed, spec, user_data, listener)?;
+    let listener = StatusTarget::for_request(app, &request, &row.conversation_id, false);
+    let program = centre::flow_program(app, row, clearance, spec, user_data, listener)?;
     Ok(Ok(Program { cap, ..program }))
 }
 
 /// The inner error is the rule that withholds the call.
-async fn notice(
+async fn notice_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    clearance: &Clearance,
     request: NewRequest,
-    speech: &Speech,
+    speech: &SynthesisedTexts,
 ) -> Result<Result<Program, &'static str>, AppError> {
     let (kind, mut cap) = (request.kind, None);
     let spec = if kind == RequestKind::Campaign {
-        match brief::run(app, row, request.spec).await? {
-            Brief::Say(spec) => spec,
-            Brief::Queue { greeting, .. } if !speech.covers(&greeting) => {
+        match prepare_call::prepare_call(app, row, request.spec).await? {
+            PreparedCall::Notice(spec) => spec,
+            PreparedCall::Queue { greeting, .. } if !speech.covers(&greeting) => {
                 return Err(AppError::new(SPEECH_UNAVAILABLE));
             }
-            Brief::Queue { queue, greeting, variables, user_data } => {
+            PreparedCall::Queue { queue, greeting, variables, user_data } => {
                 return centre::campaign_program(
-                    app, row, passed, queue, greeting, variables, user_data,
+                    app, row, clearance, queue, greeting, variables, user_data,
                 )
                 .map(Ok);
             }
-            Brief::Flow { spec, user_data } => {
-                return centre::flow_program(app, row, passed, spec, user_data, None).map(Ok);
+            PreparedCall::Flow { spec, user_data } => {
+                return centre::flow_program(app, row, clearance, spec, user_data, None).map(Ok);
             }
-            Brief::Withhold(rule) => return Ok(Err(rule)),
+            PreparedCall::Withhold(rule) => return Ok(Err(rule)),
         }
     } else {
-        match check_callee(app, row, passed, kind).await? {
+        match check_callee(app, row, clearance, kind).await? {
             Ok(check) => cap = check,
             Err(rule) => return Ok(Err(rule)),
         }
-        spec(&request)?
+        parse_spec(&request)?
     };
-    let mut rendered = media::render(app, &passed.application, &spec, speech).await?;
+    let mut rendered = media::render(app, &clearance.application, &spec, speech).await?;
     if kind == RequestKind::Captcha {
-        media::render::introduce_code(app, &spec, &mut rendered);
+        media::render::prepend_code_intro(app, &spec, &mut rendered);
     }
     let calls = &app.settings().calls;
     let machine = Conversation::notice(notice::Plan {
@@ -189,7 +192,7 @@ async fn notice(
         max_duration_ms: calls.max_duration_ms,
         key_window_ms: calls.key_window_ms,
         max_plays: calls.max_plays,
-        ..notice::Plan::new(&spec, passed.trunks.len())
+        ..notice::Plan::new(&spec, clearance.trunks.len())
     });
     let prompts = Prompts::Rendered(rendered);
     Ok(Ok(Program {
@@ -204,13 +207,13 @@ async fn notice(
     }))
 }
 
-fn click_to_call(
+fn click_to_call_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    clearance: &Clearance,
     request: &Request,
 ) -> Result<Program, AppError> {
-    let spec: ClickSpec = spec(&request.accepted)?;
+    let spec: ClickSpec = parse_spec(&request.accepted)?;
     let calls = &app.settings().calls;
     let options = DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms };
     Ok(Program {
@@ -222,20 +225,20 @@ fn click_to_call(
             max_duration_s: spec.max_duration_s,
         }),
         prompts: Prompts::Named {
-            application: Arc::clone(&passed.application),
+            application: Arc::clone(&clearance.application),
             names: spec.voices,
             last_minute: spec.last_minute_voice,
         },
         callee: Some(spec.callee),
         cap: None,
-        listener: Listener::of(app, request, &row.conversation_id, spec.masked),
+        listener: StatusTarget::for_request(app, request, &row.conversation_id, spec.masked),
         is_masked: spec.masked,
         user_data: request.accepted.userdata.clone(),
         centre: None,
     })
 }
 
-/// Which prompts a call has, as the state machine needs to know.
+/// Describes to the state machine which prompts a call has.
 pub(super) fn voices(names: &VoiceNames, ringback: Ringback) -> Voices {
     Voices {
         greets: names.greet.is_some(),

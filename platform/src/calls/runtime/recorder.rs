@@ -1,80 +1,83 @@
-//! A conversation's recording: where it goes, whom it takes down, and that it can be had in the end.
+//! Records a conversation: registers the recording, selects its legs and publishes the file.
 
 use std::time::Duration;
 
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::recordings::RecordingFacts;
-use yunling_app::recordings::{self, End, NotBegun, Place};
+use yunling_app::recordings::RecordingSummary;
+use yunling_app::recordings::{self, BeginRecordingError, RecordingOutcome, RecordingTarget};
 use yunling_domain::conversation::{Party, Role};
 use yunling_domain::event::EventBody;
 use yunling_domain::{AccountId, Micros, RecordingId};
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind};
 
-use super::leg::Place as LegPlace;
+use super::leg::LegStage;
 use super::task::Task;
 use crate::calls::engine::event_router::Route;
 
-/// How long the record of a conversation waits until its recording can be had (RESOLUTIONS, CDR).
-const PUBLISHED_WITHIN: Duration = Duration::from_secs(10);
-/// An engine's recording ID is the owner, with the recording's number above these bits.
+/// How long a CDR waits for its recording to be published (RESOLUTIONS, CDR).
+const PUBLISH_TIMEOUT: Duration = Duration::from_secs(10);
+/// An engine recording ID holds the owner in these low bits, and the recording's number above them.
 const NUMBER_SHIFT: u32 = 48;
 
-/// The same on a node that stops: its calls have ten seconds for everything.
-const PUBLISHED_BEFORE_A_STOP: Duration = Duration::from_secs(3);
+/// The CDR's wait during shutdown, when calls have ten seconds in total to finish.
+const SHUTDOWN_PUBLISH_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Waits as long as the record of a conversation waits for its recording. A node that begins to stop
-/// meanwhile cuts it short.
-async fn patience(closing: &CancellationToken, usual: Duration, before_a_stop: Duration) {
+/// Completes after `timeout`, or `shutdown_timeout` after the node starts closing, whichever is
+/// first.
+async fn publish_deadline(
+    closing: &CancellationToken,
+    timeout: Duration,
+    shutdown_timeout: Duration,
+) {
     let stopping = async {
         closing.cancelled().await;
-        tokio::time::sleep(before_a_stop).await;
+        tokio::time::sleep(shutdown_timeout).await;
     };
     tokio::select! {
         () = stopping => {}
-        () = tokio::time::sleep(usual) => {}
+        () = tokio::time::sleep(timeout) => {}
     }
 }
 
-/// Why nothing was recorded of a conversation that ended first.
-const TOO_LATE: &str = "the conversation ended before the recording was registered";
+/// The reason reported when a conversation ends before its recording starts.
+const ENDED_BEFORE_REGISTRATION: &str =
+    "the conversation ended before the recording was registered";
 
-/// The recording of a conversation; it has one at most.
+/// The state of a conversation's current recording.
 #[derive(Default)]
 pub(super) enum Recorder {
-    /// There is none.
     #[default]
     Off,
-    /// It is being noted.
-    Beginning(Beginning),
-    /// The engine writes it.
-    Writing(Box<Place>),
-    /// The engine has written it, and it is on its way to where it can be had.
-    Publishing(RecordingId, JoinHandle<Option<RecordingFacts>>),
+    /// The recording is being registered in the database.
+    Registering(RegistrationTask),
+    /// The engine is writing the file.
+    Writing(Box<RecordingTarget>),
+    /// The file is complete and is being published.
+    Publishing(RecordingId, JoinHandle<Option<RecordingSummary>>),
 }
 
-/// A recording that is being noted.
-type Beginning = JoinHandle<Result<Place, NotBegun>>;
+type RegistrationTask = JoinHandle<Result<RecordingTarget, BeginRecordingError>>;
 
 impl Recorder {
-    /// What came of noting a recording; for ever nothing where none is being noted. Cancel-safe.
-    pub(super) async fn begun(&mut self) -> Result<Place, String> {
-        let Self::Beginning(beginning) = self else { return std::future::pending().await };
-        let begun = beginning.await;
+    /// Waits for the registration's result. Never completes if none is in progress. Cancel-safe.
+    pub(super) async fn registered(&mut self) -> Result<RecordingTarget, String> {
+        let Self::Registering(registration) = self else { return std::future::pending().await };
+        let result = registration.await;
         *self = Self::Off;
-        match begun {
-            Ok(begun) => begun.map_err(|why| why.to_string()),
+        match result {
+            Ok(result) => result.map_err(|reason| reason.to_string()),
             Err(error) => Err(error.to_string()),
         }
     }
 }
 
 impl Recorder {
-    fn take_beginning(&mut self) -> Option<Beginning> {
+    fn take_registration(&mut self) -> Option<RegistrationTask> {
         match std::mem::take(self) {
-            Self::Beginning(beginning) => Some(beginning),
+            Self::Registering(registration) => Some(registration),
             other => {
                 *self = other;
                 None
@@ -83,16 +86,17 @@ impl Recorder {
     }
 }
 
-/// Nothing was recorded of what is noted too late.
-async fn give_up(app: App, account: AccountId, beginning: Beginning) {
-    let Ok(Ok(place)) = beginning.await else { return };
-    if let Err(error) = recordings::discard(&app, &account, &place.recording).await {
+/// Discards a recording that was registered too late to record anything.
+async fn discard_when_registered(app: App, account: AccountId, registration: RegistrationTask) {
+    let Ok(Ok(location)) = registration.await else { return };
+    if let Err(error) = recordings::discard(&app, &account, &location.recording).await {
         tracing::error!(%error, "failed to remove the entry of a recording that never started");
     }
 }
 
 impl Task<'_> {
-    /// Notes a recording, beside the conversation: nobody who has picked up waits for a disk.
+    /// Registers a recording in the background, so that a party that has answered never waits for
+    /// the disk.
     pub(super) fn start_recording(&mut self) {
         let (app, queued) = (self.context.app.clone(), &self.row.queued);
         let (account, application) = (queued.account.clone(), queued.application.clone());
@@ -103,52 +107,59 @@ impl Task<'_> {
             .and_then(|centre| centre.pending.voicemail.take())
             .map(|voicemail| *voicemail);
         match std::mem::take(&mut self.recorder) {
-            Recorder::Writing(place) => self.earlier_recordings.push(Some(place.recording)),
+            Recorder::Writing(location) => self.earlier_recordings.push(Some(location.recording)),
             Recorder::Publishing(..) => self.earlier_recordings.push(None),
-            Recorder::Off | Recorder::Beginning(_) => {}
+            Recorder::Off | Recorder::Registering(_) => {}
         }
-        self.recorder = Recorder::Beginning(tokio::spawn(async move {
+        self.recorder = Recorder::Registering(tokio::spawn(async move {
             recordings::begin(&app, &account, &application, &conversation, voicemail).await
         }));
     }
 
-    /// The recording is noted: begins to record everybody who takes part.
-    pub(super) async fn recording_begun(&mut self, begun: Result<Place, String>) {
+    /// Starts recording all parties once the recording is registered.
+    pub(super) async fn on_recording_registered(
+        &mut self,
+        result: Result<RecordingTarget, String>,
+    ) {
         let at = self.anchor.now();
-        match begun {
-            Ok(place) => {
-                let recording = place.recording.to_string();
-                self.recorder = Recorder::Writing(Box::new(place));
+        match result {
+            Ok(location) => {
+                let recording = location.recording.to_string();
+                self.recorder = Recorder::Writing(Box::new(location));
                 self.is_recording_stopped = false;
-                self.record_all().await;
+                self.update_recorded_legs().await;
                 self.emit(at, None, EventBody::RecordingStarted { recording });
             }
-            Err(why) => {
-                tracing::error!(why, "failed to record a conversation");
-                self.emit(at, None, EventBody::NotRecorded { why });
+            Err(reason) => {
+                tracing::error!(why = reason, "failed to record a conversation");
+                self.emit(at, None, EventBody::NotRecorded { why: reason });
             }
         }
     }
 
-    /// Tells the engine whom to record: the caller on the left, whoever else on the right. To be
-    /// said again when somebody joins.
-    pub(super) async fn record_all(&self) {
-        // The engine would take a stopped recording's ID for a new one.
-        let (Recorder::Writing(place), false) = (&self.recorder, self.is_recording_stopped) else {
+    /// Sends the engine the legs to record: the caller on the left channel, the others on the
+    /// right. Call it again when a party joins.
+    pub(super) async fn update_recorded_legs(&self) {
+        // The engine would treat a stopped recording's ID as a new recording.
+        let (Recorder::Writing(location), false) = (&self.recorder, self.is_recording_stopped)
+        else {
             return;
         };
-        let on = |side: fn(Role) -> bool| {
-            let legs = self.legs.iter().filter(|leg| leg.place != LegPlace::Over);
+        let legs_where = |side: fn(Role) -> bool| {
+            let legs = self.legs.iter().filter(|leg| leg.stage != LegStage::Ended);
             legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
         };
         let recorded = self.machine.voicemail_line().unwrap_or(self.customer_party());
         let (left, right) = match self.centre.as_ref().map(|_| self.leg(recorded)) {
-            // What the customer says and hears, and so no consultation, whisper or muted agent.
+            // Record what the customer says and hears, which excludes consultations, whispers and
+            // muted agents.
             Some(customer) if customer.role == Role::Caller => {
-                (vec![customer.id.clone()], customer.hears.clone())
+                (vec![customer.id.clone()], customer.listen_set.clone())
             }
-            Some(customer) => (customer.hears.clone(), vec![customer.id.clone()]),
-            None => (on(|role| role == Role::Caller), on(|role| role != Role::Caller)),
+            Some(customer) => (customer.listen_set.clone(), vec![customer.id.clone()]),
+            None => {
+                (legs_where(|role| role == Role::Caller), legs_where(|role| role != Role::Caller))
+            }
         };
         let recording = engine::Recording {
             id: self.recording_id(),
@@ -156,17 +167,21 @@ impl Task<'_> {
             leg: self.leg(Party::FIRST).id.clone(),
             left,
             right,
-            file: place.file.clone(),
+            file: location.file.clone(),
         };
-        self.engine.command(Command::Record(Box::new(recording))).await;
+        self.engine.send(Command::Record(Box::new(recording))).await;
     }
 
-    /// Ends the recording; the engine then says what it holds.
+    /// Stops the recording. The engine then reports it with a `Recorded` event.
     pub(super) async fn stop_recording(&mut self, at: Micros) {
-        if let Some(beginning) = self.recorder.take_beginning() {
-            self.emit(at, None, EventBody::NotRecorded { why: TOO_LATE.to_owned() });
+        if let Some(registration) = self.recorder.take_registration() {
+            self.emit(
+                at,
+                None,
+                EventBody::NotRecorded { why: ENDED_BEFORE_REGISTRATION.to_owned() },
+            );
             let (app, account) = (self.context.app.clone(), self.row.queued.account.clone());
-            tokio::spawn(give_up(app, account, beginning));
+            tokio::spawn(discard_when_registered(app, account, registration));
         }
         if matches!(self.recorder, Recorder::Writing(_)) {
             let stop = Command::StopRecording {
@@ -175,21 +190,22 @@ impl Task<'_> {
                 recording: self.recording_id(),
             };
             self.is_recording_stopped = true;
-            self.engine.command(stop).await;
+            self.engine.send(stop).await;
         }
     }
 
-    /// A conversation has one recording and a number of its own.
+    /// Returns the current recording's engine ID, made from the owner and the recording's number.
     fn recording_id(&self) -> engine::RecordingId {
         engine::RecordingId(
             self.route.owner().0 | (self.earlier_recordings.len() as u64) << NUMBER_SHIFT,
         )
     }
 
-    /// The engine is done with the file: it is brought to where it can be had, beside the
-    /// conversation.
-    pub(super) fn recorded(&mut self, at: Micros, kind: EventKind) {
-        let EventKind::Recorded { recording, duration_ms, octets, lost_ms, failure } = kind else {
+    /// Handles the engine's `Recorded` event by publishing the file in the background.
+    pub(super) fn on_recorded(&mut self, at: Micros, kind: EventKind) {
+        let EventKind::Recorded { recording, duration_ms, size_bytes: bytes, lost_ms, failure } =
+            kind
+        else {
             return;
         };
         let earlier = self
@@ -198,13 +214,13 @@ impl Task<'_> {
             .map(Option::take);
         let id = match (&earlier, &self.recorder) {
             (Some(Some(id)), _) => id.clone(),
-            (None, Recorder::Writing(place)) => place.recording.clone(),
+            (None, Recorder::Writing(location)) => location.recording.clone(),
             _ => return,
         };
         let recording = id.to_string();
-        let told = EventBody::RecordingEnded { recording, duration_ms, failure: failure.clone() };
-        self.emit(at, None, told);
-        let end = End { duration_ms, octets, lost_ms, failure };
+        let event = EventBody::RecordingEnded { recording, duration_ms, failure: failure.clone() };
+        self.emit(at, None, event);
+        let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
         let (app, account, published) =
             (self.context.app.clone(), self.row.queued.account.clone(), id.clone());
         let publishing = tokio::spawn(async move {
@@ -212,7 +228,7 @@ impl Task<'_> {
                 Ok(facts) => facts,
                 Err(error) => {
                     tracing::error!(recording = %published, %error, "a recording is not available yet");
-                    Some(RecordingFacts { id: published, url: None, duration_s: None })
+                    Some(RecordingSummary { id: published, url: None, duration_s: None })
                 }
             }
         });
@@ -221,52 +237,54 @@ impl Task<'_> {
         }
     }
 
-    /// Waits until the recording can be had, but not for long: the record goes out without, and the
-    /// recording goes on by itself. One that the engine still writes is left to [`publish_late`].
-    pub(super) async fn recording_facts(&mut self) -> Option<RecordingFacts> {
+    /// Waits a limited time for the recording to be published. After that, the CDR is sent without
+    /// its URL and publishing continues in the background. A recording that the engine is still
+    /// writing is left to [`publish_late`].
+    pub(super) async fn wait_for_recording(&mut self) -> Option<RecordingSummary> {
         let closing = self.context.closing.clone();
-        let patience = patience(&closing, PUBLISHED_WITHIN, PUBLISHED_BEFORE_A_STOP);
-        tokio::pin!(patience);
+        let deadline = publish_deadline(&closing, PUBLISH_TIMEOUT, SHUTDOWN_PUBLISH_TIMEOUT);
+        tokio::pin!(deadline);
         while matches!(self.recorder, Recorder::Writing(_))
             || self.earlier_recordings.iter().any(Option::is_some)
         {
             let event = tokio::select! {
                 event = self.route.next() => event,
-                // Only a recording that is being published is waited for behind this loop.
-                () = &mut patience => break,
+                // After this loop, the deadline is awaited again only for a recording that is being
+                // published.
+                () = &mut deadline => break,
             };
             if matches!(event.kind, EventKind::Recorded { .. }) {
-                self.recorded(self.anchor.at(event.at), event.kind);
+                self.on_recorded(self.anchor.at(event.at), event.kind);
             }
         }
-        let late = |id| RecordingFacts { id, url: None, duration_s: None };
+        let unpublished = |id| RecordingSummary { id, url: None, duration_s: None };
         match std::mem::take(&mut self.recorder) {
-            // A conversation that ends has ended its recording, so none is being noted.
-            Recorder::Off | Recorder::Beginning(_) => None,
-            Recorder::Writing(place) => {
-                self.late = Some(place.recording.clone());
-                Some(late(place.recording))
+            // A conversation stops its recording before it ends, so none is being registered.
+            Recorder::Off | Recorder::Registering(_) => None,
+            Recorder::Writing(location) => {
+                self.late_recording = Some(location.recording.clone());
+                Some(unpublished(location.recording))
             }
             Recorder::Publishing(id, publishing) => {
                 tokio::select! {
                     published = publishing => published.ok().flatten(),
-                    () = patience => Some(late(id)),
+                    () = deadline => Some(unpublished(id)),
                 }
             }
         }
     }
 }
 
-/// Brings a recording that the engine was slow to complete to where it can be had. Nobody waits for
-/// it; where the node stops meanwhile, the next start finds it.
+/// Publishes a recording that the engine was slow to complete. Nothing waits for this; if the node
+/// stops first, the next start finds the file.
 pub(super) async fn publish_late(app: App, account: AccountId, id: RecordingId, mut route: Route) {
     loop {
-        let EventKind::Recorded { recording: _, duration_ms, octets, lost_ms, failure } =
+        let EventKind::Recorded { recording: _, duration_ms, size_bytes: bytes, lost_ms, failure } =
             route.next().await.kind
         else {
             continue;
         };
-        let end = End { duration_ms, octets, lost_ms, failure };
+        let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
         if let Err(error) = recordings::publish(&app, &account, &id, end).await {
             tracing::error!(recording = %id, %error, "a recording is not available yet");
         }
@@ -278,25 +296,25 @@ pub(super) async fn publish_late(app: App, account: AccountId, id: RecordingId, 
 mod tests {
     use super::*;
 
-    /// The time that is not to decide.
+    /// The timeout that must not be the one to expire.
     const NEVER: Duration = Duration::from_secs(3_600);
     const SOON: Duration = Duration::from_millis(5);
 
-    /// A test that waits for the wrong one of the two would wait for an hour.
+    /// Using the wrong timeout would take an hour.
     #[tokio::test]
-    async fn a_node_that_begins_to_stop_waits_no_longer_for_recordings() {
+    async fn shutdown_shortens_the_wait_for_recordings() {
         let closing = CancellationToken::new();
-        let ends = async |usual, before_a_stop| {
-            let waits = patience(&closing, usual, before_a_stop);
+        let wait = async |timeout, shutdown_timeout| {
+            let waits = publish_deadline(&closing, timeout, shutdown_timeout);
             tokio::time::timeout(Duration::from_secs(30), waits).await.expect("it ends");
         };
-        ends(SOON, NEVER).await;
+        wait(SOON, NEVER).await;
         let stops = async {
             tokio::task::yield_now().await;
             closing.cancel();
         };
-        tokio::join!(ends(NEVER, SOON), stops);
-        // It stopped before.
-        ends(NEVER, SOON).await;
+        tokio::join!(wait(NEVER, SOON), stops);
+        // The node is already closing.
+        wait(NEVER, SOON).await;
     }
 }

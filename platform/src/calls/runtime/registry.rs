@@ -1,5 +1,5 @@
-//! The conversations of this node, as the API reaches them: those that run, and reservations and
-//! cancels for those that have not started.
+//! The API's access to this node's conversations: the running ones, and the reservations and
+//! cancellations of those that have not started.
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
@@ -10,9 +10,9 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 use yunling_app::ports::{
     AgentRef, Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations,
-    Reply, Replying,
+    Reply, ReplyFuture,
 };
-use yunling_app::requests::click_spec::{AdditionSpec, Side};
+use yunling_app::requests::click_spec::{AddCallSpec, PartySpec};
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::conversation::centre::Message;
@@ -22,29 +22,29 @@ use yunling_store::centre::dispositions::Dispositions;
 
 use super::event_log::EventLog;
 use super::streams::StreamMail;
-use crate::calls::dispatch::admission::{Full, Permit, WaitsFor};
-use crate::calls::dispatch::gate::{Gate, Passed, Verdict, Wanted};
+use crate::calls::dispatch::admission::{Blocked, Permit, WaitsFor};
+use crate::calls::dispatch::gate::{Clearance, DialRequest, Gate, Verdict};
 
 /// How long a channel stays reserved. Even a busy database claims the row sooner.
 const RESERVATION_TTL: Duration = Duration::from_secs(10);
-/// How long a cancel is remembered: longer than a click-to-call row may wait.
+/// How long a cancellation is remembered. It exceeds the time that a click-to-call row may wait.
 const CANCEL_TTL: Duration = Duration::from_secs(120);
-/// Beyond this many, the oldest remembered cancel is dropped.
+/// Beyond this many, the oldest remembered cancellation is dropped.
 const MAX_CANCELS: usize = 4_096;
 /// Commands queued per conversation. More are refused.
 const MAX_COMMANDS: usize = 8;
-/// Room that commands leave for the ACD and the back end, whose messages must not be lost.
-const NOTICES: usize = 56;
+/// Queue slots reserved for the ACD and the customer's back end, whose messages must not be lost.
+const RESERVED_SLOTS: usize = 56;
 
 pub(crate) struct ConversationRegistry {
     gate: Gate,
-    /// One lock for both maps, so that a cancel cannot fall between them.
+    /// One lock for both maps, so that a cancellation cannot fall between them.
     entries: Mutex<Entries>,
 }
 
 #[derive(Default)]
 struct Entries {
-    live: HashMap<ConversationId, Arc<Live>>,
+    live: HashMap<ConversationId, Arc<LiveConversation>>,
     pending: HashMap<ConversationId, Pending>,
 }
 
@@ -57,17 +57,17 @@ struct Pending {
 }
 
 /// A running conversation, as seen from outside its task.
-pub(super) struct Live {
+pub(super) struct LiveConversation {
     account: AccountId,
-    commands: mpsc::Sender<Box<Mail>>,
+    commands: mpsc::Sender<Box<TaskMessage>>,
     /// Not queued with the other commands, so that it always gets through.
     pub(super) cancel: CancellationToken,
     /// Cancelled once its status callbacks are stored.
     pub(super) statuses_written: OnceLock<CancellationToken>,
-    /// Without its events, which are in `log`.
+    /// The conversation's state, without its events, which are in `log`.
     pub(super) view: Mutex<ConversationState>,
     pub(super) log: EventLog,
-    /// Whether the ACD must learn of its end.
+    /// Whether the ACD must be notified when the conversation ends.
     pub(super) uses_acd: std::sync::atomic::AtomicBool,
     /// For the CDR callback, which must not depend on the journal having stored them.
     pub(super) dispositions: Mutex<Dispositions>,
@@ -75,39 +75,40 @@ pub(super) struct Live {
 
 /// A third party that has passed the gate.
 pub(super) struct AddParty {
-    pub(super) spec: AdditionSpec,
-    pub(super) passed: Box<Passed>,
+    pub(super) spec: AddCallSpec,
+    pub(super) clearance: Box<Clearance>,
     pub(super) reply: oneshot::Sender<Result<CallId, AddRefusal>>,
 }
 
-/// What a starting conversation takes over.
+/// The resources handed to a conversation's task when it starts.
 pub(crate) struct Registration {
-    pub(super) live: Arc<Live>,
-    pub(super) commands: mpsc::Receiver<Box<Mail>>,
+    pub(super) live: Arc<LiveConversation>,
+    pub(super) commands: mpsc::Receiver<Box<TaskMessage>>,
     /// The channel that was reserved for its first leg.
     pub(crate) permit: Option<Permit>,
 }
 
-/// What a conversation's task receives.
-pub(super) enum Mail {
+/// A message to a conversation's task.
+pub(super) enum TaskMessage {
     AddParty(Box<AddParty>),
     Stream(StreamMail),
     Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
 }
 
-impl Live {
-    fn command(&self, mail: Mail) -> bool {
-        self.commands.capacity() > NOTICES && self.commands.try_send(Box::new(mail)).is_ok()
+impl LiveConversation {
+    fn try_command(&self, task_message: TaskMessage) -> bool {
+        self.commands.capacity() > RESERVED_SLOTS
+            && self.commands.try_send(Box::new(task_message)).is_ok()
     }
 
-    /// Waits for room, because a stream's end must not be lost.
-    pub(super) async fn report(&self, mail: StreamMail) {
-        let _ = self.commands.send(Box::new(Mail::Stream(mail))).await;
+    /// Waits for queue space, because a stream's end must not be lost.
+    pub(super) async fn send_stream_message(&self, task_message: StreamMail) {
+        let _ = self.commands.send(Box::new(TaskMessage::Stream(task_message))).await;
     }
 
     pub(super) fn notify(&self, message: Message) {
         // A conversation that has ended releases its agents anyway.
-        let _ = self.commands.try_send(Box::new(Mail::Centre(message, None, None)));
+        let _ = self.commands.try_send(Box::new(TaskMessage::Centre(message, None, None)));
     }
 }
 
@@ -117,9 +118,9 @@ impl ConversationRegistry {
     }
 
     /// Registers a row's conversation as running.
-    pub(crate) fn begin(&self, row: &NewAttempt, log: &EventLog) -> Registration {
-        let (sender, commands) = mpsc::channel(MAX_COMMANDS + NOTICES);
-        let live = Arc::new(Live {
+    pub(crate) fn register(&self, row: &NewAttempt, log: &EventLog) -> Registration {
+        let (sender, commands) = mpsc::channel(MAX_COMMANDS + RESERVED_SLOTS);
+        let live = Arc::new(LiveConversation {
             account: row.account.clone(),
             commands: sender,
             cancel: CancellationToken::new(),
@@ -140,8 +141,10 @@ impl ConversationRegistry {
         });
         let mut entries = self.entries.lock();
         entries.live.insert(row.conversation_id.clone(), Arc::clone(&live));
-        let pending =
-            entries.pending.remove(&row.conversation_id).filter(|one| one.account == row.account);
+        let pending = entries
+            .pending
+            .remove(&row.conversation_id)
+            .filter(|entry| entry.account == row.account);
         if pending.as_ref().is_some_and(|pending| pending.is_cancelled) {
             live.cancel.cancel();
         }
@@ -149,7 +152,7 @@ impl ConversationRegistry {
     }
 
     /// Removes a finished task, unless its row was requeued and has started again.
-    pub(super) fn end(&self, id: &ConversationId, ended: &Arc<Live>) {
+    pub(super) fn unregister(&self, id: &ConversationId, ended: &Arc<LiveConversation>) {
         let live = &mut self.entries.lock().live;
         if live.get(id).is_some_and(|live| Arc::ptr_eq(live, ended)) {
             live.remove(id);
@@ -162,8 +165,8 @@ impl ConversationRegistry {
         self.release(id);
     }
 
-    /// Removes a conversation whose row is requeued, but remembers a cancel.
-    pub(super) fn wait_again(&self, id: &ConversationId, live: &Live) {
+    /// Removes a conversation whose row is requeued, but remembers a cancellation.
+    pub(super) fn unregister_for_requeue(&self, id: &ConversationId, live: &LiveConversation) {
         let mut entries = self.entries.lock();
         entries.live.remove(id);
         if live.cancel.is_cancelled() {
@@ -171,7 +174,7 @@ impl ConversationRegistry {
         }
     }
 
-    /// Drops the reservations and cancels of conversations that never came.
+    /// Drops the expired reservations and cancellations of conversations that never started.
     pub(crate) fn expire(&self) {
         // Dropped outside the lock: a permit wakes the dispatcher.
         let mut released = Vec::new();
@@ -182,14 +185,14 @@ impl ConversationRegistry {
         });
     }
 
-    /// Takes back a registration whose row must wait a moment longer.
+    /// Undoes a registration whose row must wait a little longer.
     pub(crate) fn postpone(&self, id: &ConversationId, registration: &Registration) {
-        self.wait_again(id, &registration.live);
+        self.unregister_for_requeue(id, &registration.live);
     }
 
-    /// How many of an account's contact-centre calls have not been connected to anybody yet.
-    pub(crate) fn unbridged(&self, account: &AccountId) -> usize {
-        let is_unbridged = |live: &&Arc<Live>| {
+    /// Counts an account's contact-centre calls that have not been bridged yet.
+    pub(crate) fn unbridged_count(&self, account: &AccountId) -> usize {
+        let is_unbridged = |live: &&Arc<LiveConversation>| {
             live.account == *account
                 && live.uses_acd.load(std::sync::atomic::Ordering::Relaxed)
                 && matches!(
@@ -204,23 +207,28 @@ impl ConversationRegistry {
         !self.entries.lock().live.is_empty()
     }
 
-    fn live_of(&self, account: &AccountId, id: &ConversationId) -> Option<Arc<Live>> {
+    fn get_live(&self, account: &AccountId, id: &ConversationId) -> Option<Arc<LiveConversation>> {
         self.entries.lock().live.get(id).filter(|live| live.account == *account).cloned()
     }
 
-    async fn add_party(&self, live: &Live, spec: AdditionSpec) -> Result<CallId, CommandError> {
+    async fn add_party(
+        &self,
+        live: &LiveConversation,
+        spec: AddCallSpec,
+    ) -> Result<CallId, CommandError> {
         let (application, phase) = {
             let view = live.view.lock();
             (view.application.clone(), view.phase)
         };
         // The state machine decides. Checking here too keeps a refusal from taking a channel.
-        if let Some(refusal) = refusal_in(phase) {
+        if let Some(refusal) = add_party_refusal(phase) {
             return Err(CommandError::Refused(refusal));
         }
-        let passed =
-            self.pass(&live.account, &application, &spec.callee).map_err(CommandError::Busy)?;
+        let clearance =
+            self.admit(&live.account, &application, &spec.callee).map_err(CommandError::Busy)?;
         let (reply, replied) = oneshot::channel();
-        let sent = live.command(Mail::AddParty(Box::new(AddParty { spec, passed, reply })));
+        let sent =
+            live.try_command(TaskMessage::AddParty(Box::new(AddParty { spec, clearance, reply })));
         if !sent && !live.commands.is_closed() {
             return Err(CommandError::Refused(AddRefusal::AlreadyThree));
         }
@@ -231,52 +239,54 @@ impl ConversationRegistry {
         &self,
         account: &AccountId,
         id: &ConversationId,
-        mail: impl FnOnce(super::streams::Answer) -> StreamMail,
+        task_message: impl FnOnce(super::streams::ReplySender) -> StreamMail,
     ) -> Result<Reply, CommandError> {
-        let (answer, answered) = oneshot::channel();
-        self.live_of(account, id).ok_or(CommandError::Unknown)?.command(Mail::Stream(mail(answer)));
-        let result = answered.await.map_err(|_| CommandError::Unknown)?;
+        let (reply, replied) = oneshot::channel();
+        self.get_live(account, id)
+            .ok_or(CommandError::Unknown)?
+            .try_command(TaskMessage::Stream(task_message(reply)));
+        let result = replied.await.map_err(|_| CommandError::Unknown)?;
         result.map(|()| Reply::default()).map_err(CommandError::Stream)
     }
 
-    fn pass(
+    fn admit(
         &self,
         account: &AccountId,
         application: &ApplicationId,
-        side: &Side,
-    ) -> Result<Box<Passed>, Busy> {
+        side: &PartySpec,
+    ) -> Result<Box<Clearance>, Busy> {
         let directory = self.gate.app.directory();
-        let wanted = Wanted {
+        let request = DialRequest {
             account,
             application,
-            lane: AttemptLane::Talk,
+            lane: AttemptLane::Interactive,
             to: &side.number,
             from: Some(&side.line),
             held: None,
         };
-        match self.gate.ask(&directory, wanted, self.gate.app.clock().now()) {
-            Verdict::Pass(passed) => Ok(passed),
-            Verdict::Wait(full) => Err(busy(full)),
+        match self.gate.admit(&directory, request, self.gate.app.clock().now()) {
+            Verdict::Pass(clearance) => Ok(clearance),
+            Verdict::Wait(blocked) => Err(to_busy(blocked)),
             Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
             Verdict::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),
         }
     }
 
     pub(crate) fn notify(&self, account: &AccountId, id: &ConversationId, message: Message) {
-        if let Some(live) = self.live_of(account, id) {
+        if let Some(live) = self.get_live(account, id) {
             live.notify(message);
         }
     }
 
     /// Adds an agent's disposition to the CDR callback, if the conversation is still running.
     pub(crate) fn set_disposition(&self, agent: &AgentRef, id: &ConversationId, disposition: &str) {
-        if let Some(live) = self.live_of(&agent.account, id) {
+        if let Some(live) = self.get_live(&agent.account, id) {
             live.dispositions.lock().insert(agent.number.to_string(), disposition.to_owned());
         }
     }
 
     /// Sends an agent's command and waits for the result.
-    pub(crate) async fn command(
+    pub(crate) async fn send_agent_command(
         &self,
         account: &AccountId,
         id: &ConversationId,
@@ -284,7 +294,7 @@ impl ConversationRegistry {
         invite: Option<Box<super::Invite>>,
     ) -> Result<(), Refused> {
         let (reply, replied) = oneshot::channel();
-        self.live_of(account, id).ok_or(Refused::NoCall)?.command(Mail::Centre(
+        self.get_live(account, id).ok_or(Refused::NoCall)?.try_command(TaskMessage::Centre(
             message,
             invite,
             Some(reply),
@@ -293,9 +303,10 @@ impl ConversationRegistry {
     }
 }
 
-/// At a limit nobody waits who has a phone in the hand (RESOLUTIONS, at its limit).
-fn busy(full: Full) -> Busy {
-    match (full.waits_for, full.until) {
+/// Converts a blocked verdict to the API's error. A person who is on the phone does not wait at a
+/// limit (RESOLUTIONS, at its limit).
+fn to_busy(blocked: Blocked) -> Busy {
+    match (blocked.waits_for, blocked.until) {
         (WaitsFor::Line(_), Some(at)) => Busy::Paced(at),
         (WaitsFor::Line(limit), None) => Busy::Limit(limit),
         (WaitsFor::Trunks, _) => Busy::TrunksDown,
@@ -312,7 +323,8 @@ impl Entries {
         }
         let cancels = self.pending.iter().filter(|(_, pending)| pending.is_cancelled);
         if cancels.clone().count() >= MAX_CANCELS
-            && let Some(oldest) = cancels.min_by_key(|(_, one)| one.since).map(|(id, _)| id.clone())
+            && let Some(oldest) =
+                cancels.min_by_key(|(_, entry)| entry.since).map(|(id, _)| id.clone())
         {
             self.pending.remove(&oldest);
         }
@@ -333,10 +345,10 @@ impl Conversations for ConversationRegistry {
         account: &AccountId,
         application: &ApplicationId,
         id: &ConversationId,
-        caller: &Side,
+        caller: &PartySpec,
     ) -> Result<(), Busy> {
         self.expire();
-        let permit = self.pass(account, application, caller)?.permit;
+        let permit = self.admit(account, application, caller)?.permit;
         self.entries.lock().pending.insert(id.clone(), Pending::new(account, Some(permit)));
         Ok(())
     }
@@ -350,7 +362,7 @@ impl Conversations for ConversationRegistry {
         account: &'a AccountId,
         id: &'a ConversationId,
         command: Command,
-    ) -> Replying<'a> {
+    ) -> ReplyFuture<'a> {
         Box::pin(async move {
             match command {
                 Command::Cancel => {
@@ -358,15 +370,15 @@ impl Conversations for ConversationRegistry {
                     Ok(Reply::default())
                 }
                 Command::StartStream(request) => {
-                    self.stream_command(account, id, |answer| StreamMail::Start(request, answer))
+                    self.stream_command(account, id, |reply| StreamMail::Start(request, reply))
                         .await
                 }
                 Command::StopStream(stream, handover) => {
-                    let mail = |answer| StreamMail::Stop(stream, handover, answer);
-                    self.stream_command(account, id, mail).await
+                    let task_message = |reply| StreamMail::Stop(stream, handover, reply);
+                    self.stream_command(account, id, task_message).await
                 }
                 Command::AddParty(spec) => {
-                    let live = self.live_of(account, id).ok_or(CommandError::Unknown)?;
+                    let live = self.get_live(account, id).ok_or(CommandError::Unknown)?;
                     Ok(Reply { call: Some(self.add_party(&live, *spec).await?) })
                 }
             }
@@ -378,7 +390,7 @@ impl Conversations for ConversationRegistry {
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Option<ConversationState> {
-        let live = self.live_of(account, conversation)?;
+        let live = self.get_live(account, conversation)?;
         let state = live.view.lock().clone();
         Some(ConversationState { events: live.log.events(), ..state })
     }
@@ -388,12 +400,12 @@ impl Conversations for ConversationRegistry {
         account: &AccountId,
         conversation: &ConversationId,
     ) -> Option<ConversationPhase> {
-        self.live_of(account, conversation).map(|live| live.view.lock().phase)
+        self.get_live(account, conversation).map(|live| live.view.lock().phase)
     }
 }
 
-/// Why a conversation that is so far takes nobody in.
-fn refusal_in(phase: ConversationPhase) -> Option<AddRefusal> {
+/// Returns the reason why no party can be added in this phase, if any.
+fn add_party_refusal(phase: ConversationPhase) -> Option<AddRefusal> {
     match phase {
         ConversationPhase::Caller | ConversationPhase::Callee => Some(AddRefusal::NotBridged),
         ConversationPhase::Adding => Some(AddRefusal::AlreadyThree),

@@ -1,5 +1,5 @@
-//! Puts a conversation's status callbacks into the outbox, each in a transaction of its own, in the
-//! order in which they happened, beside the conversation.
+//! Writes a conversation's status callbacks to the outbox from a background task, in order and in
+//! one transaction each.
 
 use std::time::Duration;
 use yunling_domain::Micros;
@@ -10,51 +10,49 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_app::conversations;
-use yunling_app::conversations::status_callbacks::{LegStatus, Listener};
+use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
 
-/// Statuses that may wait for the database: those of every party that a conversation can have, so it
-/// is never full.
-const QUEUE: usize = 4 * Party::MAX_LEGS as usize;
-/// How long to leave the database alone after it did not take one.
-const RETRY: Duration = Duration::from_millis(200);
+/// Holds every status of the maximum number of legs, so the queue never fills.
+const QUEUE_CAPACITY: usize = 4 * Party::MAX_LEGS as usize;
+/// The pause after a transient database error.
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// A conversation's status callbacks.
 pub(super) struct StatusOutbox {
     queue: Option<mpsc::Sender<Box<LegStatus>>>,
-    writing: Option<JoinHandle<()>>,
+    writer: Option<JoinHandle<()>>,
     seq: u32,
 }
 
 impl StatusOutbox {
-    /// Begins; where nobody listens nothing is told. `done` is cancelled once all is written, also
-    /// where the conversation is lost.
+    /// Starts the writer task, unless there is no listener. `done` is cancelled once everything is
+    /// written, even if the conversation task is lost.
     pub(super) fn start(
         app: App,
-        listener: Option<Listener>,
+        listener: Option<StatusTarget>,
         closing: CancellationToken,
         done: &CancellationToken,
     ) -> Self {
         let Some(listener) = listener else {
             done.cancel();
-            return Self { queue: None, writing: None, seq: 0 };
+            return Self { queue: None, writer: None, seq: 0 };
         };
-        let (queue, told) = mpsc::channel(QUEUE);
+        let (queue, statuses) = mpsc::channel(QUEUE_CAPACITY);
         let done = done.clone().drop_guard();
-        let writing = tokio::spawn(async move {
-            write(app, listener, told, closing).await;
+        let writer = tokio::spawn(async move {
+            write_statuses(app, listener, statuses, closing).await;
             drop(done);
         });
-        Self { queue: Some(queue), writing: Some(writing), seq: 0 }
+        Self { queue: Some(queue), writer: Some(writer), seq: 0 }
     }
 
-    /// The place of the next callback of the conversation.
+    /// Takes the conversation's next callback sequence number.
     pub(super) fn next_seq(&mut self) -> u32 {
         let seq = self.seq;
         self.seq += 1;
         seq
     }
 
-    /// Tells a state, in the place that is next.
+    /// Queues a status with the next sequence number.
     pub(super) fn emit(&mut self, status: LegStatus) {
         let status = LegStatus { seq: self.next_seq(), ..status };
         if let Some(queue) = &self.queue
@@ -64,33 +62,37 @@ impl StatusOutbox {
         }
     }
 
-    /// Waits until all is written, or the node may wait no longer: the next start tells what is
-    /// missing.
+    /// Waits until everything is written or the node must stop. The next start sends any missing
+    /// callbacks.
     pub(super) async fn finish(&mut self) {
         self.queue = None;
-        if let Some(writing) = self.writing.take() {
-            // A panic of the writer has been logged; the record must be written all the same.
-            let _ = writing.await;
+        if let Some(writer) = self.writer.take() {
+            // A writer panic has already been logged, and the CDR must still be written.
+            let _ = writer.await;
         }
     }
 }
 
-async fn write(
+async fn write_statuses(
     app: App,
-    listener: Listener,
-    mut told: mpsc::Receiver<Box<LegStatus>>,
+    listener: StatusTarget,
+    mut statuses: mpsc::Receiver<Box<LegStatus>>,
     closing: CancellationToken,
 ) {
     // Callbacks are sent by due time, and events of two legs can arrive out of time order.
     let mut latest = Micros(0);
-    while let Some(status) = told.recv().await {
+    while let Some(status) = statuses.recv().await {
         latest = latest.max(status.at);
         loop {
             match Box::pin(conversations::queue_status(&app, &listener, &status, latest)).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
                     tracing::warn!(%error, "failed to store a status callback; retrying");
-                    if closing.run_until_cancelled(tokio::time::sleep(RETRY)).await.is_none() {
+                    if closing
+                        .run_until_cancelled(tokio::time::sleep(RETRY_INTERVAL))
+                        .await
+                        .is_none()
+                    {
                         return;
                     }
                 }

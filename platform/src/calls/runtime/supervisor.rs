@@ -1,4 +1,4 @@
-//! Runs a conversation from its permit to its record, and ends its legs if it panics.
+//! Runs a conversation from its permit to its CDR, and ends its legs if it panics.
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -7,34 +7,34 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use tracing::field::Empty;
 use tracing::{Instrument, Span};
-use yunling_app::media::speech::Speech;
-use yunling_app::recordings::{self, End};
+use yunling_app::media::speech::SynthesisedTexts;
+use yunling_app::recordings::{self, RecordingOutcome};
 use yunling_app::trace_context;
 use yunling_domain::RecordingId;
 use yunling_domain::centre::acd;
 use yunling_store::attempts::Attempt;
 use yunling_store::trace_contexts;
 use yunling_switch_contract as engine;
-use yunling_switch_contract::{Command, EventKind, HangUpWhy, LegId};
+use yunling_switch_contract::{Command, EventKind, HangUpReason, LegId};
 
 use super::event_log::EventLog;
-use super::finish::{self, Undialled};
+use super::finish::{self, UndialledReason};
 use super::program::{self, NotStarted};
-use super::registry::{Live, Registration};
+use super::registry::{LiveConversation, Registration};
 use super::task::Task;
 use super::{interrupted, recorder};
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::Passed;
+use crate::calls::dispatch::gate::Clearance;
 use crate::calls::dispatch::requeue::requeue;
 use crate::calls::engine::event_router::Route;
 
 /// How long the legs may take to end after a panic.
 const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How a conversation gets its program.
+/// The source of a conversation's program.
 pub(crate) enum Launch {
-    /// From its stored request, once the first leg has passed the gate.
-    Dispatched(Box<Passed>, Speech),
+    /// Loaded from the stored request, once the first leg has passed the gate.
+    Dispatched(Box<Clearance>, SynthesisedTexts),
     Prepared(Box<program::Program>),
 }
 
@@ -50,32 +50,32 @@ pub(crate) async fn supervise(
         let running = Box::pin(run(&context, &row, &mut route, launch, registration));
         let ended = AssertUnwindSafe(running).catch_unwind().await;
         if live.uses_acd.load(std::sync::atomic::Ordering::Relaxed) {
-            context.hub.request(
+            context.hub.send_acd_request(
                 &row.queued.account,
                 &row.queued.conversation_id,
-                acd::Request::Ended,
+                acd::AcdRequest::Ended,
             );
         }
-        let mut late = None;
+        let mut late_recording = None;
         match ended {
-            Ok(Ok(recording)) => late = recording,
+            Ok(Ok(recording)) => late_recording = recording,
             Ok(Err(NotStarted::Retry)) => {
-                context.conversations.wait_again(&row.queued.conversation_id, &live);
+                context.conversations.unregister_for_requeue(&row.queued.conversation_id, &live);
                 Box::pin(requeue(&context, row.clone())).await;
             }
             Ok(Err(NotStarted::Refused(rule, fault))) => {
-                let why = Undialled::Refused(rule.to_owned(), fault);
-                Box::pin(finish::undialled(&context, row.clone(), &live.log, why)).await;
+                let reason = UndialledReason::Refused(rule.to_owned(), fault);
+                Box::pin(finish::finish_undialled(&context, row.clone(), &live.log, reason)).await;
             }
             Err(panic) => {
-                tracing::error!(panic = describe(&*panic), "a conversation task panicked");
+                tracing::error!(panic = panic_message(&*panic), "a conversation task panicked");
                 metrics::counter!("yunling_conversation_panics_total").increment(1);
-                late = Box::pin(end_legs(&context, &row, &live, &mut route)).await;
-                Box::pin(interrupted::panicked(&context, row.clone(), &live)).await;
+                late_recording = Box::pin(end_legs(&context, &row, &live, &mut route)).await;
+                Box::pin(interrupted::finish_panicked(&context, row.clone(), &live)).await;
             }
         }
-        context.conversations.end(&row.queued.conversation_id, &live);
-        if let Some(recording) = late {
+        context.conversations.unregister(&row.queued.conversation_id, &live);
+        if let Some(recording) = late_recording {
             tokio::spawn(recorder::publish_late(
                 context.app.clone(),
                 row.queued.account,
@@ -108,19 +108,19 @@ async fn run(
     Ok(Box::pin(task.finish(outcome)).await)
 }
 
-/// Ends a row that the dispatcher does not dial.
-pub(crate) async fn never_dialled(
+/// Ends an attempt that the dispatcher will not dial.
+pub(crate) async fn finish_undialled(
     context: Arc<CallContext>,
     row: Attempt,
     log: EventLog,
-    why: Undialled,
+    reason: UndialledReason,
 ) {
     let span = conversation_span(&context, &row).await;
     context.conversations.forget(&row.queued.conversation_id);
-    finish::undialled(&context, row, &log, why).instrument(span).await;
+    finish::finish_undialled(&context, row, &log, reason).instrument(span).await;
 }
 
-/// The span of a conversation, a part of the trace in which it was asked for.
+/// Creates the conversation's span in the trace of the request that started it.
 async fn conversation_span(context: &CallContext, attempt: &Attempt) -> Span {
     let span = tracing::info_span!(
         "conversation",
@@ -136,9 +136,9 @@ async fn conversation_span(context: &CallContext, attempt: &Attempt) -> Span {
     span
 }
 
-/// Makes a span a part of the trace in which a call was asked for.
+/// Attaches `span` to the trace of the request that started the call.
 pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &Span) {
-    if !trace_context::is_on() {
+    if !trace_context::is_enabled() {
         return;
     }
     let key = attempt.queued.request_id.as_str();
@@ -147,18 +147,18 @@ pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &
         tracing::warn!(%error, "failed to read a call's trace context; starting a new trace");
         None
     });
-    trace_context::adopt(span, parent.as_deref());
+    trace_context::set_parent(span, parent.as_deref());
 }
 
-/// Ends whatever a conversation that has panicked left up, and its recording. Gives the recording
-/// that the engine has still to complete.
+/// Ends the remaining legs and the recording of a conversation that panicked. Returns the
+/// recording's ID if the engine has not completed it yet.
 async fn end_legs(
     context: &CallContext,
     row: &Attempt,
-    live: &Live,
+    live: &LiveConversation,
     route: &mut Route,
 ) -> Option<RecordingId> {
-    let mut up: Vec<LegId> = {
+    let mut live_legs: Vec<LegId> = {
         let view = live.view.lock();
         let legs = view.legs.iter().filter(|leg| leg.ended_at.is_none());
         legs.map(|leg| LegId::new(leg.call.as_str())).collect()
@@ -167,24 +167,32 @@ async fn end_legs(
     let owner = route.owner();
     let stop =
         Command::StopRecording { owner, leg: first, recording: engine::RecordingId(owner.0) };
-    let hang_ups =
-        up.iter().map(|leg| Command::HangUp { leg: leg.clone(), why: HangUpWhy::PlatformFault });
+    let hang_ups = live_legs
+        .iter()
+        .map(|leg| Command::HangUp { leg: leg.clone(), reason: HangUpReason::PlatformFault });
     for command in hang_ups.chain([stop]) {
-        // A panic may come from the engine's own side of the line; the record comes first.
+        // The engine client itself may have caused the panic, and the CDR must still be written.
         let _ = std::panic::catch_unwind(AssertUnwindSafe(|| context.engine.send(command)));
     }
     let account = &row.queued.account;
     let recording =
-        recordings::of_conversation(&context.app, account, &row.queued.conversation_id).await;
+        recordings::summary_for_conversation(&context.app, account, &row.queued.conversation_id)
+            .await;
     let mut recording = recording.ok().flatten().filter(|recording| recording.url.is_none());
     let all_ended = async {
-        while !up.is_empty() || recording.is_some() {
+        while !live_legs.is_empty() || recording.is_some() {
             let event = route.next().await;
             match event.kind {
-                EventKind::Ended { .. } => up.retain(|leg| *leg != event.leg),
-                EventKind::Recorded { recording: _, duration_ms, octets, lost_ms, failure } => {
+                EventKind::Ended { .. } => live_legs.retain(|leg| *leg != event.leg),
+                EventKind::Recorded {
+                    recording: _,
+                    duration_ms,
+                    size_bytes: bytes,
+                    lost_ms,
+                    failure,
+                } => {
                     let Some(recording) = recording.take() else { continue };
-                    let end = End { duration_ms, octets, lost_ms, failure };
+                    let end = RecordingOutcome { duration_ms, bytes, lost_ms, failure };
                     let published =
                         recordings::publish(&context.app, account, &recording.id, end).await;
                     if let Err(error) = published {
@@ -203,7 +211,7 @@ async fn end_legs(
     recording.map(|recording| recording.id)
 }
 
-fn describe(panic: &(dyn std::any::Any + Send)) -> &str {
+fn panic_message(panic: &(dyn std::any::Any + Send)) -> &str {
     panic
         .downcast_ref::<&str>()
         .copied()

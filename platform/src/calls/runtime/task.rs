@@ -9,11 +9,11 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_app::ports::LiveLeg;
-use yunling_app::requests::click_spec::Side;
+use yunling_app::requests::click_spec::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
-    Addition, CallStatus, Conversation, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output,
-    Party, Role, Timer,
+    Addition, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,
+    Output, Party, Role, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
@@ -21,21 +21,21 @@ use yunling_store::attempts::AttemptLane;
 use yunling_store::attempts::{Attempt, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
-use super::anchor::Anchor;
-use super::leg::{Leg, Place};
+use super::anchor::ClockAnchor;
+use super::leg::{Leg, LegStage};
 use super::leg_writer::LegWriter;
 use super::pending_prompts::PendingPrompts;
 use super::playback::Prompts;
 use super::program::{self, NotStarted, Program};
 use super::recorder::Recorder;
-use super::registry::Mail;
-use super::registry::{AddParty, Live, Registration};
+use super::registry::TaskMessage;
+use super::registry::{AddParty, LiveConversation, Registration};
 use super::status_outbox::StatusOutbox;
 use super::streams::Stream;
 use super::timers::Timers;
 use crate::calls::centre::stream::Customer;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::gate::Passed;
+use crate::calls::dispatch::gate::Clearance;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::Route;
 use crate::calls::engine::map;
@@ -45,17 +45,17 @@ use crate::calls::sip_trace;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Alarm {
     Machine(Timer),
-    /// A leg tries again to get a channel.
+    /// Retry acquiring a channel for the leg.
     Channel(Party),
-    /// A leg's INVITE no longer exceeds the call rate.
+    /// The call rate now allows the leg's INVITE.
     Invite(Party),
-    /// The silence after a leg's last prompt is over.
-    HangUp(Party, HangUpWhy),
+    /// The silence after the leg's last prompt has ended.
+    HangUp(Party, HangUpReason),
 }
 
 pub(super) struct Task<'a> {
     pub(super) context: &'a CallContext,
-    /// The first leg's row.
+    /// The first leg's attempt.
     pub(super) row: &'a Attempt,
     pub(super) route: &'a mut Route,
     pub(super) prompts: Prompts,
@@ -64,26 +64,26 @@ pub(super) struct Task<'a> {
     pub(super) legs: Vec<Leg>,
     pub(super) engine: EngineClient,
     pub(super) timers: Timers<Alarm>,
-    pub(super) anchor: Anchor,
+    pub(super) anchor: ClockAnchor,
     pub(super) outbox: StatusOutbox,
-    pub(super) live: Arc<Live>,
+    pub(super) live: Arc<LiveConversation>,
     pub(super) recorder: Recorder,
     /// The recorder stays in `Writing` until the engine confirms the stop.
     pub(super) is_recording_stopped: bool,
     /// A recording that the engine had not completed when the CDR was written.
-    pub(super) late: Option<RecordingId>,
-    pub(super) commands: mpsc::Receiver<Box<Mail>>,
-    /// The command that the state machine is deciding on.
-    pending: Option<Box<AddParty>>,
+    pub(super) late_recording: Option<RecordingId>,
+    pub(super) commands: mpsc::Receiver<Box<TaskMessage>>,
+    /// The add-party command that the state machine has yet to accept or refuse.
+    pending_party: Option<Box<AddParty>>,
     pub(super) machine: Conversation,
     pub(super) centre: Option<Box<CentreCall>>,
-    /// For agents' call events.
+    /// Cached for agents' call events.
     pub(super) customer: Option<Arc<Customer>>,
     pub(super) user_data: Option<String>,
-    /// Recordings that a later one has replaced, by number, until they end.
+    /// Recordings that were replaced by a later one and have not ended yet, indexed by number.
     pub(super) earlier_recordings: Vec<Option<RecordingId>>,
     pub(super) streams: Vec<Stream>,
-    /// For the legs that it dials: one less than that of the INVITE it received (RFC 7332).
+    /// `Max-Forwards` for outbound legs: one less than in the received INVITE (RFC 7332).
     pub(super) max_forwards: u8,
     inputs: VecDeque<(Micros, Input)>,
     is_stopping: bool,
@@ -94,7 +94,7 @@ impl<'a> Task<'a> {
         context: &'a CallContext,
         row: &'a Attempt,
         route: &'a mut Route,
-        passed: Option<Box<Passed>>,
+        passed: Option<Box<Clearance>>,
         program: Program,
         registration: Registration,
     ) -> Self {
@@ -102,7 +102,7 @@ impl<'a> Task<'a> {
             program;
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
-        let anchor = Anchor::new(app.clock().now());
+        let anchor = ClockAnchor::new(app.clock().now());
         sip_trace::open(app.sip_traces(), route.owner(), &row.queued, &anchor);
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
@@ -125,9 +125,9 @@ impl<'a> Task<'a> {
             live,
             recorder: Recorder::Off,
             is_recording_stopped: false,
-            late: None,
+            late_recording: None,
             commands,
-            pending: None,
+            pending_party: None,
             centre,
             customer: None,
             user_data,
@@ -157,7 +157,7 @@ impl<'a> Task<'a> {
                     }
                 }
             }
-            // A call that is ending answers no command.
+            // A call that is ending does not reply to commands.
             if let Some(centre) = &mut self.centre {
                 centre.pending.reply = None;
             }
@@ -184,9 +184,9 @@ impl<'a> Task<'a> {
     pub(super) fn add_leg(
         &mut self,
         party: Party,
-        side: Side,
+        side: PartySpec,
         info: Option<LegInfo>,
-        passed: Option<Box<Passed>>,
+        passed: Option<Box<Clearance>>,
     ) -> CallId {
         let (call, now) =
             (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.anchor.now());
@@ -198,7 +198,7 @@ impl<'a> Task<'a> {
             due_at: now,
             deadline_at: now,
             rule: None,
-            lane: AttemptLane::Talk,
+            lane: AttemptLane::Interactive,
             info,
             created_at: now,
             ..self.row.queued.clone()
@@ -213,19 +213,19 @@ impl<'a> Task<'a> {
             biased;
             () = self.live.cancel.cancelled(), if !self.is_stopping => self.stop(Input::Cancel),
             () = self.context.closing.cancelled(), if !self.is_stopping => self.stop(Input::Shutdown),
-            event = self.route.next() => self.observe(event),
+            event = self.route.next() => self.on_engine_event(event),
             alarm = self.timers.next() => match alarm {
                 Alarm::Machine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
                 Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
                 Alarm::Invite(party) => self.send_invite(self.anchor.now(), party).await,
-                Alarm::HangUp(party, why) => self.hang_up(self.anchor.now(), party, why).await,
+                Alarm::HangUp(party, reason) => self.hang_up(self.anchor.now(), party, reason).await,
             },
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
-            begun = self.recorder.begun() => self.recording_begun(begun).await,
+            started = self.recorder.registered() => self.on_recording_registered(started).await,
             Some(mail) = self.commands.recv() => match *mail {
-                Mail::AddParty(command) => self.propose(command),
-                Mail::Stream(mail) => Box::pin(self.on_stream_mail(mail)).await,
-                Mail::Centre(message, invite, reply) => self.receive(message, invite, reply),
+                TaskMessage::AddParty(command) => self.propose_party(command),
+                TaskMessage::Stream(mail) => Box::pin(self.on_stream_mail(mail)).await,
+                TaskMessage::Centre(message, invite, reply) => self.on_centre_message(message, invite, reply),
             },
         }
         Ok(())
@@ -236,8 +236,8 @@ impl<'a> Task<'a> {
         self.feed(self.anchor.now(), input);
     }
 
-    fn propose(&mut self, command: Box<AddParty>) {
-        let AddParty { spec, passed, .. } = &*command;
+    fn propose_party(&mut self, command: Box<AddParty>) {
+        let AddParty { spec, clearance: passed, .. } = &*command;
         let options = DialOptions {
             trunks: passed.trunks.len(),
             ring_ms: spec.timeout_s.saturating_mul(1_000),
@@ -245,42 +245,42 @@ impl<'a> Task<'a> {
         };
         let voices = program::voices(&spec.voices, spec.ringback);
         self.feed(self.anchor.now(), Input::Add(Addition { options, voices, record: spec.record }));
-        self.pending = Some(command);
+        self.pending_party = Some(command);
     }
 
-    /// Stores what recovery needs of an engine event, and passes it on.
-    fn observe(&mut self, event: Event) {
+    /// Stores the parts of an engine event that recovery needs, and feeds it to the state machine.
+    fn on_engine_event(&mut self, event: Event) {
         let at = self.anchor.at(event.at);
         if matches!(event.kind, EventKind::Recorded { .. }) {
-            return self.recorded(at, event.kind);
+            return self.on_recorded(at, event.kind);
         }
         let mut legs = self.legs.iter_mut().zip((0..=u16::MAX).map(Party));
         let Some((leg, party)) = legs.find(|(leg, _)| leg.id == event.leg) else { return };
         if let Some(trunk) = leg.trunk() {
-            self.context.monitor.watch(&trunk.name, at, &event.kind, leg.is_answered);
+            self.context.monitor.on_call_event(&trunk.name, at, &event.kind, leg.is_answered);
         }
         match &event.kind {
-            EventKind::Ringing { .. } => leg.writer.ringing(at),
+            EventKind::Ringing { .. } => leg.writer.mark_ringing(at),
             EventKind::Answered { dialog, media } => {
                 tracing::debug!(leg = %leg.id, ?media, "media negotiated");
                 (leg.is_answered, leg.answered_at, leg.forward) = (true, Some(event.at), None);
-                leg.writer.answered(at, dialog, &self.engine, &leg.id);
+                leg.writer.mark_answered(at, dialog, &self.engine, &leg.id);
             }
             EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {
                 leg.played_at = Some(event.at)
             }
-            EventKind::Ended { termination, figures } => {
-                leg.figures = *figures;
+            EventKind::Ended { termination, stats: media_stats } => {
+                leg.stats = *media_stats;
                 leg.span.record("end", termination.to_string());
                 leg.span = tracing::Span::none();
-                (leg.place, leg.forward) = (Place::Over, None);
-                if figures.no_media {
+                (leg.stage, leg.forward) = (LegStage::Ended, None);
+                if media_stats.no_media {
                     self.emit(at, Some(party), EventBody::NoMedia);
                 }
             }
             _ => {}
         }
-        self.follow_streams(at, party, &event.kind);
+        self.forward_to_streams(at, party, &event.kind);
         if let Some(message) = self.phone_message(party, &event.kind) {
             self.feed_next(at, message);
         }
@@ -289,42 +289,54 @@ impl<'a> Task<'a> {
         }
     }
 
-    async fn hang_up(&mut self, at: Micros, party: Party, why: HangUpWhy) {
-        match self.leg(party).place {
-            Place::Engine => self.engine.hang_up(&self.leg(party).id, map::hang_up(why)).await,
-            Place::Here => self.fail(at, party, EndKind::Cancelled, ""),
-            Place::Over => {}
+    async fn hang_up(&mut self, at: Micros, party: Party, reason: HangUpReason) {
+        match self.leg(party).stage {
+            LegStage::InEngine => {
+                self.engine.hang_up(&self.leg(party).id, map::hang_up_reason(reason)).await
+            }
+            LegStage::Pending => self.fail(at, party, EndKind::Cancelled, ""),
+            LegStage::Ended => {}
         }
     }
 
     async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, NotStarted> {
         match output {
             Output::Dial { party, attempt } => self.dial(at, party, attempt).await?,
-            Output::Play { party, play, what } => self.play(at, party, play, what).await,
+            Output::Play { party, play, segment: content } => {
+                self.play(at, party, play, content).await
+            }
             Output::StopPlay { party, play } => self.stop_play(party, play).await,
-            Output::Announce { party, what } => self.announce(at, party, what).await,
+            Output::Announce { party, segment: content } => self.announce(at, party, content).await,
             Output::Listen { party, to } => {
                 let others: Vec<_> = to.iter().map(|other| self.leg(*other).id.clone()).collect();
                 if self.centre.is_some() {
-                    self.leg_mut(party).hears.clone_from(&others);
-                    self.record_all().await;
+                    self.leg_mut(party).listen_set.clone_from(&others);
+                    self.update_recorded_legs().await;
                 }
-                self.engine.direct(Command::Hear { leg: self.leg(party).id.clone(), others }).await;
-            }
-            Output::AwaitDtmf { party, on } => {
                 self.engine
-                    .direct(Command::AwaitKeys { leg: self.leg(party).id.clone(), on })
+                    .send_or_hang_up(Command::Hear {
+                        leg: self.leg(party).id.clone(),
+                        sources: others,
+                    })
+                    .await;
+            }
+            Output::AwaitDtmf { party, on: enabled } => {
+                self.engine
+                    .send_or_hang_up(Command::AwaitDtmf {
+                        leg: self.leg(party).id.clone(),
+                        on: enabled,
+                    })
                     .await;
             }
             Output::SendDtmf { party, digits } => {
                 let leg = self.leg(party).id.clone();
-                self.engine.direct(Command::SendDtmf { leg, digits }).await;
+                self.engine.send_or_hang_up(Command::SendDtmf { leg, digits }).await;
             }
             Output::StartRecording => self.start_recording(),
             Output::StopRecording => self.stop_recording(at).await,
-            Output::HangUp { party, why } => match self.lead_out_ms(party) {
-                0 => self.hang_up(at, party, why).await,
-                ms => self.timers.arm(Alarm::HangUp(party, why), Instant::now(), ms),
+            Output::HangUp { party, reason } => match self.lead_out_ms(party) {
+                0 => self.hang_up(at, party, reason).await,
+                ms => self.timers.arm(Alarm::HangUp(party, reason), Instant::now(), ms),
             },
             Output::Arm { timer, after_ms } => {
                 self.timers.arm(Alarm::Machine(timer), Instant::now(), after_ms)
@@ -335,7 +347,7 @@ impl<'a> Task<'a> {
                 if let (Some(party), EventBody::KeyPressed { key, meaning: KeyMeaning::Finish }) =
                     (party, &body)
                 {
-                    self.leg_mut(party).writer.confirmed(*key);
+                    self.leg_mut(party).writer.mark_confirmed(*key);
                 }
                 if let EventBody::QueueLeft { exit, .. } = &body {
                     metrics::counter!("yunling_queue_visits_total", "exit" => exit.name())
@@ -344,16 +356,17 @@ impl<'a> Task<'a> {
                 self.emit(at, party, body);
             }
             Output::Added(party) => {
-                let AddParty { spec, passed, reply } =
-                    *self.pending.take().expect("it was proposed");
+                let AddParty { spec, clearance: passed, reply } =
+                    *self.pending_party.take().expect("it was proposed");
                 if let Prompts::Named { names, .. } = &mut self.prompts {
                     *names = spec.voices;
                 }
-                // The client may have gone.
+                // The client may have disconnected.
                 let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(passed))));
             }
             Output::NotAdded(refusal) => {
-                let _ = self.pending.take().expect("it was proposed").reply.send(Err(refusal));
+                let _ =
+                    self.pending_party.take().expect("it was proposed").reply.send(Err(refusal));
             }
             Output::Centre(effect) => Box::pin(self.perform(at, *effect)).await,
             Output::Finished(outcome) => return Ok(Some(outcome)),
@@ -363,15 +376,15 @@ impl<'a> Task<'a> {
 
     /// Reports a leg's status to the live view and the status callbacks.
     async fn set_status(&mut self, at: Micros, party: Party, status: CallStatus) {
-        self.follow_agents(party, status);
+        self.update_agent_state(party, status);
         let has_others = self.legs.len() > 1;
         let leg = &mut self.legs[usize::from(party.0)];
         let outcome = self.machine.leg_outcome(party).map(|outcome| leg.with_fault(outcome));
         if let Some(outcome) = &outcome {
-            (leg.place, leg.passed, leg.permit) = (Place::Over, None, None);
+            (leg.stage, leg.clearance, leg.permit) = (LegStage::Ended, None, None);
             // A single leg's result is written right away, with the conversation's.
             if has_others {
-                leg.writer.left(&leg.row, outcome).await;
+                leg.writer.mark_left(&leg.row, outcome).await;
             }
         }
         let callback = LegStatus {
@@ -405,24 +418,25 @@ impl<'a> Task<'a> {
             } else {
                 leg.initiated = Some(callback);
             }
-            return self.record_all().await;
+            return self.update_recorded_legs().await;
         }
         leg.initiated
             .take()
             .into_iter()
             .chain([callback])
             .for_each(|status| self.outbox.emit(status));
-        let shown = &mut self.live.view.lock().legs[usize::from(party.0)];
-        (shown.status, shown.outcome) = (status, outcome);
+        let live_leg = &mut self.live.view.lock().legs[usize::from(party.0)];
+        (live_leg.status, live_leg.outcome) = (status, outcome);
         match status {
             CallStatus::Initiated => {}
-            CallStatus::Ringing => shown.ring_at = Some(at),
-            CallStatus::Answered => shown.answered_at = Some(at),
-            CallStatus::Completed => shown.ended_at = Some(at),
+            CallStatus::Ringing => live_leg.ring_at = Some(at),
+            CallStatus::Answered => live_leg.answered_at = Some(at),
+            CallStatus::Completed => live_leg.ended_at = Some(at),
         }
     }
 
-    /// Feeds an answer ahead of other inputs, so that it finds the state that asked for it.
+    /// Feeds a reply ahead of other inputs, so that the state machine is still in the state that
+    /// requested it.
     pub(super) fn feed_next(&mut self, at: Micros, message: Message) {
         self.inputs.push_front((at, Input::Centre(Box::new(message))));
     }

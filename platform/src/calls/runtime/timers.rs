@@ -1,8 +1,8 @@
-//! The timers of one conversation, each with the machine's reason.
+//! A conversation's timers.
 
 use std::time::{Duration, Instant};
 
-/// Armed timers, by what they are for; a conversation has a handful at most, so a scan beats a heap.
+/// Armed timers, keyed by reason. A conversation has only a few, so a scan is faster than a heap.
 #[derive(Debug)]
 pub(crate) struct Timers<Reason> {
     armed: Vec<(Instant, Reason)>,
@@ -21,13 +21,14 @@ impl<Reason: Copy + PartialEq> Timers<Reason> {
         self.armed.push((now + Duration::from_millis(u64::from(after_ms)), reason));
     }
 
-    /// Forgets a timer; nothing happens if it is not armed.
+    /// Cancels a timer, if it is armed.
     pub(crate) fn disarm(&mut self, reason: Reason) {
         self.armed.retain(|(_, armed)| *armed != reason);
     }
 
-    /// Waits for the next timer and takes it out; for ever if none is armed. Cancel-safe: it is
-    /// taken out only once it is due.
+    /// Waits for the next timer and removes it. Never returns if none is armed.
+    ///
+    /// Cancel-safe: a timer is removed only once it is due.
     pub(crate) async fn next(&mut self) -> Reason {
         let Some(index) = (0..self.armed.len()).min_by_key(|index| self.armed[*index].0) else {
             return std::future::pending().await;

@@ -1,11 +1,11 @@
-//! The SIP messages of conversations: taken from the engine while they run, and stored at their end
-//! where the rule wants them (`sip_trace:` in deploy/yunling.yaml). Those that keep trunks up pass
-//! through here, too.
+//! SIP traces. A conversation's messages are collected from the engine while it runs, and stored at
+//! its end if the rule selects it (`sip_trace:` in deploy/yunling.yaml). Trunk keep-alive and
+//! registration messages are converted here too.
 
-mod keeper;
+mod writer;
 
 use yunling_app::conversations::finish::LegRecord;
-use yunling_app::conversations::sip_trace::{Opening, SipTraces};
+use yunling_app::conversations::sip_trace::{SipTraces, TraceStart};
 use yunling_app::trunks::TrunkMessage;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
@@ -13,18 +13,18 @@ use yunling_domain::{CallId, Fault, Micros};
 use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract as engine;
 
-pub(super) use keeper::{Keeper, Keeping};
+pub(super) use writer::{TraceWriter, TraceWriterTask};
 
-use crate::calls::runtime::anchor::Anchor;
+use crate::calls::runtime::anchor::ClockAnchor;
 
-/// From now on the messages of this owner's legs are the conversation's.
+/// Starts tracing this owner's legs for the conversation.
 pub(super) fn open(
     traces: &SipTraces,
     owner: engine::Owner,
     attempt: &NewAttempt,
-    anchor: &Anchor,
+    anchor: &ClockAnchor,
 ) {
-    traces.open(Opening {
+    traces.open(TraceStart {
         owner: owner.0,
         conversation: attempt.conversation_id.clone(),
         account: attempt.account.clone(),
@@ -32,7 +32,7 @@ pub(super) fn open(
     });
 }
 
-/// Adds a message that the engine saw.
+/// Adds a message that the engine sent or received.
 pub(super) fn add(traces: &SipTraces, message: engine::SipTrace) {
     let engine::SipTrace {
         owner,
@@ -46,11 +46,11 @@ pub(super) fn add(traces: &SipTraces, message: engine::SipTrace) {
         message: text,
     } = message;
     let message = SipMessage {
-        // By the conversation's own clock, once it is known whose it is.
+        // Set from the conversation's clock once the owner is looked up.
         at: Micros(0),
         leg: CallId::new(leg.as_str()),
         attempt,
-        direction: way(direction),
+        direction: to_direction(direction),
         transport: match transport {
             engine::Transport::Udp => Transport::Udp,
             engine::Transport::Tcp => Transport::Tcp,
@@ -63,21 +63,27 @@ pub(super) fn add(traces: &SipTraces, message: engine::SipTrace) {
     traces.add(owner.0, at, message);
 }
 
-/// A message between us and a trunk that is no call's. `now` is by the wall clock.
-pub(super) fn of_trunk(message: engine::TrunkTrace, now: Micros) -> TrunkMessage {
+/// Converts a trunk message that belongs to no call. `now` is wall-clock time.
+pub(super) fn to_trunk_message(message: engine::TrunkTrace, now: Micros) -> TrunkMessage {
     let engine::TrunkTrace { trunk: _, at, direction, local, remote, message: text } = message;
-    let ago = i64::try_from(at.elapsed().as_micros()).unwrap_or(0);
-    TrunkMessage { at: Micros(now.0 - ago), direction: way(direction), local, remote, text }
+    let age_us = i64::try_from(at.elapsed().as_micros()).unwrap_or(0);
+    TrunkMessage {
+        at: Micros(now.0 - age_us),
+        direction: to_direction(direction),
+        local,
+        remote,
+        text,
+    }
 }
 
-fn way(direction: engine::TraceDirection) -> Direction {
+fn to_direction(direction: engine::TraceDirection) -> Direction {
     match direction {
         engine::TraceDirection::Sent => Direction::Sent,
         engine::TraceDirection::Received => Direction::Received,
     }
 }
 
-/// Whether a call is one whose messages somebody will want to see.
+/// Whether the leg failed in a way that makes its trace worth storing.
 pub(super) fn is_failure(leg: &LegRecord) -> bool {
     leg.cause == CallCause::Failed || matches!(leg.fault, Fault::Trunk | Fault::Platform)
 }

@@ -1,4 +1,4 @@
-//! A rig with phones: clicks are stored as the API stores them, and each phone does what a test says.
+//! A rig with scripted phones. Click-to-call requests are stored as the API stores them.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -7,18 +7,17 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use yunling_app::ports;
 use yunling_app::ports::{ConversationState, Conversations};
-use yunling_app::requests::click_spec::{AdditionSpec, ClickSpec, Side, VoiceNames};
-use yunling_domain::conversation::{Record, Ringback};
+use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, PartySpec, VoiceNames};
+use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::calls::{self, CallFilter, Cdr};
+use yunling_store::conversation_ends::{self, ConversationEnd};
 use yunling_store::deliveries::{self, DeliveryFilter};
 use yunling_store::requests::NewRequest;
-use yunling_store::talks::{self, Talk};
 use yunling_store::{Lane, PageRequest, RequestKind, attempts, requests};
 use yunling_switch_contract::{
-    Command, EventKind, LegId, MediaFigures, Play, PlayEnd, ReapOutcome, Termination,
-    TerminationKind,
+    Command, EventKind, LegId, MediaStats, Play, PlayEnd, ReapOutcome, Termination, TerminationKind,
 };
 
 use super::rig::{self, ACCOUNT, APPLICATION, Limits, Rig, Script};
@@ -29,20 +28,20 @@ pub(super) const THIRD: &str = "13800100003";
 const LINE: &str = "01080001001";
 const PAGE: PageRequest = PageRequest { after: None, limit: 100 };
 
-/// A party as a click names it.
-pub(super) fn side(number: &str) -> Side {
+/// Builds one party of a click-to-call.
+pub(super) fn side(number: &str) -> PartySpec {
     let stored = |text: &str| Number::parse_dialable(text).expect("a number").stored();
-    Side { number: stored(number), shown: number.to_owned(), line: stored(LINE) }
+    PartySpec { number: stored(number), shown: number.to_owned(), line: stored(LINE) }
 }
 
-/// A click that asks for nothing special.
-pub(super) fn plain() -> ClickSpec {
+/// A click-to-call with default options.
+pub(super) fn default_spec() -> ClickSpec {
     ClickSpec {
         caller: side(CALLER),
         callee: side(CALLEE),
         voices: VoiceNames::default(),
         ringback: Ringback::PassThrough,
-        record: Record::Off,
+        record: RecordMode::Off,
         max_duration_s: None,
         last_minute_voice: None,
         masked: false,
@@ -51,35 +50,34 @@ pub(super) fn plain() -> ClickSpec {
     }
 }
 
-/// An addCall that asks for nothing special.
-pub(super) fn third() -> AdditionSpec {
-    AdditionSpec {
+/// An `addCall` with default options.
+pub(super) fn third_party_spec() -> AddCallSpec {
+    AddCallSpec {
         callee: side(THIRD),
         voices: VoiceNames::default(),
         ringback: Ringback::PassThrough,
-        record: Record::Off,
+        record: RecordMode::Off,
         timeout_s: 120,
     }
 }
 
-/// A node with phones.
+/// A node with scripted phones.
 pub(super) struct Exchange {
     pub(super) rig: Rig,
     answered: Arc<Mutex<HashSet<LegId>>>,
 }
 
-/// A click that was stored.
-pub(super) struct Clicked {
+/// The IDs of a click-to-call.
+pub(super) struct ClickIds {
     pub(super) conversation: ConversationId,
     pub(super) request: RequestId,
     pub(super) call: CallId,
 }
 
-/// What the customer was told of a conversation that is over.
-pub(super) struct Told {
+/// The callbacks of an ended conversation.
+pub(super) struct Callbacks {
     /// `seq number status cause` of each status callback, in the order of `seq`.
     pub(super) statuses: Vec<String>,
-    /// The CDR callbacks.
     pub(super) cdrs: Vec<Value>,
     /// The bodies of the status callbacks.
     pub(super) bodies: Vec<Value>,
@@ -87,19 +85,19 @@ pub(super) struct Told {
 
 impl Exchange {
     pub(super) async fn open() -> Self {
-        Self::open_over(rig::folder(), Limits::default(), |_| None).await
+        Self::open_with(rig::temp_dir(), Limits::default(), |_| None).await
     }
 
-    /// Phones of which some commands are answered otherwise.
-    pub(super) async fn open_over(
-        folder: Arc<tempfile::TempDir>,
+    /// Opens a node whose engine consults `overrides` before its default responses.
+    pub(super) async fn open_with(
+        dir: Arc<tempfile::TempDir>,
         limits: Limits,
-        otherwise: impl Fn(&Command) -> Option<Vec<EventKind>> + Send + Sync + 'static,
+        overrides: impl Fn(&Command) -> Option<Vec<EventKind>> + Send + Sync + 'static,
     ) -> Self {
         let answered = Arc::<Mutex<HashSet<LegId>>>::default();
         let known = Arc::clone(&answered);
         let script = Script::new(move |command| {
-            if let Some(events) = otherwise(command) {
+            if let Some(events) = overrides(command) {
                 return events;
             }
             match command {
@@ -110,7 +108,7 @@ impl Exchange {
                 Command::StopRecording { recording, .. } => vec![EventKind::Recorded {
                     recording: *recording,
                     duration_ms: 3_000,
-                    octets: 96_044,
+                    size_bytes: 96_044,
                     lost_ms: 0,
                     failure: None,
                 }],
@@ -132,10 +130,10 @@ impl Exchange {
                 | Command::TransferResult { .. }
                 | Command::Identify { .. }
                 | Command::Tap { .. }
-                | Command::AwaitKeys { .. } => Vec::new(),
+                | Command::AwaitDtmf { .. } => Vec::new(),
             }
         });
-        Self { rig: Rig::open(script, folder, &limits).await, answered }
+        Self { rig: Rig::open(script, dir, &limits).await, answered }
     }
 
     pub(super) fn account() -> AccountId {
@@ -166,43 +164,42 @@ impl Exchange {
         &self,
         account: &AccountId,
         id: &ConversationId,
-        spec: AdditionSpec,
+        spec: AddCallSpec,
     ) -> Result<CallId, ports::CommandError> {
         let reply = self.command(account, id, ports::Command::AddParty(Box::new(spec))).await?;
         Ok(reply.call.expect("the new leg"))
     }
 
-    /// Reserves a line and stores a click, as the API does.
-    pub(super) async fn click(&self, spec: &ClickSpec) -> Clicked {
-        let clicked = self.prepare();
+    /// Reserves a line and stores a click-to-call, as the API does.
+    pub(super) async fn click(&self, spec: &ClickSpec) -> ClickIds {
+        let click = self.new_ids();
         let application = ApplicationId::new(APPLICATION);
         self.conversations()
-            .reserve(&Self::account(), &application, &clicked.conversation, &spec.caller)
+            .reserve(&Self::account(), &application, &click.conversation, &spec.caller)
             .expect("a line is free");
-        self.store(&clicked, spec).await;
-        clicked
+        self.store(&click, spec).await;
+        click
     }
 
-    /// The identifiers of a click.
-    pub(super) fn prepare(&self) -> Clicked {
+    pub(super) fn new_ids(&self) -> ClickIds {
         let ids = self.rig.app.ids();
-        Clicked {
+        ClickIds {
             conversation: ConversationId::new(ids.mint(IdKind::Conversation)),
             request: RequestId::new(ids.mint(IdKind::Request)),
             call: CallId::new(ids.mint(IdKind::Call)),
         }
     }
 
-    /// Stores a click.
-    pub(super) async fn store(&self, clicked: &Clicked, spec: &ClickSpec) {
-        self.store_and(clicked, spec, false).await;
+    pub(super) async fn store(&self, click: &ClickIds, spec: &ClickSpec) {
+        self.store_with(click, spec, false).await;
     }
 
-    /// Stores a click, and that it is cancelled where it is, before anybody can claim it.
-    pub(super) async fn store_and(&self, clicked: &Clicked, spec: &ClickSpec, cancelled: bool) {
+    /// Stores a click-to-call. If `cancelled`, marks it in the same transaction, before it can be
+    /// claimed.
+    pub(super) async fn store_with(&self, click: &ClickIds, spec: &ClickSpec, cancelled: bool) {
         let now = self.rig.app.clock().now();
         let request = NewRequest {
-            id: clicked.request.clone(),
+            id: click.request.clone(),
             account: Self::account(),
             application: ApplicationId::new(APPLICATION),
             kind: RequestKind::Click,
@@ -215,12 +212,12 @@ impl Exchange {
             created_at: now,
         };
         let attempt = NewAttempt {
-            call_id: clicked.call.clone(),
-            conversation_id: clicked.conversation.clone(),
-            request_id: clicked.request.clone(),
+            call_id: click.call.clone(),
+            conversation_id: click.conversation.clone(),
+            request_id: click.request.clone(),
             account: Self::account(),
             application: ApplicationId::new(APPLICATION),
-            lane: AttemptLane::Talk,
+            lane: AttemptLane::Interactive,
             to_number: spec.caller.number.clone(),
             to_shown: spec.caller.shown.clone(),
             from_number: Some(spec.caller.line.clone()),
@@ -243,10 +240,10 @@ impl Exchange {
             })
         });
         stored.await.expect("the click is stored");
-        self.rig.app.poke().dispatcher();
+        self.rig.app.wake().dispatcher();
     }
 
-    /// The leg of the latest call to a number.
+    /// Waits for a call to `number` and returns the latest one's leg.
     pub(super) async fn leg(&self, number: &str) -> LegId {
         let find = |commands: &[Command]| {
             commands.iter().rev().find_map(|command| match command {
@@ -257,11 +254,11 @@ impl Exchange {
         self.rig.script.wait_for(&format!("a call to {number}"), find).await
     }
 
-    /// One thing that happens, as a test writes it: who, what.
-    pub(super) async fn happens(&self, who: &str, what: &str) {
-        let leg = self.leg(who).await;
-        let words: Vec<&str> = what.split(' ').collect();
-        let kind = match words.as_slice() {
+    /// Makes the phone at `number` perform `action`, such as `rings` or `rejects 486`.
+    pub(super) async fn simulate(&self, number: &str, action: &str) {
+        let leg = self.leg(number).await;
+        let tokens: Vec<&str> = action.split(' ').collect();
+        let kind = match tokens.as_slice() {
             ["rings"] => EventKind::Ringing { code: 180, early_media: false },
             ["rings-early"] => EventKind::Ringing { code: 183, early_media: true },
             ["audio"] => EventKind::EarlyAudio,
@@ -279,10 +276,10 @@ impl Exchange {
             }
             other => panic!("unknown: {other:?}"),
         };
-        self.rig.script.happens(&leg, kind);
+        self.rig.script.emit(&leg, kind);
     }
 
-    /// What a leg is played last.
+    /// Waits for a play on `leg` and returns the latest.
     pub(super) async fn last_play(&self, leg: &LegId) -> Play {
         let find = |commands: &[Command]| {
             commands.iter().rev().find_map(|command| match command {
@@ -293,50 +290,54 @@ impl Exchange {
         self.rig.script.wait_for(&format!("a play to {leg}"), find).await
     }
 
-    /// Waits until somebody hears all of these, and nobody else.
-    pub(super) async fn hears(&self, who: &str, whom: &[&str]) {
-        let leg = self.leg(who).await;
+    /// Waits until `number` hears exactly `sources`.
+    pub(super) async fn wait_for_listen_set(&self, number: &str, sources: &[&str]) {
+        let leg = self.leg(number).await;
         let mut expected = Vec::new();
-        for other in whom {
+        for other in sources {
             expected.push(self.leg(other).await);
         }
         let find = |commands: &[Command]| {
             let last = commands.iter().rev().find_map(|command| match command {
-                Command::Hear { leg: hearing, others } if *hearing == leg => Some(others.clone()),
+                Command::Hear { leg: listener, sources: others } if *listener == leg => {
+                    Some(others.clone())
+                }
                 _ => None,
             });
             (last.unwrap_or_default() == expected).then_some(())
         };
-        self.rig.script.wait_for(&format!("{who} hears {whom:?}"), find).await;
+        self.rig.script.wait_for(&format!("{number} hears {sources:?}"), find).await;
     }
 
-    /// How a conversation ended, once it has.
-    pub(super) async fn ended(&self, clicked: &Clicked) -> Talk {
+    /// Waits for the conversation to end and returns its stored end.
+    pub(super) async fn wait_for_end(&self, click: &ClickIds) -> ConversationEnd {
         let reader = self.rig.app.store().reader();
         self.rig
             .until("a conversation's record", async || {
-                talks::get(reader, &Self::account(), &clicked.conversation).await.expect("a read")
+                conversation_ends::get(reader, &Self::account(), &click.conversation)
+                    .await
+                    .expect("a read")
             })
             .await
     }
 
-    /// Waits until a live conversation is as wanted.
-    pub(super) async fn shows(
+    /// Waits until a live conversation's state satisfies `wanted`.
+    pub(super) async fn wait_for_state(
         &self,
-        clicked: &Clicked,
+        click: &ClickIds,
         wanted: impl Fn(&ConversationState) -> bool,
     ) -> ConversationState {
         self.rig
             .until("a state of a live conversation", async || {
-                self.conversations().state(&Self::account(), &clicked.conversation).filter(&wanted)
+                self.conversations().state(&Self::account(), &click.conversation).filter(&wanted)
             })
             .await
     }
 
-    /// Its call records, by the order of the calls.
-    pub(super) async fn records(&self, clicked: &Clicked) -> Vec<Cdr> {
+    /// Returns the conversation's CDRs in call order.
+    pub(super) async fn records(&self, click: &ClickIds) -> Vec<Cdr> {
         let filter =
-            CallFilter { request_id: Some(clicked.request.clone()), ..CallFilter::default() };
+            CallFilter { request_id: Some(click.request.clone()), ..CallFilter::default() };
         let account = Self::account();
         let page = calls::list(self.rig.app.store().reader(), &account, &filter, &PAGE);
         let mut rows = page.await.expect("a read").rows;
@@ -346,46 +347,49 @@ impl Exchange {
         rows
     }
 
-    /// What the customer was told of it.
-    pub(super) async fn told(&self, clicked: &Clicked) -> Told {
+    /// Returns the conversation's queued callbacks.
+    pub(super) async fn callbacks(&self, click: &ClickIds) -> Callbacks {
         let filter = DeliveryFilter {
-            conversation_id: Some(clicked.conversation.clone()),
+            conversation_id: Some(click.conversation.clone()),
             ..DeliveryFilter::default()
         };
         let account = Self::account();
         let page = deliveries::list(self.rig.app.store().reader(), &account, &filter, &PAGE);
         let mut rows = page.await.expect("a read").rows;
-        rows.sort_by_key(|row| row.caused.seq);
+        rows.sort_by_key(|row| row.event.seq);
         let body = |row: &deliveries::Delivery| -> Value {
-            serde_json::from_str(&row.caused.body).expect("callbacks are JSON")
+            serde_json::from_str(&row.event.body).expect("callbacks are JSON")
         };
         let text = |value: &Value| value.as_str().unwrap_or("no text").to_owned();
-        let mut told = Told { statuses: Vec::new(), cdrs: Vec::new(), bodies: Vec::new() };
+        let mut callbacks =
+            Callbacks { statuses: Vec::new(), cdrs: Vec::new(), bodies: Vec::new() };
         for row in &rows {
             let body = body(row);
-            match row.caused.kind.as_str() {
+            match row.event.kind.as_str() {
                 "click.status" => {
-                    let words = [text(&body["to"]), text(&body["callStatus"])];
+                    let tokens = [text(&body["to"]), text(&body["callStatus"])];
                     let cause = text(&body["callCause"]);
-                    told.statuses.push(format!("{} {cause}", words.join(" ")).trim().to_owned());
-                    told.bodies.push(body);
+                    callbacks
+                        .statuses
+                        .push(format!("{} {cause}", tokens.join(" ")).trim().to_owned());
+                    callbacks.bodies.push(body);
                 }
-                "click.cdr" => told.cdrs.push(body),
+                "click.cdr" => callbacks.cdrs.push(body),
                 other => panic!("a callback of the kind {other}"),
             }
         }
-        told
+        callbacks
     }
 }
 
-/// The end of a leg.
+/// Builds an `Ended` event.
 pub(super) fn ended(kind: TerminationKind, sip_code: Option<u16>) -> EventKind {
     let termination = Termination { sip_code, ..Termination::new(kind) };
-    EventKind::Ended { termination, figures: MediaFigures::default() }
+    EventKind::Ended { termination, stats: MediaStats::default() }
 }
 
-/// The one CDR callback.
-pub(super) fn only<'a>(cdrs: &'a [Value], name: &str) -> &'a Value {
+/// Asserts that there is exactly one CDR callback and returns it.
+pub(super) fn single_cdr<'a>(cdrs: &'a [Value], name: &str) -> &'a Value {
     let [cdr] = cdrs else { panic!("{name}: one CDR callback, not {cdrs:?}") };
     cdr
 }

@@ -1,12 +1,12 @@
-//! The `calls` role with a scripted engine: a real store, a real app, and an engine that does as a test
-//! says. What needs SIP is tested from outside.
+//! Tests of the `calls` role with a real store, a real app and a scripted engine. Behaviour that
+//! needs SIP is tested end to end.
 
+mod click_to_call;
+mod click_to_call_endings;
+mod click_to_call_faults;
 mod exchange;
 mod numbers;
 mod rig;
-mod talk_endings;
-mod talk_losses;
-mod talks;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -16,8 +16,8 @@ use yunling_domain::{AccountId, CallId, EndKind, Termination};
 use yunling_store::calls;
 use yunling_switch_contract as engine;
 
-/// Everything answers after a ring and hears the notice to its end.
-fn obliging(command: &engine::Command) -> Vec<engine::EventKind> {
+/// A script in which every callee rings, answers and listens to the whole notice.
+fn always_answer(command: &engine::Command) -> Vec<engine::EventKind> {
     match command {
         engine::Command::Dial(_) => vec![
             engine::EventKind::Trying,
@@ -43,14 +43,14 @@ fn obliging(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::TransferResult { .. }
         | engine::Command::Identify { .. }
         | engine::Command::Tap { .. }
-        | engine::Command::AwaitKeys { .. }
+        | engine::Command::AwaitDtmf { .. }
         | engine::Command::Reap { .. } => Vec::new(),
     }
 }
 
 #[tokio::test]
-async fn a_row_becomes_a_call_a_record_and_one_callback() {
-    let rig = Rig::start(Script::new(obliging)).await;
+async fn attempt_produces_a_call_a_cdr_and_one_callback() {
+    let rig = Rig::start(Script::new(always_answer)).await;
     let call = rig.submit("13800100001").await;
     let record = rig.record_of(&call).await;
     assert_eq!((record.result, record.reason), (0, None));
@@ -65,7 +65,7 @@ async fn a_row_becomes_a_call_a_record_and_one_callback() {
 
 #[tokio::test]
 async fn an_extension_is_sent_before_the_contents() {
-    let rig = Rig::start(Script::new(obliging)).await;
+    let rig = Rig::start(Script::new(always_answer)).await;
     let body = serde_json::json!({
         "appid": rig::APPLICATION, "to": "13700138000", "extension": 1234, "times": 1,
         "contents": [{ "type": "digits", "content": "12" }],
@@ -83,20 +83,23 @@ async fn an_extension_is_sent_before_the_contents() {
 
 #[tokio::test]
 async fn a_conversation_that_panics_is_ended_and_accounted_for() {
-    // The task itself panics: the engine's answer to the play is one that cannot be.
+    // The scripted engine panics on the play command, inside the conversation task.
     let rig = Rig::start(Script::new(|command| {
         assert!(!matches!(command, engine::Command::Play(_)), "the scripted engine breaks here");
-        obliging(command)
+        always_answer(command)
     }))
     .await;
     let call = rig.submit("13800100001").await;
     let record = rig.record_of(&call).await;
     assert_eq!(record.fault.as_deref(), Some("platform"));
-    // It had been answered, and that was stored: the callee is told as reached.
+    // The answer was stored, so the callee is reported as reached.
     assert_eq!((record.result, record.answered_at.is_some()), (0, true));
     assert_eq!(rig.callbacks().await.len(), 1);
     let hung_up = rig.script.commands.lock().iter().any(|command| {
-        matches!(command, engine::Command::HangUp { why: engine::HangUpWhy::PlatformFault, .. })
+        matches!(
+            command,
+            engine::Command::HangUp { reason: engine::HangUpReason::PlatformFault, .. }
+        )
     });
     assert!(hung_up, "the leg of a panicking conversation is ended");
     let next = rig.submit("13800100002").await;
@@ -105,14 +108,14 @@ async fn a_conversation_that_panics_is_ended_and_accounted_for() {
 
 #[tokio::test]
 async fn the_next_trunk_is_tried_on_a_carriers_failure_and_only_then() {
-    // (what the first trunk says, trunks dialled, result)
+    // (first trunk's response, trunks dialled, result)
     let cases = [(503, 2, 0), (408, 2, 0), (486, 1, 1), (603, 1, 1), (404, 1, 1)];
     for (code, dialled, result) in cases {
         let rig = Rig::start(Script::new(move |command| match command {
             engine::Command::Dial(dial) if dial.peer.name == "carrier-a" => {
                 vec![rig::rejected(code)]
             }
-            other => obliging(other),
+            other => always_answer(other),
         }))
         .await;
         let call = rig.submit("13800100001").await;
@@ -125,7 +128,7 @@ async fn the_next_trunk_is_tried_on_a_carriers_failure_and_only_then() {
 }
 
 #[tokio::test]
-async fn a_call_that_waits_too_long_for_a_line_is_told_as_failed() {
+async fn call_that_waits_too_long_for_a_line_is_reported_as_failed() {
     // The first call never ends, and the trunks take one call each.
     let rig = Rig::start_with(
         Script::new(|command| match command {
@@ -140,8 +143,8 @@ async fn a_call_that_waits_too_long_for_a_line_is_told_as_failed() {
         rig.submit(callee).await;
     }
     rig.script.wait_for_dials(2).await;
-    let waits = rig.submit("13800100003").await;
-    let record = rig.record_of(&waits).await;
+    let waiting = rig.submit("13800100003").await;
+    let record = rig.record_of(&waiting).await;
     assert_eq!((record.result, record.reason), (1, Some(2)));
     assert_eq!(record.rule.as_deref(), Some("queue_max_wait"));
     assert_eq!(rig.script.dials().len(), 2, "it was not dialled");
@@ -152,15 +155,15 @@ async fn a_call_that_waits_too_long_for_a_line_is_told_as_failed() {
 }
 
 #[tokio::test]
-async fn what_an_earlier_process_left_is_reaped_and_never_dialled_again() {
-    let folder = rig::folder();
-    // Everything of the first process dies with its runtime, in the middle of what it does.
+async fn orphaned_call_is_reaped_and_not_redialled() {
+    let dir = rig::temp_dir();
+    // Dropping the runtime simulates a crash in mid-call.
     let first = std::thread::spawn({
-        let folder = Arc::clone(&folder);
+        let dir = Arc::clone(&dir);
         move || {
-            let doomed = tokio::runtime::Runtime::new().expect("a runtime");
-            let call = doomed.block_on(dial_and_ring(folder));
-            doomed.shutdown_background();
+            let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+            let call = runtime.block_on(dial_and_ring(dir));
+            runtime.shutdown_background();
             call
         }
     });
@@ -173,7 +176,7 @@ async fn what_an_earlier_process_left_is_reaped_and_never_dialled_again() {
         }],
         other => panic!("nothing but a reap is asked for, got {other:?}"),
     });
-    let rig = Rig::open(reaping, folder, &rig::Limits::default()).await;
+    let rig = Rig::open(reaping, dir, &rig::Limits::default()).await;
     let record = rig.record_of(&call).await;
     assert_eq!((record.result, record.reason), (1, Some(2)));
     assert_eq!(record.fault.as_deref(), Some("platform"));
@@ -197,21 +200,21 @@ async fn ringing_that_crosses_the_cancel_is_recorded() {
     assert!(record.ring_at.is_some(), "{record:?}");
 }
 
-async fn dial_and_ring(folder: Arc<tempfile::TempDir>) -> CallId {
+async fn dial_and_ring(dir: Arc<tempfile::TempDir>) -> CallId {
     let script = Script::new(|command| match command {
         engine::Command::Dial(_) => {
             vec![engine::EventKind::Ringing { code: 180, early_media: false }]
         }
         _ => Vec::new(),
     });
-    let rig = Rig::open(script, folder, &rig::Limits::default()).await;
+    let rig = Rig::open(script, dir, &rig::Limits::default()).await;
     let call = rig.submit("13800100001").await;
     rig.wait_for_ringing(&call).await;
     call
 }
 
 #[test]
-fn every_termination_of_the_engine_has_its_like() {
+fn maps_engine_termination_to_domain_termination() {
     let ended = engine::Termination {
         kind: engine::TerminationKind::Rejected,
         sip_code: Some(486),
@@ -231,7 +234,7 @@ fn every_termination_of_the_engine_has_its_like() {
 #[tokio::test]
 async fn permits_come_back_when_calls_end() {
     let rig = Rig::start_with(
-        Script::new(obliging),
+        Script::new(always_answer),
         rig::Limits { max_calls: 1, ..rig::Limits::default() },
     )
     .await;
@@ -243,11 +246,11 @@ async fn permits_come_back_when_calls_end() {
     for call in &submitted {
         assert_eq!(rig.record_of(call).await.result, 0);
     }
-    assert!(rig.script.most_at_once.load(Ordering::Relaxed) <= 2, "two trunks of one call each");
+    assert!(rig.script.peak_calls.load(Ordering::Relaxed) <= 2, "two trunks of one call each");
 }
 
 #[tokio::test]
-async fn a_sub_accounts_calls_count_as_those_of_the_account_above_it() {
+async fn sub_account_calls_count_against_the_parent_limit() {
     let never_answered = |command: &engine::Command| match command {
         engine::Command::Dial(_) => vec![engine::EventKind::Trying],
         engine::Command::HangUp { .. } => vec![rig::ended(engine::TerminationKind::Cancelled)],
@@ -256,21 +259,21 @@ async fn a_sub_accounts_calls_count_as_those_of_the_account_above_it() {
     let limits = rig::Limits { notices_wait_s: 1, ..rig::Limits::default() };
     let rig = Rig::start_with(Script::new(never_answered), limits).await;
     let application = "2".repeat(32);
-    let part = serde_json::json!({
+    let sub_account = serde_json::json!({
         "sid": "part",
         "parent": rig::ACCOUNT,
         "caller_ids": [{ "number": "01080001001", "trunks": ["carrier-a"] }],
         "applications": [{ "sid": application }],
     });
-    let family = format!("\"accounts\":[{part},{{\"limits\":{{\"max_calls\":1}},");
-    rig.change("\"accounts\":[{", &family).await;
+    let accounts_json = format!("\"accounts\":[{sub_account},{{\"limits\":{{\"max_calls\":1}},");
+    rig.change_config("\"accounts\":[{", &accounts_json).await;
     rig.submit("13800100001").await;
     rig.script.wait_for_dials(1).await;
-    let waits = rig.submit_as("part", &application, "13800100002").await;
-    let part = AccountId::new("part");
+    let waiting = rig.submit_as("part", &application, "13800100002").await;
+    let sub_account = AccountId::new("part");
     let record = rig
         .until("the record of a call that waited", async || {
-            calls::get(rig.app.store().reader(), &part, &waits).await.expect("a read")
+            calls::get(rig.app.store().reader(), &sub_account, &waiting).await.expect("a read")
         })
         .await;
     assert_eq!(record.rule.as_deref(), Some("queue_max_wait"));
@@ -278,54 +281,59 @@ async fn a_sub_accounts_calls_count_as_those_of_the_account_above_it() {
 }
 
 #[tokio::test]
-async fn the_engine_keeps_the_trunks_that_are_configured() {
-    let rig = Rig::start(Script::new(obliging)).await;
+async fn engine_receives_the_configured_trunks() {
+    let rig = Rig::start(Script::new(always_answer)).await;
     let names = |plans: &[engine::TrunkPlan]| -> Vec<String> {
         plans.iter().map(|plan| plan.name.to_string()).collect()
     };
-    let kept = rig.script.wait_for_kept(1).await;
-    assert_eq!(names(&kept[0]), ["carrier-a", "carrier-b"]);
-    assert_eq!(kept[0][0].register, None);
-    assert_eq!(kept[0][0].probe_every.map(|every| every.as_secs()), Some(30));
+    let trunk_lists = rig.script.wait_for_trunk_lists(1).await;
+    assert_eq!(names(&trunk_lists[0]), ["carrier-a", "carrier-b"]);
+    assert_eq!(trunk_lists[0][0].register, None);
+    assert_eq!(trunk_lists[0][0].probe_interval.map(|interval| interval.as_secs()), Some(30));
 
-    // What is no trunk's disturbs none.
-    rig.change("01080001001", "01080001002").await;
+    // A change that affects no trunk sends no new trunk list.
+    rig.change_config("01080001001", "01080001002").await;
     let registers =
         "\"register\":true,\"register_user\":\"u\",\"probe_s\":0,\"name\":\"carrier-b\"";
-    rig.change("\"name\":\"carrier-b\"", registers).await;
-    let kept = rig.script.wait_for_kept(2).await;
-    assert_eq!((kept.len(), names(&kept[1])), (2, names(&kept[0])));
-    let registering = kept[1][1].register.as_ref().map(|one| (one.user.as_str(), one.expires_s));
-    assert_eq!((registering, kept[1][1].probe_every), (Some(("u", 3_600)), None));
-    assert_eq!(kept[1][0], kept[0][0]);
-    rig.change("\"name\":\"carrier-b\"", "\"enabled\":false,\"name\":\"carrier-b\"").await;
-    assert_eq!(names(&rig.script.wait_for_kept(3).await[2]), ["carrier-a"]);
+    rig.change_config("\"name\":\"carrier-b\"", registers).await;
+    let trunk_lists = rig.script.wait_for_trunk_lists(2).await;
+    assert_eq!((trunk_lists.len(), names(&trunk_lists[1])), (2, names(&trunk_lists[0])));
+    let registering = trunk_lists[1][1]
+        .register
+        .as_ref()
+        .map(|registration| (registration.user.as_str(), registration.expires_s));
+    assert_eq!((registering, trunk_lists[1][1].probe_interval), (Some(("u", 3_600)), None));
+    assert_eq!(trunk_lists[1][0], trunk_lists[0][0]);
+    rig.change_config("\"name\":\"carrier-b\"", "\"enabled\":false,\"name\":\"carrier-b\"").await;
+    assert_eq!(names(&rig.script.wait_for_trunk_lists(3).await[2]), ["carrier-a"]);
 }
 
 #[tokio::test]
-async fn a_trunk_that_is_down_is_passed_over_until_it_is_back() {
-    let rig = Rig::start(Script::new(obliging)).await;
-    rig.script.wait_for_kept(1).await;
-    let silent = |times| engine::TrunkEventKind::Silent {
+async fn down_trunk_is_skipped_until_it_recovers() {
+    let rig = Rig::start(Script::new(always_answer)).await;
+    rig.script.wait_for_trunk_lists(1).await;
+    let silent = |times| engine::TrunkEventKind::ProbeFailed {
         sip_code: Some(503),
         text: "Service Unavailable".to_owned(),
-        times,
+        failures: times,
     };
-    rig.script.tell("carrier-a", silent(1));
-    rig.script.tell("carrier-a", silent(2));
-    let over_b = rig.submit("13800100001").await;
-    assert_eq!(rig.record_of(&over_b).await.trunk.as_deref(), Some("carrier-b"));
-    let observed = rig.app.trunks().observe("carrier-a", rig.app.clock().now());
+    rig.script.emit_trunk_event("carrier-a", silent(1));
+    rig.script.emit_trunk_event("carrier-a", silent(2));
+    let via_b = rig.submit("13800100001").await;
+    assert_eq!(rig.record_of(&via_b).await.trunk.as_deref(), Some("carrier-b"));
+    let observed = rig.app.trunks().snapshot("carrier-a", rig.app.clock().now());
     assert_eq!(observed.map(|observed| observed.counts.skipped), Some(1));
 
-    rig.script
-        .tell("carrier-a", engine::TrunkEventKind::Alive { sip_code: 200, round_trip_ms: 1.0 });
-    let over_a = rig.submit("13800100002").await;
-    assert_eq!(rig.record_of(&over_a).await.trunk.as_deref(), Some("carrier-a"));
+    rig.script.emit_trunk_event(
+        "carrier-a",
+        engine::TrunkEventKind::Alive { sip_code: 200, round_trip_ms: 1.0 },
+    );
+    let via_a = rig.submit("13800100002").await;
+    assert_eq!(rig.record_of(&via_a).await.trunk.as_deref(), Some("carrier-a"));
 }
 
 #[tokio::test]
-async fn a_trunk_that_wants_no_calls_gets_none_while_another_takes_them() {
+async fn trunk_that_sent_retry_after_is_skipped() {
     let full = |command: &engine::Command| match command {
         engine::Command::Dial(dial) if dial.peer.name == "carrier-a" => {
             let termination = engine::Termination {
@@ -334,9 +342,9 @@ async fn a_trunk_that_wants_no_calls_gets_none_while_another_takes_them() {
                 retry_after_s: Some(120),
                 ..engine::Termination::new(engine::TerminationKind::Rejected)
             };
-            vec![engine::EventKind::Ended { termination, figures: engine::MediaFigures::default() }]
+            vec![engine::EventKind::Ended { termination, stats: engine::MediaStats::default() }]
         }
-        other => obliging(other),
+        other => always_answer(other),
     };
     let rig = Rig::start(Script::new(full)).await;
     for callee in ["13800100001", "13800100002"] {
@@ -345,16 +353,16 @@ async fn a_trunk_that_wants_no_calls_gets_none_while_another_takes_them() {
     }
     let dialled: Vec<_> = rig.script.dials().into_iter().map(|dial| dial.peer.name).collect();
     assert_eq!(dialled, ["carrier-a", "carrier-b", "carrier-b"]);
-    let observed = rig.app.trunks().observe("carrier-a", rig.app.clock().now());
-    let standing = observed.expect("it is configured").standing;
-    let why = standing.why.as_ref().map(|why| (why.name(), why.detail()));
-    assert_eq!(why, Some(("calls_refused", "Trunk Is Full")));
-    assert_eq!(standing.until.map(|until| until.ms_since(standing.since)), Some(120_000));
+    let observed = rig.app.trunks().snapshot("carrier-a", rig.app.clock().now());
+    let status = observed.expect("it is configured").status;
+    let reason = status.reason.as_ref().map(|reason| (reason.name(), reason.detail()));
+    assert_eq!(reason, Some(("calls_refused", "Trunk Is Full")));
+    assert_eq!(status.until.map(|until| until.ms_since(status.since)), Some(120_000));
 }
 
 #[tokio::test]
-async fn of_two_notices_at_the_same_moment_a_cap_lets_one_through() {
-    // Nobody answers. Two calls take both lines, so that two more wait.
+async fn callee_cap_admits_one_of_two_concurrent_notices() {
+    // No call is answered. Two calls take both lines, so the next two wait.
     let ringing = |command: &engine::Command| match command {
         engine::Command::Dial(_) => vec![engine::EventKind::Trying],
         engine::Command::HangUp { .. } => vec![rig::ended(engine::TerminationKind::Cancelled)],
@@ -367,8 +375,9 @@ async fn of_two_notices_at_the_same_moment_a_cap_lets_one_through() {
     }
     rig.script.wait_for_dials(2).await;
     let both = [rig.submit("13800100003").await, rig.submit("13800100003").await];
-    // There are lines for both at once now.
-    rig.change("\"caller_ids\"", "\"limits\":{\"calls_per_callee_a_day\":1},\"caller_ids\"").await;
+    // This change also restores the trunk limits, so both calls get a line at once.
+    rig.change_config("\"caller_ids\"", "\"limits\":{\"calls_per_callee_a_day\":1},\"caller_ids\"")
+        .await;
     let account = rig.app.directory().accounts().next().expect("the account").id.clone();
     let refused = rig
         .until("a refusal", async || {

@@ -1,4 +1,4 @@
-//! A store, an app and a dispatcher in a temporary folder, and an engine that follows a script.
+//! A store, an app and a dispatcher in a temporary directory, with a scripted engine.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -12,11 +12,11 @@ use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 use yunling_app::notices;
-use yunling_app::notices::submit::{Envelope, NoticeRequest};
+use yunling_app::notices::submit::{NoticeRequest, RequestMetadata};
 use yunling_app::ports::Clock as _;
 use yunling_app::provisioning::apply;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts};
+use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::{AccountId, CallId};
 use yunling_store::calls::Cdr;
@@ -24,21 +24,21 @@ use yunling_store::ids::IdMint;
 use yunling_store::{OpenOptions, Store, attempts, calls, test_database};
 use yunling_switch_contract::{
     Codec, Command, Dial, DialogState, Engine, Event, EventKind, EventSink, LegId, Media,
-    MediaFigures, Overloaded, Owner, Termination, TerminationKind, TrunkEvent, TrunkEventKind,
+    MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkEvent, TrunkEventKind,
     TrunkPlan,
 };
 
 use crate::calls::context::CallContext;
 use crate::calls::{Calls, EventRouter};
 use crate::clock::{SystemClock, SystemRandom};
-use crate::ports::{Minting, Pokes, Watchers};
+use crate::ports::{EventBroadcaster, IdSource, Wakers};
 
 pub(super) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
 pub(super) const APPLICATION: &str = "11111111111111111111111111111111";
-/// How long a state may take to come about on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// Long enough for a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// What a test limits; by default nothing that it would notice.
+/// The defaults are too high to affect a test.
 pub(super) struct Limits {
     pub(super) max_calls: u32,
     pub(super) notices_wait_s: u32,
@@ -53,14 +53,14 @@ impl Default for Limits {
 
 type Reaction = dyn Fn(&Command) -> Vec<EventKind> + Send + Sync;
 
-/// An engine that answers every command with the events that a function says.
+/// A fake engine that responds to each command with the events that a function returns.
 pub(super) struct Script {
     reaction: Box<Reaction>,
     pub(super) commands: Mutex<Vec<Command>>,
-    /// Each list of trunks that it was told to keep.
-    kept: Mutex<Vec<Vec<TrunkPlan>>>,
-    pub(super) most_at_once: AtomicUsize,
-    up: Mutex<std::collections::HashMap<LegId, Owner>>,
+    /// Every trunk list that the engine has received.
+    trunk_lists: Mutex<Vec<Vec<TrunkPlan>>>,
+    pub(super) peak_calls: AtomicUsize,
+    live_legs: Mutex<std::collections::HashMap<LegId, Owner>>,
     sink: Mutex<Option<Arc<EventRouter>>>,
     commanded: Notify,
 }
@@ -72,9 +72,9 @@ impl Script {
         Self {
             reaction: Box::new(reaction),
             commands: Mutex::default(),
-            kept: Mutex::default(),
-            most_at_once: AtomicUsize::new(0),
-            up: Mutex::default(),
+            trunk_lists: Mutex::default(),
+            peak_calls: AtomicUsize::new(0),
+            live_legs: Mutex::default(),
             sink: Mutex::default(),
             commanded: Notify::new(),
         }
@@ -89,33 +89,32 @@ impl Script {
         dials.collect()
     }
 
-    /// Waits until it was told to keep trunks so often; gives the lists.
-    pub(super) async fn wait_for_kept(&self, count: usize) -> Vec<Vec<TrunkPlan>> {
+    /// Waits until the engine has received `count` trunk lists, and returns them.
+    pub(super) async fn wait_for_trunk_lists(&self, count: usize) -> Vec<Vec<TrunkPlan>> {
         let reached = async {
             loop {
-                let told = self.commanded.notified();
-                if self.kept.lock().len() >= count {
-                    return self.kept.lock().clone();
+                let notified = self.commanded.notified();
+                if self.trunk_lists.lock().len() >= count {
+                    return self.trunk_lists.lock().clone();
                 }
-                told.await;
+                notified.await;
             }
         };
-        tokio::time::timeout(PATIENCE, reached).await.expect("trunks are to be kept")
+        tokio::time::timeout(TIMEOUT, reached).await.expect("trunks are to be kept")
     }
 
-    /// Tells the platform of a trunk.
-    pub(super) fn tell(&self, trunk: &str, kind: TrunkEventKind) {
+    pub(super) fn emit_trunk_event(&self, trunk: &str, kind: TrunkEventKind) {
         let sink = self.sink.lock().clone().expect("the rig has started");
         sink.trunk(TrunkEvent { trunk: trunk.into(), at: Instant::now(), kind });
     }
 
-    /// Something happens to a leg that is up.
-    pub(super) fn happens(&self, leg: &LegId, kind: EventKind) {
+    /// Emits an event for a live leg.
+    pub(super) fn emit(&self, leg: &LegId, kind: EventKind) {
         let owner = {
-            let mut up = self.up.lock();
-            let owner = up.get(leg).copied();
+            let mut live_legs = self.live_legs.lock();
+            let owner = live_legs.get(leg).copied();
             if matches!(kind, EventKind::Ended { .. }) {
-                up.remove(leg);
+                live_legs.remove(leg);
             }
             owner
         };
@@ -124,16 +123,16 @@ impl Script {
         sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
     }
 
-    /// Something is told of a leg that may be gone already.
-    pub(super) fn tells(&self, owner: Owner, leg: &LegId, kind: EventKind) {
+    /// Emits an event for a leg that may have ended.
+    pub(super) fn emit_for_owner(&self, owner: Owner, leg: &LegId, kind: EventKind) {
         let sink = self.sink.lock().clone().expect("the rig has started");
         sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
     }
 
-    /// Waits until something can be found in the commands so far.
+    /// Waits until `find` matches the commands received so far.
     pub(super) async fn wait_for<T>(
         &self,
-        what: &str,
+        description: &str,
         find: impl Fn(&[Command]) -> Option<T>,
     ) -> T {
         let reached = async {
@@ -145,8 +144,10 @@ impl Script {
                 commanded.await;
             }
         };
-        let found = tokio::time::timeout(PATIENCE, reached).await;
-        found.unwrap_or_else(|_| panic!("not commanded: {what} in {:?}", self.commands.lock()))
+        let found = tokio::time::timeout(TIMEOUT, reached).await;
+        found.unwrap_or_else(|_| {
+            panic!("not commanded: {description} in {:?}", self.commands.lock())
+        })
     }
 
     pub(super) async fn wait_for_dials(&self, count: usize) {
@@ -159,31 +160,31 @@ impl Script {
                 commanded.await;
             }
         };
-        tokio::time::timeout(PATIENCE, reached).await.expect("the calls are dialled");
+        tokio::time::timeout(TIMEOUT, reached).await.expect("the calls are dialled");
     }
 }
 
 impl Engine for Script {
-    fn keep_trunks(&self, trunks: Vec<TrunkPlan>) {
-        self.kept.lock().push(trunks);
+    fn set_trunks(&self, trunks: Vec<TrunkPlan>) {
+        self.trunk_lists.lock().push(trunks);
         self.commanded.notify_waiters();
     }
 
     fn send(&self, command: Command) -> Result<(), Overloaded> {
         let leg = command.leg().clone();
         let owner = {
-            let mut up = self.up.lock();
+            let mut live_legs = self.live_legs.lock();
             match &command {
                 Command::Dial(dial) => {
-                    up.insert(leg.clone(), dial.owner);
-                    self.most_at_once.fetch_max(up.len(), Ordering::Relaxed);
+                    live_legs.insert(leg.clone(), dial.owner);
+                    self.peak_calls.fetch_max(live_legs.len(), Ordering::Relaxed);
                 }
                 Command::Reap { owner, .. } => {
-                    up.insert(leg.clone(), *owner);
+                    live_legs.insert(leg.clone(), *owner);
                 }
                 _ => {}
             }
-            up.get(&leg).copied()
+            live_legs.get(&leg).copied()
         };
         self.commands.lock().push(command.clone());
         self.commanded.notify_waiters();
@@ -192,7 +193,7 @@ impl Engine for Script {
         if let (Some(owner), Some(sink)) = (owner, sink) {
             for kind in events {
                 if matches!(kind, EventKind::Ended { .. }) {
-                    self.up.lock().remove(&leg);
+                    self.live_legs.lock().remove(&leg);
                 }
                 sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
             }
@@ -201,16 +202,16 @@ impl Engine for Script {
     }
 }
 
-/// A folder for one rig, or for one after another.
-pub(super) fn folder() -> Arc<tempfile::TempDir> {
+/// Creates a directory for one rig, or for several in succession.
+pub(super) fn temp_dir() -> Arc<tempfile::TempDir> {
     Arc::new(tempfile::tempdir().expect("a temporary folder"))
 }
 
-/// A node's `calls` role around a script.
+/// A node's `calls` role with a scripted engine.
 pub(super) struct Rig {
     pub(super) script: Arc<Script>,
     pub(super) app: App,
-    _folder: Arc<tempfile::TempDir>,
+    _dir: Arc<tempfile::TempDir>,
     calls: Calls,
 }
 
@@ -220,51 +221,46 @@ impl Rig {
     }
 
     pub(super) async fn start_with(script: Script, limits: Limits) -> Self {
-        Self::open(script, folder(), &limits).await
+        Self::open(script, temp_dir(), &limits).await
     }
 
-    /// A rig over what a folder holds already.
-    pub(super) async fn open(
-        script: Script,
-        folder: Arc<tempfile::TempDir>,
-        limits: &Limits,
-    ) -> Self {
-        let (app, pokes) = app(&folder, limits).await;
+    /// Starts a rig on the existing contents of `dir`.
+    pub(super) async fn open(script: Script, dir: Arc<tempfile::TempDir>, limits: &Limits) -> Self {
+        let (app, wakers) = app(&dir, limits).await;
         yunling_workers::prepare(&app).await.expect("job tables");
         let routes = Arc::new(EventRouter::default());
         let script = Arc::new(script);
         *script.sink.lock() = Some(Arc::clone(&routes));
         let node = app.settings().node.0;
         let engine: Arc<dyn Engine> = Arc::clone(&script) as _;
-        let calls = Calls::start(app.clone(), engine, routes, node, Arc::clone(&pokes.dispatcher));
-        Self { script, app, _folder: folder, calls }
+        let calls = Calls::start(app.clone(), engine, routes, node, Arc::clone(&wakers.dispatcher));
+        Self { script, app, _dir: dir, calls }
     }
 
-    /// What the conversations of the node share.
     pub(super) fn context(&self) -> &CallContext {
         &self.calls.context
     }
 
-    /// Changes the documents: the first text by the second.
-    pub(super) async fn change(&self, what: &str, by: &str) {
+    /// Applies the default tenant configuration with `from` replaced by `to`.
+    pub(super) async fn change_config(&self, from: &str, to: &str) {
         let text = tenant(&Limits::default()).to_string();
-        assert!(text.contains(what), "{what} is not in {text}");
-        apply_text(&self.app, &text.replace(what, by)).await;
+        assert!(text.contains(from), "{from} is not in {text}");
+        apply_text(&self.app, &text.replace(from, to)).await;
     }
 
-    /// Brings the documents back to what they were at the start: what was added goes.
-    pub(super) async fn reset(&self) {
+    /// Restores the default tenant configuration and prunes any additions.
+    pub(super) async fn reset_config(&self) {
         let mut text = tenant(&Limits::default());
         text["set"] = "tenant.yaml".into();
         let text = text.to_string();
-        apply_with(&self.app, &text, apply::Options { force: true, prune: true }).await;
+        apply_with(&self.app, &text, apply::PlanOptions { force: true, prune: true }).await;
     }
 
     pub(super) async fn submit(&self, to: &str) -> CallId {
         self.submit_as(ACCOUNT, APPLICATION, to).await
     }
 
-    /// The same as another account, which has an application of that name too.
+    /// Submits a notice as the given account and application.
     pub(super) async fn submit_as(&self, account: &str, application: &str, to: &str) -> CallId {
         let body = json!({
             "appid": application,
@@ -277,8 +273,8 @@ impl Rig {
 
     pub(super) async fn submit_body(&self, account: &str, body: &Value) -> CallId {
         let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
-        let caller = Operator::proven("test").in_account(AccountId::new(account));
-        notices::submit(&self.app, &caller, &request, Envelope::default())
+        let caller = Operator::authenticated("test").in_account(AccountId::new(account));
+        notices::submit(&self.app, &caller, &request, RequestMetadata::default())
             .await
             .expect("the notice is accepted")
             .call_id
@@ -295,24 +291,28 @@ impl Rig {
     pub(super) async fn wait_for_ringing(&self, call: &CallId) {
         let account = AccountId::new(ACCOUNT);
         self.until("a stored ringing", async || {
-            let row = attempts::of_call(self.app.store().reader(), &account, call).await;
+            let row = attempts::for_call(self.app.store().reader(), &account, call).await;
             row.expect("a read").and_then(|row| row.ring_at)
         })
         .await;
     }
 
-    /// The bodies of all callbacks that were caused.
+    /// Returns the bodies of all queued callbacks.
     pub(super) async fn callbacks(&self) -> Vec<Value> {
         rows::callbacks(&self.app, &AccountId::new(ACCOUNT)).await
     }
 
-    pub(super) async fn until<T>(&self, what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
-        let deadline = Instant::now() + PATIENCE;
+    pub(super) async fn until<T>(
+        &self,
+        description: &str,
+        mut poll: impl AsyncFnMut() -> Option<T>,
+    ) -> T {
+        let deadline = Instant::now() + TIMEOUT;
         loop {
-            if let Some(found) = look().await {
+            if let Some(found) = poll().await {
                 return found;
             }
-            assert!(Instant::now() < deadline, "{what} did not come about");
+            assert!(Instant::now() < deadline, "{description} did not come about");
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
@@ -332,27 +332,27 @@ mod rows {
         )
         .await
         .expect("a read");
-        let bodies = page.rows.iter().map(|row| serde_json::from_str(&row.caused.body));
+        let bodies = page.rows.iter().map(|row| serde_json::from_str(&row.event.body));
         bodies.collect::<Result<_, _>>().expect("callbacks are JSON")
     }
 }
 
-/// The address of a folder's database: a second rig over the folder finds what the first one left.
-async fn database(folder: &Path) -> String {
-    let address = folder.join("database-address");
+/// Returns the URL of the directory's database, so that a second rig finds the first one's data.
+async fn database(dir: &Path) -> String {
+    let address = dir.join("database-address");
     if let Ok(known) = std::fs::read_to_string(&address) {
         return known;
     }
-    let fresh = test_database::fresh(folder).await;
+    let fresh = test_database::fresh(dir).await;
     std::fs::write(&address, &fresh).expect("the folder is ours");
     fresh
 }
 
-async fn app(folder: &tempfile::TempDir, limits: &Limits) -> (App, Pokes) {
+async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
     let settings = json!({
         "node": "10000",
-        "data_dir": folder.path(),
-        "database": { "url": database(folder.path()).await },
+        "data_dir": dir.path(),
+        "database": { "url": database(dir.path()).await },
         "http": { "listen": "127.0.0.1:0" },
         "sip": { "listen": ["udp:127.0.0.1:5060"] },
         "rtp": { "address": "127.0.0.1", "ports": "20000-29999" },
@@ -362,27 +362,27 @@ async fn app(folder: &tempfile::TempDir, limits: &Limits) -> (App, Pokes) {
         },
         "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
     });
-    let settings = Settings::from_text("yunling.yaml", &settings.to_string(), folder.path());
+    let settings = Settings::from_text("yunling.yaml", &settings.to_string(), dir.path());
     let settings = settings.expect("sound settings");
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.expect("a store");
     let now = SystemClock.now();
     let mint = IdMint::open(&store, settings.node.0, settings.zone.0, now).await.expect("a mint");
-    let pokes = Pokes::default();
-    let app = App::assemble(Parts {
-        keyring: Keyring::open(folder.path(), &SystemRandom).expect("a keyring"),
+    let wakers = Wakers::default();
+    let app = App::assemble(AppParts {
+        keyring: Keyring::open(dir.path(), &SystemRandom).expect("a keyring"),
         packs: Packs::load(None).expect("the default packs"),
         settings,
         store,
         clock: Arc::new(SystemClock),
-        ids: Arc::new(Minting(Arc::new(mint))),
+        ids: Arc::new(IdSource(Arc::new(mint))),
         random: Arc::new(SystemRandom),
-        poke: Arc::new(pokes.clone()),
-        events: Arc::new(Watchers::default()),
+        wake: Arc::new(wakers.clone()),
+        events: Arc::new(EventBroadcaster::default()),
     })
     .await
     .expect("an app");
     apply_text(&app, &tenant(limits).to_string()).await;
-    (app, pokes)
+    (app, wakers)
 }
 
 fn tenant(limits: &Limits) -> Value {
@@ -404,13 +404,13 @@ fn tenant(limits: &Limits) -> Value {
 }
 
 async fn apply_text(app: &App, text: &str) {
-    apply_with(app, text, apply::Options { force: true, prune: false }).await;
+    apply_with(app, text, apply::PlanOptions { force: true, prune: false }).await;
 }
 
-async fn apply_with(app: &App, text: &str, options: apply::Options) {
-    let folder = &app.settings().data_dir;
-    let file = documents::read("tenant.yaml", text, folder, &|_| None).expect("sound documents");
-    apply::apply(app, &Operator::proven("test"), &[file], options).await.expect("applied");
+async fn apply_with(app: &App, text: &str, options: apply::PlanOptions) {
+    let dir = &app.settings().data_dir;
+    let file = documents::read("tenant.yaml", text, dir, &|_| None).expect("sound documents");
+    apply::apply(app, &Operator::authenticated("test"), &[file], options).await.expect("applied");
 }
 
 pub(super) fn termination(kind: TerminationKind) -> Termination {
@@ -418,13 +418,13 @@ pub(super) fn termination(kind: TerminationKind) -> Termination {
 }
 
 pub(super) fn ended(kind: TerminationKind) -> EventKind {
-    EventKind::Ended { termination: termination(kind), figures: MediaFigures::default() }
+    EventKind::Ended { termination: termination(kind), stats: MediaStats::default() }
 }
 
 pub(super) fn rejected(code: u16) -> EventKind {
     let termination =
         Termination { sip_code: Some(code), ..Termination::new(TerminationKind::Rejected) };
-    EventKind::Ended { termination, figures: MediaFigures::default() }
+    EventKind::Ended { termination, stats: MediaStats::default() }
 }
 
 pub(super) fn answered() -> EventKind {

@@ -1,71 +1,75 @@
-//! What calls and the engine learn of trunks goes through here: into the health that the gate reads,
-//! to the log, to the figures, and to the calls that wait for a trunk.
+//! Records trunk observations from calls and the engine: updates the health that the gate reads,
+//! logs changes, updates metrics and wakes calls that wait for a trunk.
 
-mod keep;
+mod sync;
 pub(super) mod trunk;
 
 use std::sync::Arc;
 
 use yunling_app::App;
-use yunling_app::trunks::News;
-use yunling_domain::trunk_health::{TrunkFact, TrunkState};
+use yunling_app::trunks::TrunkStateChange;
+use yunling_domain::trunk_health::{TrunkObservation, TrunkState};
 use yunling_domain::{Micros, Termination};
 use yunling_switch_contract::{EventKind, TrunkEvent, TrunkTrace};
 
-pub(super) use keep::keep;
+pub(super) use sync::sync_trunks;
 
 use super::sip_trace;
 use crate::calls::engine::map;
 
-/// The desk that hears of trunks.
 #[derive(Debug, Clone)]
 pub(crate) struct TrunkMonitor {
     app: App,
 }
 
 impl TrunkMonitor {
-    /// Tells `app`.
     pub(crate) fn new(app: App) -> Self {
         Self { app }
     }
 
-    /// The engine has something to tell. Never blocks.
-    pub(super) fn event(&self, event: &TrunkEvent) {
+    /// Handles a trunk event from the engine. Never blocks.
+    pub(super) fn on_event(&self, event: &TrunkEvent) {
         tracing::debug!(trunk = %event.trunk, kind = ?event.kind, "trunk state");
-        self.learn(&event.trunk, map::trunk_fact(&event.kind), self.app.clock().now());
+        self.record(&event.trunk, map::trunk_fact(&event.kind), self.app.clock().now());
     }
 
-    /// A message went between us and a trunk that is no call's. Never blocks.
-    pub(super) fn said(&self, message: TrunkTrace) {
+    /// Records a trunk's SIP message that belongs to no call. Never blocks.
+    pub(super) fn on_message(&self, message: TrunkTrace) {
         let (trunk, at) = (Arc::clone(&message.trunk), message.at);
-        let message = sip_trace::of_trunk(message, self.app.clock().now());
-        self.app.trunks().said(&trunk, at, message);
+        let message = sip_trace::to_trunk_message(message, self.app.clock().now());
+        self.app.trunks().record_message(&trunk, at, message);
     }
 
-    /// A call has met something.
-    pub(super) fn learn(&self, trunk: &str, fact: TrunkFact, now: Micros) {
-        // A trunk that has just registered opens without a change of state.
-        let may_open = matches!(fact, TrunkFact::Registered { .. });
-        if let Some(news) = self.app.trunks().learn(trunk, fact, now) {
-            self.spread(&news);
+    /// Applies an observation to the trunk's health.
+    pub(super) fn record(&self, trunk: &str, fact: TrunkObservation, now: Micros) {
+        // A trunk that has just registered becomes usable without a state change.
+        let may_open = matches!(fact, TrunkObservation::Registered { .. });
+        if let Some(change) = self.app.trunks().record_fact(trunk, fact, now) {
+            self.publish(&change);
         } else if may_open {
-            self.app.poke().dispatcher();
+            self.app.wake().dispatcher();
         }
     }
 
-    /// A call over a trunk has met something; `was_answered` before it did, or by it.
-    pub(super) fn watch(&self, trunk: &str, at: Micros, met: &EventKind, was_answered: bool) {
-        let fact = match met {
+    /// Records an event of a call on `trunk`. `was_answered` is whether the call has been answered.
+    pub(super) fn on_call_event(
+        &self,
+        trunk: &str,
+        at: Micros,
+        event: &EventKind,
+        was_answered: bool,
+    ) {
+        let fact = match event {
             EventKind::Trying | EventKind::Ringing { .. } | EventKind::Answered { .. } => {
-                Some(TrunkFact::CallHeard)
+                Some(TrunkObservation::CallResponded)
             }
-            EventKind::Ended { termination, .. } => map::end_of_call(termination),
+            EventKind::Ended { termination, .. } => map::trunk_fact_from_call_end(termination),
             _ => None,
         };
         if let Some(fact) = fact {
-            self.learn(trunk, fact, at);
+            self.record(trunk, fact, at);
         }
-        match met {
+        match event {
             EventKind::Ended { termination, .. } if !was_answered => {
                 self.failed(trunk, &map::termination(termination));
             }
@@ -74,58 +78,58 @@ impl TrunkMonitor {
         }
     }
 
-    /// Whether no call is sent over a trunk now.
+    /// Whether the trunk currently takes no calls.
     pub(super) fn is_closed(&self, trunk: &str) -> bool {
-        self.app.trunks().closed().contains(trunk)
+        self.app.trunks().unavailable().contains(trunk)
     }
 
-    /// A call went past a trunk, because it was down or took no new calls.
-    pub(super) fn passed_over(&self, trunk: &str) {
-        self.app.trunks().skipped(trunk);
+    /// Counts a call that skipped the trunk because it was down or took no new calls.
+    pub(super) fn skipped(&self, trunk: &str) {
+        self.app.trunks().record_skipped(trunk);
         count("yunling_trunk_skipped_total", trunk);
     }
 
-    /// A call is on its way over a trunk.
+    /// Counts a call dialled over the trunk.
     pub(super) fn dialled(&self, trunk: &str, now: Micros) {
-        self.app.trunks().dialled(trunk, now);
+        self.app.trunks().record_dialled(trunk, now);
         count("yunling_trunk_dialled_total", trunk);
     }
 
-    /// A call over a trunk was answered.
+    /// Counts an answered call.
     pub(super) fn answered(&self, trunk: &str) {
-        self.app.trunks().answered(trunk);
+        self.app.trunks().record_answered(trunk);
         count("yunling_trunk_answered_total", trunk);
     }
 
-    /// A call over a trunk ended without an answer.
+    /// Counts a call that ended unanswered.
     pub(super) fn failed(&self, trunk: &str, termination: &Termination) {
-        let how = match termination.sip_code {
+        let label = match termination.sip_code {
             Some(code) => code.to_string(),
             None => termination.kind.name().to_owned(),
         };
-        self.app.trunks().failed(trunk, &how);
-        metrics::counter!("yunling_trunk_failed_total", "trunk" => trunk.to_owned(), "code" => how)
+        self.app.trunks().record_failed(trunk, &label);
+        metrics::counter!("yunling_trunk_failed_total", "trunk" => trunk.to_owned(), "code" => label)
             .increment(1);
     }
 
-    /// A call goes from this trunk to the next.
+    /// Counts a failover from this trunk to the next.
     pub(super) fn failed_over(&self, trunk: &str) {
-        self.app.trunks().failed_over(trunk);
+        self.app.trunks().record_failover(trunk);
         count("yunling_trunk_failed_over_total", trunk);
     }
 
-    /// Lets time pass.
+    /// Applies time-based state changes.
     pub(super) fn tick(&self, now: Micros) {
-        for news in self.app.trunks().tick(now) {
-            self.spread(&news);
+        for change in self.app.trunks().tick(now) {
+            self.publish(&change);
         }
     }
 
-    fn spread(&self, News { trunk, standing }: &News) {
-        show_up(trunk, standing.state);
-        match (standing.state, &standing.why) {
-            (TrunkState::Down, Some(why)) => {
-                tracing::error!(%trunk, why = why.name(), detail = why.detail(), "a trunk is down");
+    fn publish(&self, TrunkStateChange { trunk, status }: &TrunkStateChange) {
+        set_up_gauge(trunk, status.state);
+        match (status.state, &status.reason) {
+            (TrunkState::Down, Some(reason)) => {
+                tracing::error!(%trunk, why = reason.name(), detail = reason.detail(), "a trunk is down");
             }
             (TrunkState::Down, None) => tracing::error!(%trunk, "a trunk is down"),
             (TrunkState::Up, _) => tracing::info!(%trunk, "a trunk is up"),
@@ -133,18 +137,18 @@ impl TrunkMonitor {
                 tracing::info!(%trunk, "retrying an unresponsive trunk");
             }
         }
-        if standing.state != TrunkState::Down {
-            self.app.poke().dispatcher();
+        if status.state != TrunkState::Down {
+            self.app.wake().dispatcher();
         }
     }
 }
 
-fn count(figure: &'static str, trunk: &str) {
-    metrics::counter!(figure, "trunk" => trunk.to_owned()).increment(1);
+fn count(metric: &'static str, trunk: &str) {
+    metrics::counter!(metric, "trunk" => trunk.to_owned()).increment(1);
 }
 
-/// 1 but for a trunk that is known to be down.
-fn show_up(trunk: &str, state: TrunkState) {
+/// Sets the gauge to 0 if the trunk is known to be down, and to 1 otherwise.
+fn set_up_gauge(trunk: &str, state: TrunkState) {
     let up = if state == TrunkState::Down { 0.0 } else { 1.0 };
     metrics::gauge!("yunling_trunk_up", "trunk" => trunk.to_owned()).set(up);
 }

@@ -1,4 +1,4 @@
-//! A trunk of the directory as the engine knows it, and numbers as that trunk wants them.
+//! Converts a configured trunk to the engine's types, and formats numbers for it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,11 +12,11 @@ use yunling_app::config::settings::Calls;
 use yunling_domain::Number;
 use yunling_domain::numbers::{for_trunk, for_trunk_with_area};
 use yunling_switch_contract::{
-    Codec, Credentials, IdentityHeader, Peer, Refresher, Registering, ReliableProvisionals,
+    Codec, Credentials, IdentityHeader, Peer, Refresher, RegistrationPlan, ReliableProvisionals,
     SessionTimer, SrtpMode, TlsTrust, Transport, TrunkPlan,
 };
 
-/// Where to send the INVITE, and how to speak there.
+/// Returns the trunk's address and SIP options.
 pub(crate) fn peer(trunk: &Trunk) -> Peer {
     let transport = match trunk.transport {
         TrunkTransport::Udp => Transport::Udp,
@@ -45,7 +45,7 @@ pub(crate) fn peer(trunk: &Trunk) -> Peer {
             SrtpName::Optional => SrtpMode::Optional,
             SrtpName::Required => SrtpMode::Required,
         },
-        trust: trunk.tls.as_ref().map_or(TlsTrust::System, trust),
+        trust: trunk.tls.as_ref().map_or(TlsTrust::System, tls_trust),
         session_timer: trunk.session_timer.map_or_else(SessionTimer::default, session_timer),
         reliable: match trunk.reliable {
             ReliableName::Off => ReliableProvisionals::Off,
@@ -56,7 +56,7 @@ pub(crate) fn peer(trunk: &Trunk) -> Peer {
     }
 }
 
-fn trust(tls: &TlsDoc) -> TlsTrust {
+fn tls_trust(tls: &TlsDoc) -> TlsTrust {
     match (&tls.fingerprint, &tls.ca) {
         (Some(fingerprint), _) => TlsTrust::Pinned(fingerprint.0.0),
         (None, Some(ca)) => TlsTrust::Authorities(ca.as_str().as_bytes().into()),
@@ -78,22 +78,22 @@ fn session_timer(timer: SessionTimerDoc) -> SessionTimer {
     }
 }
 
-/// How the engine is to keep it up.
+/// Returns the trunk's registration and probe settings for the engine.
 pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
     TrunkPlan {
         name: Arc::clone(&trunk.name),
         peer: peer(trunk),
-        register: trunk.register.as_ref().map(|register| Registering {
+        register: trunk.register.as_ref().map(|register| RegistrationPlan {
             user: register.user.clone(),
             expires_s: register.expires_s,
         }),
         accept_from: trunk.accept_from.iter().map(|range| range.parts()).collect(),
-        probe_every: trunk.probe_s.map(|seconds| Duration::from_secs(u64::from(seconds))),
+        probe_interval: trunk.probe_s.map(|seconds| Duration::from_secs(u64::from(seconds))),
     }
 }
 
-/// A number as the trunk dials it.
-pub(crate) fn called(number: &Number, trunk: &Trunk, settings: &Calls) -> String {
+/// Formats the called number by the trunk's dialling rules.
+pub(crate) fn called_number(number: &Number, trunk: &Trunk, settings: &Calls) -> String {
     let home = trunk.home_area.as_deref();
     let area = home.and_then(|_| {
         // Sorted, so the last match is the longest prefix.
@@ -104,7 +104,7 @@ pub(crate) fn called(number: &Number, trunk: &Trunk, settings: &Calls) -> String
     for_trunk_with_area(number, &trunk.number_format, home, area)
 }
 
-/// A caller ID as the trunk shows it. Dialling rules do not apply to it.
+/// Formats a caller ID for the trunk. Dialling rules do not apply.
 pub(crate) fn caller_id(number: &Number, trunk: &Trunk) -> String {
     for_trunk(number, &trunk.caller_format, None)
 }

@@ -1,5 +1,5 @@
-//! The webhook inbox of `yunling dev`: a receiver of callbacks that shows what came, and whether
-//! its signature was right. What a customer's back end would do, so that none is needed to try.
+//! The webhook inbox of `yunling dev`. It stands in for a customer's back end, and shows each
+//! callback and whether its signature was valid.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,11 +14,11 @@ use yunling_app::secrets::WebhookSecret;
 use yunling_domain::Micros;
 use yunling_workers::signature;
 
-/// How many callbacks are kept; the oldest go first.
-const KEPT: usize = 500;
+/// The oldest callbacks are dropped beyond this.
+const MAX_CALLBACKS: usize = 500;
 
-/// Largest body that the inbox takes; our callbacks are far smaller.
-const LARGEST_BODY_BYTES: usize = 1 << 20;
+/// Our callbacks are far smaller than this.
+const MAX_BODY_BYTES: usize = 1 << 20;
 
 /// Shared by the handlers.
 pub(crate) struct Inbox {
@@ -41,26 +41,26 @@ struct Received {
 /// Lets a developer see how a failing receiver is treated.
 #[derive(Debug, Deserialize)]
 struct Behaviour {
-    /// Answer with this status instead of 204.
+    /// Respond with this status instead of 204.
     status: Option<u16>,
 }
 
 impl Inbox {
-    /// An empty inbox that checks signatures with `secret` (`whsec_…`).
+    /// Creates an empty inbox that checks signatures with `secret` (`whsec_…`).
     pub(crate) fn new(app: App, secret: WebhookSecret) -> Arc<Self> {
         Arc::new(Self { app, secret, received: Mutex::default() })
     }
 
-    /// The routes below `/dev/inbox`.
+    /// The routes under `/dev/inbox`.
     pub(crate) fn routes(self: Arc<Self>) -> impl IntoEndpoint {
         Route::new()
-            .at("/", get(page).delete(empty))
+            .at("/", get(page).delete(clear))
             .at("/items", get(items))
             .at("/:name", post(receive))
             .data(self)
     }
 
-    fn check(&self, headers: &HeaderMap, body: &[u8]) -> &'static str {
+    fn check_signature(&self, headers: &HeaderMap, body: &[u8]) -> &'static str {
         let header = |name| headers.get(name).and_then(|value| value.to_str().ok());
         let (Some(id), Some(timestamp), Some(signatures)) =
             (header("webhook-id"), header("webhook-timestamp"), header("webhook-signature"))
@@ -83,10 +83,10 @@ async fn receive(
     headers: &HeaderMap,
     body: Body,
 ) -> StatusCode {
-    let Ok(bytes) = body.into_bytes_limit(LARGEST_BODY_BYTES).await else {
+    let Ok(bytes) = body.into_bytes_limit(MAX_BODY_BYTES).await else {
         return StatusCode::PAYLOAD_TOO_LARGE;
     };
-    let answer = behaviour
+    let response_status = behaviour
         .status
         .and_then(|status| StatusCode::from_u16(status).ok())
         .unwrap_or(StatusCode::NO_CONTENT);
@@ -98,15 +98,15 @@ async fn receive(
             .and_then(|value| value.to_str().ok())
             .unwrap_or_default()
             .to_owned(),
-        signature: inbox.check(headers, &bytes),
-        answered: answer.as_u16(),
+        signature: inbox.check_signature(headers, &bytes),
+        answered: response_status.as_u16(),
         body: serde_json::from_slice(&bytes)
             .unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned().into()),
     };
-    let mut kept = inbox.received.lock();
-    kept.truncate(KEPT - 1);
-    kept.push_front(received);
-    answer
+    let mut stored = inbox.received.lock();
+    stored.truncate(MAX_CALLBACKS - 1);
+    stored.push_front(received);
+    response_status
 }
 
 #[handler]
@@ -115,7 +115,7 @@ fn items(inbox: Data<&Arc<Inbox>>) -> Json<Vec<Received>> {
 }
 
 #[handler]
-fn empty(inbox: Data<&Arc<Inbox>>) -> StatusCode {
+fn clear(inbox: Data<&Arc<Inbox>>) -> StatusCode {
     inbox.received.lock().clear();
     StatusCode::NO_CONTENT
 }

@@ -1,17 +1,14 @@
 use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as SqlValue};
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber, RequestId};
 
-use super::{Attempt, AttemptLane, Outlook, outlook, read_all};
-use crate::backend::{self, among, values};
+use super::{Attempt, AttemptLane, Backlog, backlog, from_rows};
+use crate::backend::{self, in_unlocked_rows, values};
 use crate::{StoreError, entity::attempt::Entity};
 
-/// How long a row that is due waits for the node that it is pinned to.
-const PINNED_MS: i64 = 1_500;
+/// How long a due row is reserved for the node that it is pinned to.
+const PIN_TIMEOUT_MS: i64 = 1_500;
 
 /// Gives a node the first claim on a queued row.
-///
-/// # Errors
-/// Those of a write.
 pub async fn pin(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -23,11 +20,9 @@ pub async fn pin(
     backend::execute(tx, sql, values).await.map(drop)
 }
 
-/// Reorders the queued rows of an account's batches and campaigns so that they take turns. Call it
-/// after adding rows, due at `now`, for one that had none: they would wait behind all the others.
-///
-/// # Errors
-/// Those of a write.
+/// Reorders an account's queued batch and campaign rows round-robin. Call this after adding rows,
+/// due at `now`, for a batch or campaign that had none; otherwise they would wait behind all the
+/// others.
 pub async fn interleave(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -35,113 +30,107 @@ pub async fn interleave(
 ) -> Result<(), StoreError> {
     const DUE: &str =
         "SELECT id FROM attempt WHERE state = 0 AND lane = 2 AND account = ? AND due_at";
-    let picked = among(tx.get_database_backend(), "id", &format!("{DUE} <= ?"));
+    let picked = in_unlocked_rows(tx.get_database_backend(), "id", &format!("{DUE} <= ?"));
     let sql = format!(
         "UPDATE attempt SET due_at = ? + turn FROM (SELECT id AS turn_id, \
          ROW_NUMBER() OVER (PARTITION BY request_id ORDER BY due_at, id) AS turn \
          FROM attempt WHERE {picked}) AS turns WHERE id = turn_id AND EXISTS ({DUE} < ?)"
     );
-    // Turns are microseconds apart, and all stay due.
+    // Rounds are microseconds apart, so all rows stay due.
     let (first, account) = (now.plus_ms(-10), account.as_str());
     backend::execute(tx, &sql, values![first.0, account, now.0, account, now.0]).await.map(drop)
 }
 
-/// What a dispatcher asks for.
+/// A dispatcher's request for attempts.
 #[derive(Debug, Clone)]
-pub struct Claim {
-    /// Who asks.
+pub struct ClaimRequest {
     pub node: NodeNumber,
-    /// Rows due at this instant or before.
+    /// Rows due at or before this time are claimed.
     pub now: Micros,
-    /// Until when the rows count as held.
+    /// When the lease on the claimed rows expires.
     pub lease_until: Micros,
-    /// At most this many rows to be dialled of each lane, in the order of [`AttemptLane::ALL`].
+    /// The maximum number of rows to dial from each lane, in the order of [`AttemptLane::ALL`].
     pub limits: [u32; AttemptLane::ALL.len()],
-    /// At most this many expired rows.
+    /// The maximum number of expired rows.
     pub expired_limit: u32,
-    /// Accounts that have enough rows of a lane at a limit already: those rows stay where they are.
+    /// Lanes and accounts that already have enough rows waiting at a limit. Their rows stay queued.
     pub skip: Vec<(AttemptLane, AccountId)>,
     /// Batches and campaigns whose rows stay queued, while their account's other rows are claimed.
     pub skip_requests: Vec<RequestId>,
 }
 
-impl Claim {
-    /// Whether there is anything that it would get: if not, the writer need not be asked.
-    pub fn is_worth_it(&self, outlook: &Outlook) -> bool {
+impl ClaimRequest {
+    /// Whether the claim would get any rows. If not, the write can be skipped.
+    pub fn has_work(&self, backlog: &Backlog) -> bool {
         let has_due = |(lane, limit): (AttemptLane, u32)| {
-            limit > 0 && self.accounts_of(lane, outlook).next().is_some()
+            limit > 0 && self.eligible_accounts(lane, backlog).next().is_some()
         };
-        outlook.is_any_expired && self.expired_limit > 0
+        backlog.is_any_expired && self.expired_limit > 0
             || AttemptLane::ALL.into_iter().zip(self.limits).any(has_due)
     }
 
-    /// Whose rows of a lane it may take.
-    fn accounts_of<'o>(
+    /// Returns the accounts whose rows in `lane` may be claimed.
+    fn eligible_accounts<'o>(
         &'o self,
         lane: AttemptLane,
-        outlook: &'o Outlook,
+        backlog: &'o Backlog,
     ) -> impl Iterator<Item = &'o AccountId> {
-        let due = outlook.due.iter().filter(move |due| due.0 == lane && !self.skip.contains(due));
+        let due = backlog.due.iter().filter(move |due| due.0 == lane && !self.skip.contains(due));
         due.map(|(_, account)| account)
     }
 }
 
-/// What it gets. All are [`AttemptState::Claimed`](super::AttemptState::Claimed) by it now.
+/// The result of a claim. Every attempt is now
+/// [`AttemptState::ClaimedAttempts`](super::AttemptState::Claimed).
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Claimed {
-    /// To be dialled: by lane, within a lane in turns between the accounts, each account's by due
-    /// time.
+pub struct ClaimedAttempts {
+    /// Attempts to dial: by lane, then round-robin between accounts, then by due time.
     pub due: Vec<Attempt>,
-    /// Their deadline has passed: to be finished without a call (result 1, reason 2).
+    /// Attempts past their deadline, to be finished without a call (result 1, reason 2).
     pub expired: Vec<Attempt>,
 }
 
-/// Takes rows that are due, and rows whose deadline has passed (of every account, skipped ones
-/// too).
+/// Claims due rows, and the expired rows of every account, including skipped ones.
 ///
-/// Within a lane each account gets an equal share of the lane's limit, then the rest goes
-/// round again, so that a batch of a hundred thousand does not keep another tenant's notice
-/// waiting.
-///
-/// # Errors
-/// Those of a write.
-pub async fn claim_due(tx: &impl ConnectionTrait, claim: &Claim) -> Result<Claimed, StoreError> {
-    claim_seen(tx, claim, &outlook::look(tx, claim.now).await?).await
+/// Each account gets an equal share of a lane's limit, and any remainder is shared again. This
+/// stops a large batch from delaying another tenant's notice.
+pub async fn claim_due(
+    tx: &impl ConnectionTrait,
+    claim: &ClaimRequest,
+) -> Result<ClaimedAttempts, StoreError> {
+    claim_from_backlog(tx, claim, &backlog::read_backlog(tx, claim.now).await?).await
 }
 
-/// [`claim_due`] for a caller that has just looked.
-///
-/// # Errors
-/// Those of a write.
-pub async fn claim_seen(
+/// Like [`claim_due`], for a caller that has just read the backlog.
+pub async fn claim_from_backlog(
     tx: &impl ConnectionTrait,
-    claim: &Claim,
-    outlook: &Outlook,
-) -> Result<Claimed, StoreError> {
+    claim: &ClaimRequest,
+    backlog: &Backlog,
+) -> Result<ClaimedAttempts, StoreError> {
     let mut expired = Vec::new();
-    if outlook.is_any_expired {
+    if backlog.is_any_expired {
         let values = vec![claim.now.0.into()];
         let condition = "deadline_at <= ? ORDER BY deadline_at, id";
-        expired = take(tx, claim, condition, values, u64::from(claim.expired_limit)).await?;
+        expired = claim_rows(tx, claim, condition, values, u64::from(claim.expired_limit)).await?;
         expired.sort_by_key(|attempt| (attempt.queued.deadline_at, attempt.id));
     }
     let mut due = Vec::new();
     for (lane, limit) in AttemptLane::ALL.into_iter().zip(claim.limits) {
-        let accounts = claim.accounts_of(lane, outlook).cloned().collect();
-        take_lane(tx, claim, (lane, accounts), u64::from(limit), &mut due).await?;
+        let accounts = claim.eligible_accounts(lane, backlog).cloned().collect();
+        claim_lane(tx, claim, (lane, accounts), u64::from(limit), &mut due).await?;
     }
-    Ok(Claimed { due, expired })
+    Ok(ClaimedAttempts { due, expired })
 }
 
-async fn take_lane(
+async fn claim_lane(
     tx: &impl ConnectionTrait,
-    claim: &Claim,
+    claim: &ClaimRequest,
     (lane, mut accounts): (AttemptLane, Vec<AccountId>),
-    mut left: u64,
+    mut remaining: u64,
     due: &mut Vec<Attempt>,
 ) -> Result<(), StoreError> {
-    if accounts.len() as u64 > left {
-        // Not everyone gets a row this time: who begins changes from time to time.
+    if accounts.len() as u64 > remaining {
+        // Not every account will get a row, so vary which one goes first.
         let first = claim.now.0.unsigned_abs() % accounts.len() as u64;
         accounts.rotate_left(usize::try_from(first).unwrap_or_default());
     }
@@ -151,12 +140,12 @@ async fn take_lane(
          AND (node IS NULL OR node = ? OR due_at <= ?){} ORDER BY due_at, id",
         " AND request_id <> ?".repeat(skipped.len())
     );
-    let mut taken: Vec<Vec<Attempt>> = Vec::new();
-    while left > 0 && !accounts.is_empty() {
-        let share = left.div_ceil(accounts.len() as u64);
-        let mut unsatisfied = Vec::new();
+    let mut claimed: Vec<Vec<Attempt>> = Vec::new();
+    while remaining > 0 && !accounts.is_empty() {
+        let share = remaining.div_ceil(accounts.len() as u64);
+        let mut may_have_more = Vec::new();
         for account in accounts {
-            let wanted = share.min(left);
+            let wanted = share.min(remaining);
             if wanted == 0 {
                 break;
             }
@@ -165,29 +154,29 @@ async fn take_lane(
                 account.as_str().into(),
                 claim.now.0.into(),
                 claim.node.to_string().into(),
-                claim.now.plus_ms(-PINNED_MS).0.into(),
+                claim.now.plus_ms(-PIN_TIMEOUT_MS).0.into(),
             ];
             values.extend(skipped.iter().map(|request| request.as_str().into()));
-            let rows = take(tx, claim, &condition, values, wanted).await?;
-            left -= rows.len() as u64;
+            let rows = claim_rows(tx, claim, &condition, values, wanted).await?;
+            remaining -= rows.len() as u64;
             if rows.len() as u64 == wanted {
-                unsatisfied.push(account);
+                may_have_more.push(account);
             }
-            taken.push(rows);
+            claimed.push(rows);
         }
-        accounts = unsatisfied;
+        accounts = may_have_more;
     }
-    in_turns(taken, due);
+    round_robin(claimed, due);
     Ok(())
 }
 
-/// The first of each, then the second of each…
-fn in_turns(groups: Vec<Vec<Attempt>>, into: &mut Vec<Attempt>) {
+/// Appends the first attempt of each group, then the second of each, and so on.
+fn round_robin(groups: Vec<Vec<Attempt>>, out: &mut Vec<Attempt>) {
     let mut groups: Vec<_> = groups.into_iter().map(Vec::into_iter).collect();
     while !groups.is_empty() {
         groups.retain_mut(|group| match group.next() {
             Some(attempt) => {
-                into.push(attempt);
+                out.push(attempt);
                 true
             }
             None => false,
@@ -195,46 +184,44 @@ fn in_turns(groups: Vec<Vec<Attempt>>, into: &mut Vec<Attempt>) {
     }
 }
 
-/// Claims up to `limit` queued rows that `condition` picks, and gives them by due time.
-async fn take(
+/// Claims up to `limit` queued rows that match `condition`, and returns them by due time.
+async fn claim_rows(
     tx: &impl ConnectionTrait,
-    claim: &Claim,
+    claim: &ClaimRequest,
     condition: &str,
     values: Vec<SqlValue>,
     limit: u64,
 ) -> Result<Vec<Attempt>, StoreError> {
-    // Nodes that claim at the same time pass by each other's rows; SQLite has one writer.
+    // Concurrent nodes skip each other's locked rows. SQLite has only one writer.
     let select = format!("SELECT id FROM attempt WHERE state = 0 AND {condition} LIMIT ?");
-    let picked = among(tx.get_database_backend(), "id", &select);
+    let picked = in_unlocked_rows(tx.get_database_backend(), "id", &select);
     let sql = format!(
         "UPDATE attempt SET state = 1, node = ?, lease_until = ? WHERE {picked} RETURNING *"
     );
-    let mut all = vec![claim.node.to_string().into(), claim.lease_until.0.into()];
-    all.extend(values);
-    all.push(i64::try_from(limit).unwrap_or(i64::MAX).into());
-    let rows = Entity::find().from_raw_sql(statement(tx, &sql, all)).all(tx).await?;
-    let mut attempts = read_all(rows)?;
-    // RETURNING has no order of its own.
+    let mut params = vec![claim.node.to_string().into(), claim.lease_until.0.into()];
+    params.extend(values);
+    params.push(i64::try_from(limit).unwrap_or(i64::MAX).into());
+    let rows = Entity::find().from_raw_sql(statement(tx, &sql, params)).all(tx).await?;
+    let mut attempts = from_rows(rows)?;
+    // RETURNING does not guarantee an order.
     attempts.sort_by_key(|attempt| (attempt.queued.due_at, attempt.id));
     Ok(attempts)
 }
 
 #[derive(FromQueryResult)]
-struct Length {
+struct QueueLengthRow {
     account: String,
     rows: i64,
 }
 
-/// How many rows wait for each account, for the limits and the metrics.
-///
-/// # Errors
-/// Those of a read.
+/// Counts each account's queued rows, for limits and metrics.
 pub async fn queue_lengths(
     connection: &impl ConnectionTrait,
 ) -> Result<Vec<(AccountId, u64)>, StoreError> {
     let sql = "SELECT account, COUNT(*) AS rows FROM attempt WHERE state = 0 GROUP BY account";
-    let rows =
-        Length::find_by_statement(statement(connection, sql, Vec::new())).all(connection).await?;
+    let rows = QueueLengthRow::find_by_statement(statement(connection, sql, Vec::new()))
+        .all(connection)
+        .await?;
     Ok(rows.into_iter().map(|row| (AccountId::new(row.account), row.rows.unsigned_abs())).collect())
 }
 
@@ -246,11 +233,13 @@ pub(super) async fn count_queued(
     let sql = "SELECT account, COUNT(*) AS rows FROM attempt \
                WHERE state = 0 AND lane = ? AND account = ? GROUP BY account";
     let values = vec![(lane as i16).into(), account.as_str().into()];
-    let row = Length::find_by_statement(statement(connection, sql, values)).one(connection).await?;
+    let row = QueueLengthRow::find_by_statement(statement(connection, sql, values))
+        .one(connection)
+        .await?;
     Ok(row.map_or(0, |row| row.rows.unsigned_abs()))
 }
 
-/// Writes `?` as the backend wants its parameters.
+/// Builds a statement, converting `?` to the backend's placeholder syntax.
 fn statement(connection: &impl ConnectionTrait, sql: &str, values: Vec<SqlValue>) -> Statement {
     backend::statement(connection.get_database_backend(), sql, values)
 }

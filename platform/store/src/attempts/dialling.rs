@@ -1,6 +1,6 @@
-//! The steps of dialling: invited, ringing, answered. One statement serves many calls.
+//! Stores dialling progress: invited, ringing, answered. One statement serves many calls.
 //!
-//! `+state` and `account || ''` make SQLite find the rows by their keys.
+//! `+state` and `account || ''` make SQLite find the rows by key.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -9,30 +9,26 @@ use yunling_domain::{AccountId, Micros, NodeNumber};
 
 use crate::{Merge, StoreError, backend};
 
-/// That an INVITE is about to leave.
+/// The record of an INVITE that is about to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invite {
-    /// The node that dials.
     pub node: NodeNumber,
-    /// On this trunk.
     pub trunk: String,
-    /// The how manieth trunk it is, from 1.
+    /// The try's number, from 1. Each trunk is one try.
     pub try_no: u8,
-    /// The line number shown.
+    /// The caller ID.
     pub from_number: String,
-    /// The rule of the gate that let it pass.
+    /// The outbound policy rule that allowed the call.
     pub rule: Option<String>,
-    /// When.
     pub at: Micros,
 }
 
-/// Must be committed before the INVITE leaves: after a crash, a row with this mark is never dialled
-/// again.
+/// Marks an attempt as invited. This must be committed before the INVITE is sent: after a crash, a
+/// marked row is never dialled again.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the node does not hold the row any more, or it was answered or
-/// ended, or cancelled before anybody was dialled, or this try was made already: then nothing may be
-/// dialled.
+/// [`StoreError::Conflict`] if the node has lost the row, this try was already made, or the attempt
+/// was answered, ended, or cancelled before any dialling. The INVITE must then not be sent.
 pub async fn mark_invited(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -40,22 +36,19 @@ pub async fn mark_invited(
     invite: &Invite,
 ) -> Result<(), StoreError> {
     let marked = mark_all_invited(tx, &[(account, id, invite)]).await?;
-    required(&marked, id, "held by this node, not cancelled and not answered")
+    require_marked(&marked, id, "held by this node, not cancelled and not answered")
 }
 
-/// [`mark_invited`] for many attempts. Returns for each whether it may be dialled.
-///
-/// # Errors
-/// Those of a write.
+/// [`mark_invited`] for many attempts. Returns whether each may be dialled.
 pub async fn mark_all_invited(
     tx: &impl ConnectionTrait,
     invites: &[(&AccountId, i64, &Invite)],
 ) -> Result<Vec<bool>, StoreError> {
-    let (mut rows, mut seen, mut firsts) = (Vec::new(), HashSet::new(), Vec::new());
+    let (mut rows, mut seen, mut first_ids) = (Vec::new(), HashSet::new(), Vec::new());
     for (account, id, invite) in invites {
-        // Of two diallers of one attempt, only the first may dial.
+        // If an attempt appears twice, only the first entry may dial.
         let is_first = seen.insert(*id);
-        firsts.push(is_first.then_some(*id));
+        first_ids.push(is_first.then_some(*id));
         if is_first {
             rows.push([
                 Value::from(*id),
@@ -69,8 +62,9 @@ pub async fn mark_all_invited(
             ]);
         }
     }
-    // A running conversation is cancelled through its node, so a later try ignores `cancelled_at`.
-    // Each try is one dialler's: a node that was away may have claimed its own row a second time.
+    // A running conversation is cancelled through its node, so later tries ignore `cancelled_at`.
+    // Each try can be marked only once, because a node that was cut off may have claimed its own
+    // row again.
     let marked = backend::update_from(
         tx,
         "new_id, new_account, new_node, new_at, new_trunk, new_try, new_from, new_rule",
@@ -81,41 +75,41 @@ pub async fn mark_all_invited(
          AND (+state = 1 AND cancelled_at IS NULL OR +state = 2 AND try_no < new_try)",
     );
     let marked: HashSet<i64> = marked.await?;
-    Ok(firsts.into_iter().map(|id| id.is_some_and(|id| marked.contains(&id))).collect())
+    Ok(first_ids.into_iter().map(|id| id.is_some_and(|id| marked.contains(&id))).collect())
 }
 
-/// A callee's ringing or answer. Its outcome is false if the attempt is not under way, or is
-/// answered a second time.
+/// A write that records ringing or an answer. Its output is false if the attempt is not in
+/// progress, or is answered a second time.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Reply {
-    /// Whose attempt it is.
+pub struct DialProgress {
     pub account: AccountId,
-    /// The attempt's key.
+    /// The attempt's ID.
     pub id: i64,
-    /// The first 180 or 183; a later one changes nothing.
+    /// When the first 180 or 183 arrived. Later ones are ignored.
     pub ring_at: Option<Micros>,
-    /// The answer, with the dialog that is needed to end the leg after a crash.
+    /// The answer time, and the dialog needed to end the leg after a crash.
     pub answer: Option<(Micros, serde_json::Value)>,
 }
 
-impl Merge for Reply {
+impl Merge for DialProgress {
     type Output = bool;
 
     async fn write_all(tx: &DatabaseTransaction, writes: &[Self]) -> Result<Vec<bool>, StoreError> {
-        mark_replies(tx, writes).await
+        write_progress(tx, writes).await
     }
 }
 
-async fn mark_replies(
+async fn write_progress(
     tx: &impl ConnectionTrait,
-    replies: &[Reply],
+    updates: &[DialProgress],
 ) -> Result<Vec<bool>, StoreError> {
     // A statement changes a row once, so one call's ringing and answer are combined.
     let mut combined = BTreeMap::new();
-    for reply in replies {
-        let (ring_at, answer) = combined.entry((reply.id, &reply.account)).or_insert((None, None));
-        *ring_at = Option::or(*ring_at, reply.ring_at);
-        *answer = Option::or(*answer, reply.answer.as_ref());
+    for update in updates {
+        let (ring_at, answer) =
+            combined.entry((update.id, &update.account)).or_insert((None, None));
+        *ring_at = Option::or(*ring_at, update.ring_at);
+        *answer = Option::or(*answer, update.answer.as_ref());
     }
     let mut rows = Vec::new();
     for ((id, account), (ring_at, answer)) in combined {
@@ -139,27 +133,27 @@ async fn mark_replies(
          AND (+state = 2 OR +state = 3 AND new_answered_at IS NULL)",
     );
     let marked: HashSet<i64> = marked.await?;
-    Ok(replies.iter().map(|reply| marked.contains(&reply.id)).collect())
+    Ok(updates.iter().map(|update| marked.contains(&update.id)).collect())
 }
 
-/// Stores one ringing [`Reply`].
+/// Records that an attempt is ringing.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way.
+/// [`StoreError::Conflict`] if the attempt is not in progress.
 pub async fn mark_ringing(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: i64,
     at: Micros,
 ) -> Result<(), StoreError> {
-    let reply = Reply { account: account.clone(), id, ring_at: Some(at), answer: None };
-    required(&mark_replies(tx, &[reply]).await?, id, "under way")
+    let update = DialProgress { account: account.clone(), id, ring_at: Some(at), answer: None };
+    require_marked(&write_progress(tx, &[update]).await?, id, "under way")
 }
 
-/// Stores one answering [`Reply`].
+/// Records that an attempt was answered.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way or was answered before.
+/// [`StoreError::Conflict`] if the attempt is not in progress or was already answered.
 pub async fn mark_answered(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -168,13 +162,13 @@ pub async fn mark_answered(
     at: Micros,
     dialog: serde_json::Value,
 ) -> Result<(), StoreError> {
-    let reply = Reply { account: account.clone(), id, ring_at, answer: Some((at, dialog)) };
-    required(&mark_replies(tx, &[reply]).await?, id, "invited")
+    let update = DialProgress { account: account.clone(), id, ring_at, answer: Some((at, dialog)) };
+    require_marked(&write_progress(tx, &[update]).await?, id, "invited")
 }
 
-fn required(marked: &[bool], id: i64, needed: &str) -> Result<(), StoreError> {
+fn require_marked(marked: &[bool], id: i64, required_state: &str) -> Result<(), StoreError> {
     match marked {
         [true] => Ok(()),
-        _ => Err(StoreError::Conflict(format!("attempt {id} is not {needed}"))),
+        _ => Err(StoreError::Conflict(format!("attempt {id} is not {required_state}"))),
     }
 }

@@ -14,30 +14,28 @@ use crate::{
     entity::attempt::{Column, Entity},
 };
 
-/// Everything that the end of an attempt leaves behind.
+/// Everything that is written when an attempt ends.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Ending {
-    /// Which attempt.
+pub struct AttemptEnding {
     pub attempt_id: i64,
-    /// When it ended.
     pub ended_at: Micros,
-    /// The call detail record of each leg; none where nothing was dialled.
+    /// One CDR per leg; empty if nothing was dialled.
     pub calls: Vec<Cdr>,
-    /// The conversation's record and story.
+    /// The conversation's record and event log.
     pub conversation: Option<NewConversation>,
-    /// The callback events that it causes.
+    /// The callbacks to queue.
     pub deliveries: Vec<NewDelivery>,
 }
 
-/// Ends an attempt: the row, its call records, its conversation and its callback events in one
-/// transaction, exactly once. Gives false, and changes nothing, where it had ended already.
+/// Ends an attempt exactly once, writing its CDRs, conversation and callbacks in the same
+/// transaction. Returns false, changing nothing, if it had already ended.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the account has no such attempt.
+/// [`StoreError::NotFound`] if the account has no such attempt.
 pub async fn finish_attempt(
     tx: &impl ConnectionTrait,
     account: &AccountId,
-    ending: &Ending,
+    ending: &AttemptEnding,
 ) -> Result<bool, StoreError> {
     Ok(finish_attempts(tx, &[(account, ending)]).await? == [true])
 }
@@ -45,10 +43,10 @@ pub async fn finish_attempt(
 /// [`finish_attempt`] for many attempts, with one statement per table.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where an account has no such attempt.
+/// [`StoreError::NotFound`] if an attempt does not exist in its account.
 pub async fn finish_attempts(
     tx: &impl ConnectionTrait,
-    endings: &[(&AccountId, &Ending)],
+    endings: &[(&AccountId, &AttemptEnding)],
 ) -> Result<Vec<bool>, StoreError> {
     let (mut rows, mut seen) = (Vec::new(), HashSet::new());
     for (account, ending) in endings {
@@ -65,29 +63,30 @@ pub async fn finish_attempts(
          FROM given WHERE account || '' = new_account AND +state <> 4",
     );
     let mut ended: HashSet<i64> = ended.await?;
-    let (mut firsts, mut cdrs, mut stories, mut events) =
+    let (mut newly_ended, mut cdrs, mut new_conversations, mut events) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     for &(account, ending) in endings {
         let is_first = ended.remove(&ending.attempt_id);
-        firsts.push(is_first);
+        newly_ended.push(is_first);
         if is_first {
             cdrs.extend(ending.calls.iter().map(|cdr| (account, cdr)));
-            stories.extend(ending.conversation.iter().map(|story| (account, story)));
+            new_conversations
+                .extend(ending.conversation.iter().map(|conversation| (account, conversation)));
             events.extend(ending.deliveries.iter().map(|event| (account, event)));
         } else {
             let find = Entity::find_by_id(ending.attempt_id);
-            let there = find.filter(Column::Account.eq(account.as_str())).one(tx).await?;
-            there.ok_or(StoreError::NotFound("attempt"))?;
+            let existing = find.filter(Column::Account.eq(account.as_str())).one(tx).await?;
+            existing.ok_or(StoreError::NotFound("attempt"))?;
         }
     }
     calls::insert(tx, &cdrs).await?;
-    conversations::insert(tx, &stories).await?;
+    conversations::insert(tx, &new_conversations).await?;
     deliveries::insert_all(tx, &events).await?;
-    Ok(firsts)
+    Ok(newly_ended)
 }
 
-/// Ends every attempt of a conversation that has not ended: at `ended_at`, or when it left. Gives
-/// how many. Found by the request, of which a conversation is a part.
+/// Ends a conversation's remaining attempts, at `ended_at` or at the time each leg left. Returns
+/// the number ended. The rows are looked up by `request`.
 pub(crate) async fn end_all(
     tx: &impl ConnectionTrait,
     account: &AccountId,

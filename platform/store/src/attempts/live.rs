@@ -1,4 +1,4 @@
-//! Calls that are under way, by whom they go to and by whose lines they take.
+//! Calls in progress, by callee and by trunk.
 
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::campaign::PastCall;
@@ -7,19 +7,16 @@ use yunling_domain::{AccountId, CallId, Micros};
 use crate::{RequestKind, StoreError, backend};
 
 #[derive(FromQueryResult)]
-struct Row {
+struct LiveCallRow {
     call_id: String,
     to_number: String,
     from_number: Option<String>,
     invited_at: i64,
 }
 
-/// Calls of these kinds to these numbers that were dialled and are not over, each with its identifier and
-/// its number.
-///
-/// # Errors
-/// Those of a read.
-pub async fn under_way_to(
+/// Returns the dialled, unfinished calls of these kinds to these numbers, each with its ID and
+/// callee.
+pub async fn in_progress_to(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     numbers: &[&str],
@@ -28,53 +25,46 @@ pub async fn under_way_to(
     if numbers.is_empty() {
         return Ok(Vec::new());
     }
-    let marks = |count: usize| vec!["?"; count].join(", ");
-    // The condition of the partial index, word for word: there are as many rows as calls.
+    let placeholders = |count: usize| vec!["?"; count].join(", ");
+    // Must match the partial index's condition exactly, because the table has a row for every call.
     let sql = format!(
         "SELECT call_id, to_number, from_number, invited_at FROM attempt \
          WHERE state IN (1, 2, 3) AND invited_at IS NOT NULL AND account = ? \
          AND to_number IN ({}) AND EXISTS (SELECT 1 FROM request \
          WHERE request.id = attempt.request_id AND request.kind IN ({}))",
-        marks(numbers.len()),
-        marks(kinds.len()),
+        placeholders(numbers.len()),
+        placeholders(kinds.len()),
     );
     let mut values: Vec<sea_orm::Value> = vec![account.as_str().into()];
     values.extend(numbers.iter().map(|number| (*number).into()));
     values.extend(kinds.iter().map(|kind| kind.as_str().into()));
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    let rows = Row::find_by_statement(statement).all(connection).await?;
-    let call = |row: Row| {
+    let rows = LiveCallRow::find_by_statement(statement).all(connection).await?;
+    let call = |row: LiveCallRow| {
         let call = PastCall { at: Micros(row.invited_at), from: row.from_number };
         (CallId::new(row.call_id), row.to_number, call)
     };
     Ok(rows.into_iter().map(call).collect())
 }
 
-/// How many calls of one account are up on one trunk.
+/// The number of calls that one account has on one trunk and node.
 #[derive(Debug, Clone, PartialEq, Eq, FromQueryResult)]
-pub struct LinesTaken {
-    /// The node that carries them.
+pub struct LineUsage {
     pub node: String,
-    /// Whose calls they are.
     pub account: String,
-    /// The trunk's name.
     pub trunk: String,
-    /// How many.
     pub calls: i64,
 }
 
-/// The lines that calls of these nodes take.
-///
-/// # Errors
-/// Those of a read.
-pub async fn lines_taken(
+/// Returns the lines in use by the calls of these nodes.
+pub async fn line_usage(
     connection: &impl ConnectionTrait,
     nodes: &[&str],
-) -> Result<Vec<LinesTaken>, StoreError> {
+) -> Result<Vec<LineUsage>, StoreError> {
     if nodes.is_empty() {
         return Ok(Vec::new());
     }
-    // The first is the condition of the partial index, word for word.
+    // The first term must match the partial index's condition exactly.
     let sql = format!(
         "SELECT node, account, trunk, COUNT(*) AS calls FROM attempt WHERE state IN (1, 2, 3) \
          AND node IN ({}) AND trunk IS NOT NULL AND left_as IS NULL GROUP BY node, account, trunk",
@@ -82,5 +72,5 @@ pub async fn lines_taken(
     );
     let values = nodes.iter().map(|node| (*node).into()).collect();
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    Ok(LinesTaken::find_by_statement(statement).all(connection).await?)
+    Ok(LineUsage::find_by_statement(statement).all(connection).await?)
 }

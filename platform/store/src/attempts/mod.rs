@@ -1,14 +1,14 @@
-//! Attempts: whom to call, from when, in which lane. Rows drive the dialling.
+//! Attempts: the rows that drive dialling. Each has a callee, a due time and a priority lane.
 //!
-//! A row goes queued → claimed → invited → answered → ended. Each step is a compare-and-set, so
-//! that a node that has lost its lease cannot dial.
+//! A row goes queued → claimed → invited → answered → ended. Each step is a compare-and-set, so a
+//! node that has lost its lease cannot dial.
 
+mod active;
+mod backlog;
 mod claim;
 mod dialling;
 mod finish;
-mod held;
 mod live;
-mod outlook;
 mod progress;
 mod recover;
 
@@ -20,16 +20,21 @@ use serde_json::Value;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
+pub use active::{
+    AccountLoad, account_load, for_conversation, for_live_conversation, list_active,
+    unconnected_requests,
+};
+use backlog::Backlog;
 pub use claim::{interleave, pin};
-pub use dialling::{Invite, Reply, mark_all_invited, mark_answered, mark_invited, mark_ringing};
+pub use dialling::{
+    DialProgress, Invite, mark_all_invited, mark_answered, mark_invited, mark_ringing,
+};
 pub(crate) use finish::end_all;
-pub use finish::{Ending, finish_attempt, finish_attempts};
-pub use held::{Load, held, load, of_conversation, of_live_conversation, unconnected};
-pub use live::under_way_to;
-use outlook::Outlook;
+pub use finish::{AttemptEnding, finish_attempt, finish_attempts};
+pub use live::in_progress_to;
 pub use progress::{
     insert_invited, insert_started, insert_undialled, mark_cancelled, mark_confirmed, mark_left,
-    mark_to_end, set_info,
+    request_hangup, set_info,
 };
 
 use crate::{
@@ -37,27 +42,28 @@ use crate::{
     entity::attempt::{ActiveModel, Column, Entity, Model},
 };
 
-/// What the platform needs across tenants: the dispatcher's side.
+/// Cross-tenant operations for the dispatcher.
 pub mod platform_side {
     pub use super::{
-        claim::{Claim, Claimed, claim_due, claim_seen, queue_lengths},
-        held::calls_now,
-        live::{LinesTaken, lines_taken},
-        outlook::{Outlook, look},
+        active::count_active_calls,
+        backlog::{Backlog, read_backlog},
+        claim::{ClaimRequest, ClaimedAttempts, claim_due, claim_from_backlog, queue_lengths},
+        live::{LineUsage, line_usage},
         recover::{
-            GoneNode, Orphaned, ended, gone_nodes, inherit, is_any_dialled_before, orphans,
-            purge_ended, release, renew_leases, to_end, unfinished,
+            LostNode, OrphanScope, ended_ids, hangup_requests, is_any_dialled_before, lost_nodes,
+            orphans, purge_ended, release, renew_leases, take_over, unfinished,
         },
     };
 }
 
-/// Which lane an attempt waits in: a lower one is dialled first.
+/// An attempt's priority lane. Lower values are dialled first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[repr(i16)]
 pub enum AttemptLane {
-    /// Somebody has clicked and waits for the phone to ring. Older rows have the numbers from 0 on.
-    Talk = -1,
-    /// Somebody stares at a log-in page.
+    /// Click-to-call: a person is waiting for the phone to ring. Negative because stored rows use
+    /// the values from 0 up.
+    Interactive = -1,
+    /// A verification code: a person is waiting at a login page.
     Captcha = 0,
     /// A single notice.
     Notice = 1,
@@ -66,107 +72,97 @@ pub enum AttemptLane {
 }
 
 impl AttemptLane {
-    /// All, in the order of dialling.
-    pub const ALL: [Self; 4] = [Self::Talk, Self::Captcha, Self::Notice, Self::Batch];
+    /// All lanes, in dialling order.
+    pub const ALL: [Self; 4] = [Self::Interactive, Self::Captcha, Self::Notice, Self::Batch];
 
-    /// The writer that stores an attempt of this lane and permits its INVITE.
+    /// Returns the writer that stores this lane's attempts and permits their INVITEs.
     pub fn writer(self, store: &crate::Store) -> &crate::Writer {
         match self {
             Self::Captcha => store.express_writer(),
-            Self::Talk | Self::Notice | Self::Batch => store.writer(),
+            Self::Interactive | Self::Notice | Self::Batch => store.writer(),
         }
     }
 }
 
-/// How far an attempt is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[repr(i16)]
 pub enum AttemptState {
-    /// Waits until it is due and there is room.
+    /// Waiting until it is due and there is capacity.
     Queued = 0,
-    /// A node has taken it and has not dialled yet.
+    /// Claimed by a node, but not dialled yet.
     Claimed = 1,
-    /// An INVITE may have left: it is never dialled again.
+    /// An INVITE may have been sent, so the attempt is never dialled again.
     Invited = 2,
-    /// The callee has answered.
     Answered = 3,
-    /// It is over, and its call record is written.
+    /// Ended, with its CDR written.
     Ended = 4,
 }
 
 /// An attempt to be queued.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewAttempt {
-    /// The identifier that the call will have.
     pub call_id: CallId,
-    /// The conversation that it will be part of.
     pub conversation_id: ConversationId,
-    /// The request that asked for it; stored before it.
+    /// The request, which must be stored first.
     pub request_id: RequestId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application it is made for.
     pub application: ApplicationId,
-    /// Where it waits.
     pub lane: AttemptLane,
-    /// The callee: E.164 where such a form exists, else national.
+    /// The callee, in E.164 form if it has one, and otherwise in national form.
     pub to_number: String,
     /// The callee as callbacks echo it.
     pub to_shown: String,
-    /// The line number to be shown; absent: chosen when it is dialled.
+    /// The caller ID; `None` to choose it when dialling.
     pub from_number: Option<String>,
-    /// Not before this instant.
+    /// The earliest time to dial.
     pub due_at: Micros,
-    /// Not dialled at or after this instant: then result 1, reason 2 (RESOLUTIONS, at a limit).
+    /// From this time on, the attempt is not dialled and ends with result 1, reason 2 (RESOLUTIONS,
+    /// at a limit).
     pub deadline_at: Micros,
-    /// The rule of the gate that let it pass.
+    /// The outbound policy rule that allowed the call.
     pub rule: Option<String>,
-    /// When it was queued.
     pub created_at: Micros,
     /// Present on the legs of contact-centre calls.
     pub info: Option<LegInfo>,
 }
 
-/// A stored attempt.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Attempt {
-    /// Its key.
     pub id: i64,
-    /// As it was queued; `from_number` and `rule` are the latest known.
+    /// The attempt as queued, but with the latest `from_number` and `rule`.
     pub queued: NewAttempt,
-    /// How far it is.
     pub state: AttemptState,
-    /// The node that has taken it.
+    /// The node that claimed the attempt.
     pub node: Option<String>,
-    /// Until when that node may be taken for alive.
+    /// Until when that node is presumed alive.
     pub lease_until: Option<Micros>,
-    /// When it was stored that an INVITE is about to leave.
+    /// When the INVITE was recorded, just before it was sent.
     pub invited_at: Option<Micros>,
-    /// The trunk that it was last dialled on.
+    /// The last trunk tried.
     pub trunk: Option<String>,
-    /// How many trunks were tried, the last one included.
+    /// The number of trunks tried, including the last.
     pub try_no: u8,
-    /// The first 180 or 183.
+    /// When the first 180 or 183 arrived.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end; of a leg that has left its conversation before the others, before its state is
+    /// For a leg that leaves its conversation early, this is set before the state is
     /// [`AttemptState::Ended`].
     pub ended_at: Option<Micros>,
-    /// What is needed to end the answered leg after a crash.
+    /// The SIP dialog state needed to end an answered leg after a crash.
     pub dialog: Option<Value>,
-    /// The confirming key, once it was pressed.
+    /// The DTMF key that the callee pressed to confirm.
     pub input_key: Option<char>,
-    /// What a leg that has left its conversation came to, as whoever runs conversations wrote it.
-    pub left_as: Option<Value>,
-    /// When it was cancelled, or its conversation was to end.
+    /// The result of a leg that has left its conversation, as serialised by the conversation
+    /// runtime.
+    pub leg_result: Option<Value>,
+    /// When the attempt was cancelled, or its conversation was asked to end.
     pub cancelled_at: Option<Micros>,
 }
 
 impl NewAttempt {
-    /// Whether its conversation can have several legs.
-    pub fn has_legs(&self) -> bool {
-        self.lane == AttemptLane::Talk || self.info.is_some()
+    /// Whether the conversation can have several legs.
+    pub fn is_multi_leg(&self) -> bool {
+        self.lane == AttemptLane::Interactive || self.info.is_some()
     }
 }
 
@@ -174,7 +170,7 @@ impl TryFrom<Model> for Attempt {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let undecodable = |what: String| StoreError::Undecodable { table: "attempt", what };
+        let undecodable = |detail: String| StoreError::Undecodable { table: "attempt", detail };
         let lane = AttemptLane::ALL
             .into_iter()
             .find(|lane| *lane as i16 == row.lane)
@@ -218,20 +214,20 @@ impl TryFrom<Model> for Attempt {
             ended_at: row.ended_at.map(Micros),
             dialog: row.dialog,
             input_key: row.input_key.and_then(|key| key.chars().next()),
-            left_as: row.left_as,
+            leg_result: row.left_as,
             cancelled_at: row.cancelled_at.map(Micros),
         })
     }
 }
 
-fn read_all(rows: Vec<Model>) -> Result<Vec<Attempt>, StoreError> {
+fn from_rows(rows: Vec<Model>) -> Result<Vec<Attempt>, StoreError> {
     rows.into_iter().map(Attempt::try_from).collect()
 }
 
-/// Queues attempts, their request being stored already (in the same transaction at the latest).
+/// Queues attempts. Their request must be stored earlier or in the same transaction.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where a call identifier is taken or the request is not there.
+/// [`StoreError::Conflict`] if a call ID exists or the request is missing.
 pub async fn insert(tx: &impl ConnectionTrait, new: &[NewAttempt]) -> Result<(), StoreError> {
     backend::insert_all(tx, new.iter().map(row).collect()).await
 }
@@ -269,11 +265,8 @@ fn row(new: &NewAttempt) -> ActiveModel {
     }
 }
 
-/// The attempts of a request, in the order in which they were queued.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_request(
+/// Returns a request's attempts in the order they were queued.
+pub async fn for_request(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     request: &RequestId,
@@ -284,14 +277,11 @@ pub async fn of_request(
         .order_by_asc(Column::Id)
         .all(connection)
         .await?;
-    read_all(rows)
+    from_rows(rows)
 }
 
-/// The requests among these that have a dialled attempt, each with the node that dialled it.
-///
-/// # Errors
-/// Those of a read.
-pub async fn dialled(
+/// Returns those of `requests` that have a dialled attempt, each with the node that dialled it.
+pub async fn dialled_requests(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     requests: &[RequestId],
@@ -303,7 +293,7 @@ pub async fn dialled(
         .select_only()
         .columns([Column::RequestId, Column::Node])
         .distinct()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             Column::RequestId,
             requests.iter().map(RequestId::as_str),
             Column::Account,
@@ -316,11 +306,7 @@ pub async fn dialled(
     Ok(rows.into_iter().map(|(request, node)| (RequestId::new(request), node)).collect())
 }
 
-/// The attempt of a call.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_call(
+pub async fn for_call(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     call: &CallId,
@@ -334,10 +320,7 @@ pub async fn of_call(
         .transpose()
 }
 
-/// How many of the account's attempts wait in a lane.
-///
-/// # Errors
-/// Those of a read.
+/// Counts the account's queued attempts in a lane.
 pub async fn queue_len(
     connection: &impl ConnectionTrait,
     account: &AccountId,

@@ -12,11 +12,12 @@ use crate::{
     entity::attempt::{ActiveModel, Column, Entity},
 };
 
-/// A leg that joins a conversation which runs: its row begins as invited, by the same rule as
-/// [`mark_invited`](super::mark_invited). Gives the row's key.
+/// Inserts a leg that joins a running conversation, and returns its row ID. The row starts as
+/// invited, so it must be committed before the INVITE, as with
+/// [`mark_invited`](super::mark_invited).
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the call identifier is taken.
+/// [`StoreError::Conflict`] if the call ID exists.
 pub async fn insert_invited(
     tx: &impl ConnectionTrait,
     new: &NewAttempt,
@@ -37,32 +38,29 @@ pub async fn insert_invited(
     Ok(Entity::insert(row).exec(tx).await?.last_insert_id)
 }
 
-/// A leg of a conversation that runs which was refused before it went out: its row is ended from the
-/// beginning, so that nobody dials it and the conversation's record has it after a crash too.
+/// Inserts a leg of a running conversation that was refused before dialling. The row starts as
+/// ended, so it is never dialled but still appears in the conversation's record after a crash.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the call identifier is taken.
+/// [`StoreError::Conflict`] if the call ID exists.
 pub async fn insert_undialled(
     tx: &impl ConnectionTrait,
     new: &NewAttempt,
     at: Micros,
-    left_as: Value,
+    leg_result: Value,
 ) -> Result<(), StoreError> {
     let row = ActiveModel {
         state: Set(AttemptState::Ended as i16),
         ended_at: Set(Some(at.0)),
-        left_as: Set(Some(left_as)),
+        left_as: Set(Some(leg_result)),
         ..super::row(new)
     };
     Entity::insert(row).exec_without_returning(tx).await?;
     Ok(())
 }
 
-/// Nobody is to be dialled for a conversation, whichever node has claimed it by now. Gives whether
-/// that was in time: false, and nothing is changed, where somebody has been dialled already.
-///
-/// # Errors
-/// Those of a write.
+/// Cancels a conversation before it is dialled, whichever node has claimed it. Returns false,
+/// changing nothing, if dialling has already started.
 pub async fn mark_cancelled(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -82,12 +80,9 @@ pub async fn mark_cancelled(
     Ok(marked.rows_affected > 0)
 }
 
-/// A conversation that runs is to be ended by the node that runs it. Gives whether one runs: false,
-/// and nothing is changed, where nobody has been dialled, or all have left.
-///
-/// # Errors
-/// Those of a write.
-pub async fn mark_to_end(
+/// Asks the node that runs a conversation to end it. Returns false, changing nothing, if no leg has
+/// been dialled or all have left.
+pub async fn request_hangup(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     request: &RequestId,
@@ -105,29 +100,29 @@ pub async fn mark_to_end(
     Ok(marked.rows_affected > 0)
 }
 
-/// The leg has left its conversation, which goes on: it is not ended once more after a crash, and
-/// `left_as` says what it came to.
+/// Records that a leg has left a conversation that continues, so that crash recovery does not end
+/// it again.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way.
+/// [`StoreError::Conflict`] if the attempt is not in progress.
 pub async fn mark_left(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: i64,
     at: Micros,
-    left_as: Value,
+    leg_result: Value,
 ) -> Result<(), StoreError> {
     let update = Entity::update_many()
         .col_expr(Column::EndedAt, Expr::value(at.0))
-        .col_expr(Column::LeftAs, Expr::value(left_as))
+        .col_expr(Column::LeftAs, Expr::value(leg_result))
         .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]));
-    one(tx, account, id, update, "under way").await
+    update_one(tx, account, id, update, "under way").await
 }
 
-/// The confirming key, so that a crash after it does not lose it.
+/// Stores the confirming DTMF key, so that it survives a crash.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way.
+/// [`StoreError::Conflict`] if the attempt is not in progress.
 pub async fn mark_confirmed(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -137,15 +132,15 @@ pub async fn mark_confirmed(
     let update = Entity::update_many()
         .col_expr(Column::InputKey, Expr::value(key.to_string()))
         .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]));
-    one(tx, account, id, update, "under way").await
+    update_one(tx, account, id, update, "under way").await
 }
 
-async fn one(
+async fn update_one(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: i64,
     update: UpdateMany<Entity>,
-    needed: &str,
+    required_state: &str,
 ) -> Result<(), StoreError> {
     let changed = update
         .filter(Column::Id.eq(id))
@@ -155,7 +150,7 @@ async fn one(
     if changed.rows_affected == 1 {
         Ok(())
     } else {
-        Err(StoreError::Conflict(format!("attempt {id} is not {needed}")))
+        Err(StoreError::Conflict(format!("attempt {id} is not {required_state}")))
     }
 }
 
@@ -186,7 +181,7 @@ pub async fn set_info(
     id: i64,
     info: &LegInfo,
 ) -> Result<(), StoreError> {
-    one(
+    update_one(
         tx,
         account,
         id,

@@ -5,129 +5,119 @@ use sea_orm::{
 };
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber};
 
-use super::{Attempt, AttemptState, read_all};
+use super::{Attempt, AttemptState, from_rows};
 use crate::{
     BULK_ROWS, StoreError, backend,
     entity::attempt::{Column, Entity},
 };
 
-/// Whose rows are taken for left behind.
+/// Selects the rows that count as orphaned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Orphaned {
-    /// This node's: it has just started, so it holds nothing yet.
-    By(NodeNumber),
-    /// Those of any node whose lease had run out at this instant.
-    LeaseOver(Micros),
+pub enum OrphanScope {
+    /// The rows of this node, which has just started and so holds none yet.
+    Node(NodeNumber),
+    /// The rows of any node whose lease had expired at this time.
+    LeaseExpired(Micros),
 }
 
-/// The condition of the partial index on held rows, word for word.
-fn held() -> SimpleExpr {
+/// Matches claimed, invited and answered rows. Must match the partial index's condition exactly.
+fn is_held() -> SimpleExpr {
     Expr::cust("state IN (1, 2, 3)")
 }
 
-fn left_behind(orphaned: Orphaned) -> Condition {
-    let whose = match orphaned {
-        Orphaned::By(node) => Column::Node.eq(node.to_string()),
-        Orphaned::LeaseOver(now) => Column::LeaseUntil.lte(now.0),
+fn orphan_condition(scope: OrphanScope) -> Condition {
+    let owner = match scope {
+        OrphanScope::Node(node) => Column::Node.eq(node.to_string()),
+        OrphanScope::LeaseExpired(now) => Column::LeaseUntil.lte(now.0),
     };
-    Condition::all().add(held()).add(whose)
+    Condition::all().add(is_held()).add(owner)
 }
 
-/// Rows that were claimed, invited or answered when their node died, oldest first. Those without
-/// `invited_at` may be [released](release) and dialled; the others are to be ended as interrupted.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the rows that were claimed, invited or answered when their node died, oldest first. Rows
+/// without `invited_at` may be [released](release) and dialled. The others must be ended as
+/// interrupted.
 pub async fn orphans(
     connection: &impl ConnectionTrait,
-    orphaned: Orphaned,
+    scope: OrphanScope,
     limit: u64,
 ) -> Result<Vec<Attempt>, StoreError> {
     let rows = Entity::find()
-        .filter(left_behind(orphaned))
+        .filter(orphan_condition(scope))
         .order_by_asc(Column::Id)
         .limit(limit)
         .all(connection)
         .await?;
-    read_all(rows)
+    from_rows(rows)
 }
 
-/// Until when the process that runs a row's node holds its number; 0 where none does that makes calls.
-const HELD_UNTIL: &str = "COALESCE((SELECT node_lease.until FROM node_lease \
+/// The expiry of the node lease of a row's node, or 0 if no process that makes calls holds that
+/// number.
+const NODE_LEASE_UNTIL: &str = "COALESCE((SELECT node_lease.until FROM node_lease \
      WHERE node_lease.node = attempt.node \
      AND COALESCE(node_lease.roles, 'calls') LIKE '%calls%'), 0)";
 
-/// A node whose rows nobody renews and whose number nobody holds, by the clock of whoever looks. One that
-/// lives has moved on to another instant at the next look, whatever its own clock says.
+/// A node whose row leases and node lease have expired by the observer's clock. If it is alive,
+/// `lease_until` will differ at the next poll, whatever its own clock shows.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct GoneNode {
-    /// Its number.
+pub struct LostNode {
     pub node: String,
-    /// Until when its process held that.
-    pub held_until: Micros,
+    /// When the node's lease expired.
+    pub lease_until: Micros,
 }
 
 #[derive(FromQueryResult)]
-struct Gone {
+struct LostNodeRow {
     node: String,
     held_until: i64,
 }
 
-/// Nodes other than `own` that seem to be gone, or cannot reach the database.
-///
-/// # Errors
-/// Those of a read.
-pub async fn gone_nodes(
+/// Returns the nodes, other than `this_node`, that appear to be dead or cut off from the database.
+pub async fn lost_nodes(
     connection: &impl ConnectionTrait,
-    own: NodeNumber,
+    this_node: NodeNumber,
     now: Micros,
-) -> Result<Vec<GoneNode>, StoreError> {
-    // The condition of the partial index, word for word.
+) -> Result<Vec<LostNode>, StoreError> {
+    // Must match the partial index's condition exactly.
     let sql = format!(
-        "SELECT DISTINCT node, {HELD_UNTIL} AS held_until FROM attempt \
-         WHERE state IN (1, 2, 3) AND node <> ? AND lease_until <= ? AND {HELD_UNTIL} <= ?"
+        "SELECT DISTINCT node, {NODE_LEASE_UNTIL} AS held_until FROM attempt \
+         WHERE state IN (1, 2, 3) AND node <> ? AND lease_until <= ? AND {NODE_LEASE_UNTIL} <= ?"
     );
-    let values = vec![own.to_string().into(), now.0.into(), now.0.into()];
+    let values = vec![this_node.to_string().into(), now.0.into(), now.0.into()];
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    let find = Gone::find_by_statement(statement);
-    let rows = backend::in_time(async { Ok(find.all(connection).await?) }).await?;
-    let gone = |Gone { node, held_until }| GoneNode { node, held_until: Micros(held_until) };
-    Ok(rows.into_iter().map(gone).collect())
+    let find = LostNodeRow::find_by_statement(statement);
+    let rows = backend::with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
+    let to_lost_node =
+        |LostNodeRow { node, held_until }| LostNode { node, lease_until: Micros(held_until) };
+    Ok(rows.into_iter().map(to_lost_node).collect())
 }
 
-/// Takes over what a node left behind, as if `heir` had held it: of several nodes that do so at the same
-/// time each gets rows of its own. When the dead one was heard of last stays to be seen.
-///
-/// # Errors
-/// Those of a write.
-pub async fn inherit(
+/// Transfers a lost node's rows to `new_owner`. Concurrent nodes get disjoint rows. The rows'
+/// leases are unchanged, so they still show when the lost node was last alive.
+pub async fn take_over(
     tx: &impl ConnectionTrait,
-    from: &GoneNode,
-    heir: NodeNumber,
+    from: &LostNode,
+    new_owner: NodeNumber,
     now: Micros,
 ) -> Result<Vec<Attempt>, StoreError> {
-    // Asked again here: it may have come back this moment.
+    // Checks the node's lease again, in case the node has just returned.
     let sql = format!(
         "UPDATE attempt SET node = ? WHERE state IN (1, 2, 3) AND node = ? \
-         AND lease_until <= ? AND {HELD_UNTIL} = ? RETURNING *"
+         AND lease_until <= ? AND {NODE_LEASE_UNTIL} = ? RETURNING *"
     );
     let values = vec![
-        heir.to_string().into(),
+        new_owner.to_string().into(),
         from.node.as_str().into(),
         now.0.into(),
-        from.held_until.0.into(),
+        from.lease_until.0.into(),
     ];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
     let mut rows = Entity::find().from_raw_sql(statement).all(tx).await?;
-    // RETURNING has no order of its own.
+    // RETURNING does not guarantee an order.
     rows.sort_by_key(|row| row.id);
-    read_all(rows)
+    from_rows(rows)
 }
 
-/// Whether a call of the account that was dialled before an instant is still under way.
-///
-/// # Errors
-/// Those of a read.
+/// Whether any of the account's calls dialled before `before` is still in progress.
 pub async fn is_any_dialled_before(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -136,7 +126,7 @@ pub async fn is_any_dialled_before(
     let found = Entity::find()
         .select_only()
         .column(Column::Id)
-        .filter(held())
+        .filter(is_held())
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::InvitedAt.lt(before.0))
         .into_tuple::<i64>()
@@ -145,22 +135,17 @@ pub async fn is_any_dialled_before(
     Ok(found.is_some())
 }
 
-/// Every row that a node holds now: what its admission is rebuilt from.
-///
-/// # Errors
-/// Those of a read.
+/// Returns every row that a node holds, from which its admission state is rebuilt.
 pub async fn unfinished(
     connection: &impl ConnectionTrait,
     node: NodeNumber,
 ) -> Result<Vec<Attempt>, StoreError> {
-    orphans(connection, Orphaned::By(node), u64::from(u32::MAX)).await
+    orphans(connection, OrphanScope::Node(node), u64::from(u32::MAX)).await
 }
 
-/// The conversations that a node runs and is to end ([`mark_to_end`](super::mark_to_end)).
-///
-/// # Errors
-/// Those of a read.
-pub async fn to_end(
+/// Returns the conversations that a node has been asked to end
+/// ([`request_hangup`](super::request_hangup)).
+pub async fn hangup_requests(
     connection: &impl ConnectionTrait,
     node: NodeNumber,
 ) -> Result<Vec<(AccountId, ConversationId)>, StoreError> {
@@ -168,22 +153,18 @@ pub async fn to_end(
         .select_only()
         .columns([Column::Account, Column::ConversationId])
         .distinct()
-        .filter(left_behind(Orphaned::By(node)))
+        .filter(orphan_condition(OrphanScope::Node(node)))
         .filter(Column::InvitedAt.is_not_null())
         .filter(Column::CancelledAt.is_not_null())
         .into_tuple()
         .all(connection)
         .await?;
-    let named = |(account, id)| (AccountId::new(account), ConversationId::new(id));
-    Ok(rows.into_iter().map(named).collect())
+    let to_ids = |(account, id)| (AccountId::new(account), ConversationId::new(id));
+    Ok(rows.into_iter().map(to_ids).collect())
 }
 
-/// Puts rows that `node` has claimed and that were never invited back into the queue, due at `due_at` or
-/// when they were due before, whichever is later. Gives how many; an invited one is left alone, and so
-/// is another node's.
-///
-/// # Errors
-/// Those of a write.
+/// Requeues rows that `node` has claimed but never invited, due no earlier than `due_at`. Other
+/// rows are unchanged. Returns the number requeued.
 pub async fn release(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
@@ -193,7 +174,7 @@ pub async fn release(
     let later: SimpleExpr =
         Expr::case(Column::DueAt.lt(due_at.0), due_at.0).finally(Expr::col(Column::DueAt)).into();
     let mut rows = 0;
-    // A node may have left more of them than a statement takes parameters.
+    // There may be more IDs than a statement can have parameters.
     for ids in ids.chunks(BULK_ROWS) {
         let released = Entity::update_many()
             .col_expr(Column::State, Expr::value(AttemptState::Queued as i16))
@@ -211,10 +192,7 @@ pub async fn release(
     Ok(rows)
 }
 
-/// Says that the node still holds its rows. Gives how many it holds.
-///
-/// # Errors
-/// Those of a write.
+/// Renews the leases on a node's rows. Returns the number renewed.
 pub async fn renew_leases(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
@@ -222,26 +200,23 @@ pub async fn renew_leases(
 ) -> Result<u64, StoreError> {
     // Waiting for a row could deadlock with the express writer. A lease outlasts several renewals.
     let select = "SELECT id FROM attempt WHERE state IN (1, 2, 3) AND node = ?";
-    let unlocked = backend::among(tx.get_database_backend(), "id", select);
+    let unlocked = backend::in_unlocked_rows(tx.get_database_backend(), "id", select);
     let sql = format!("UPDATE attempt SET lease_until = ? WHERE {unlocked}");
     backend::execute(tx, &sql, vec![lease_until.0.into(), node.to_string().into()]).await
 }
 
-/// Keys of rows that ended before `before`, the oldest first, at most `limit` above `above`. A read
-/// of its own, because it passes over rows that stay and must not hold up the writer.
-///
-/// # Errors
-/// Those of a read.
-pub async fn ended(
+/// Returns up to `limit` IDs above `after_id` of rows that ended before `before`, oldest first.
+/// This is a separate read because it scans rows that stay, and must not delay the writer.
+pub async fn ended_ids(
     connection: &impl ConnectionTrait,
     before: Micros,
-    above: i64,
+    after_id: i64,
     limit: u64,
 ) -> Result<Vec<i64>, StoreError> {
     Ok(Entity::find()
         .select_only()
         .column(Column::Id)
-        .filter(Column::Id.gt(above))
+        .filter(Column::Id.gt(after_id))
         .filter(Column::State.eq(AttemptState::Ended as i16))
         .filter(Column::EndedAt.lt(before.0))
         .order_by_asc(Column::Id)
@@ -251,10 +226,7 @@ pub async fn ended(
         .await?)
 }
 
-/// Deletes those of `ids` that have [ended]; their call records stay. Gives how many.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes those of `ids` that have ended, but not their CDRs. Returns the number deleted.
 pub async fn purge_ended(tx: &impl ConnectionTrait, ids: &[i64]) -> Result<u64, StoreError> {
     let purged = Entity::delete_many()
         .filter(Column::Id.is_in(ids.iter().copied()))

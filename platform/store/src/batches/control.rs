@@ -1,4 +1,4 @@
-//! What a tenant may do to a batch that runs.
+//! Pausing, resuming and cancelling a batch.
 
 use sea_orm::ConnectionTrait;
 use yunling_domain::batch::CANCELLED_RULE;
@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// The result of a change to a batch.
-pub type Changed = transition::Changed<BatchState>;
+pub type BatchTransition = transition::Transition<BatchState>;
 
 impl RunState for BatchState {
     const TABLE: &'static str = "batch";
@@ -21,75 +21,66 @@ impl RunState for BatchState {
         self.as_str()
     }
 
-    fn visible(name: &str) -> Result<Option<Self>, StoreError> {
+    fn parse_visible(name: &str) -> Result<Option<Self>, StoreError> {
         Ok(Some(Self::parse(name)?).filter(|state| *state != Self::Loading))
     }
 }
 
-/// Changes the batch's attempts that no dispatcher has taken yet.
-async fn change_queued(
+/// Updates the batch's unclaimed attempts.
+async fn update_queued(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     set: &str,
     values: Vec<sea_orm::Value>,
 ) -> Result<(), StoreError> {
     let sql = format!("UPDATE attempt SET {set} WHERE request_id = ? AND state = 0");
-    let mut all = values;
-    all.push(id.as_str().into());
-    tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, all)).await?;
+    let mut params = values;
+    params.push(id.as_str().into());
+    tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, params)).await?;
     Ok(())
 }
 
-/// Stops a batch for a while: its queued attempts are parked. Nothing where there is no such batch.
-///
-/// # Errors
-/// Those of a write.
+/// Pauses a batch and parks its queued attempts. Returns `None` if there is no such batch.
 pub async fn pause(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<BatchTransition>, StoreError> {
     let changed = change(tx, account, id, &[BatchState::Running], BatchState::Paused).await?;
-    if changed == Some(Changed::Yes) {
-        change_queued(tx, id, "due_at = ?", vec![PARKED.0.into()]).await?;
+    if changed == Some(BatchTransition::Applied) {
+        update_queued(tx, id, "due_at = ?", vec![PARKED.0.into()]).await?;
     }
     Ok(changed)
 }
 
-/// Lets a paused batch go on. Nothing where there is no such batch.
-///
-/// # Errors
-/// Those of a write.
+/// Resumes a paused batch. Returns `None` if there is no such batch.
 pub async fn resume(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     now: Micros,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<BatchTransition>, StoreError> {
     let changed = change(tx, account, id, &[BatchState::Paused], BatchState::Running).await?;
-    if changed == Some(Changed::Yes) {
-        change_queued(tx, id, "due_at = ?", vec![now.0.into()]).await?;
+    if changed == Some(BatchTransition::Applied) {
+        update_queued(tx, id, "due_at = ?", vec![now.0.into()]).await?;
     }
     Ok(changed)
 }
 
-/// Ends a batch before its time: calls that are under way go on to their end, every other number gets
-/// its result without a call. Nothing where there is no such batch.
-///
-/// # Errors
-/// Those of a write.
+/// Cancels a batch. Calls in progress continue, and every other number gets a result without a
+/// call. Returns `None` if there is no such batch.
 pub async fn cancel(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     now: Micros,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<BatchTransition>, StoreError> {
     let from = [BatchState::Running, BatchState::Paused];
     let changed = change(tx, account, id, &from, BatchState::Cancelled).await?;
-    if changed == Some(Changed::Yes) {
-        // Their time is up: the dispatcher gives them their result.
+    if changed == Some(BatchTransition::Applied) {
+        // Expire the attempts, so that the dispatcher writes their results.
         let values = vec![now.0.into(), CANCELLED_RULE.into()];
-        change_queued(tx, id, "deadline_at = ?, rule = ?", values).await?;
+        update_queued(tx, id, "deadline_at = ?, rule = ?", values).await?;
         crate::requests::set_state(tx, account, id, RequestState::Cancelled).await?;
     }
     Ok(changed)

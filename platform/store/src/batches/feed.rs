@@ -1,4 +1,4 @@
-//! From a batch's numbers to attempts.
+//! Turns a batch's numbers into attempts.
 
 use sea_orm::QueryTrait;
 use sea_orm::{
@@ -11,48 +11,43 @@ use super::{Batch, BatchNumber, BatchState};
 use crate::{
     StoreError,
     attempts::platform_side::release,
-    backend::{self, in_time},
+    backend::{self, with_read_timeout},
     entity::{
         batch::{Column, Entity},
         batch_number,
     },
 };
 
-/// When the attempts of a paused batch are due: never.
+/// The due time of a paused batch's attempts: never.
 pub const PARKED: Micros = Micros(i64::MAX);
 
 /// A batch that is not finished.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LiveBatch {
-    /// The batch.
     pub batch: Batch,
-    /// Its attempts that no dispatcher has taken yet.
+    /// The number of unclaimed attempts.
     pub queued: u32,
 }
 
-/// Every batch that was answered and is not finished, oldest first.
-/// Without `account`, covers all accounts.
-///
-/// # Errors
-/// Those of a read.
-pub async fn live(
+/// Returns the loaded, unfinished batches of one account or of all, oldest first.
+pub async fn list_live(
     connection: &impl ConnectionTrait,
     account: Option<&AccountId>,
 ) -> Result<Vec<LiveBatch>, StoreError> {
     let find = Entity::find()
         .apply_if(account, |find, account| {
-            find.filter(crate::compare::besides(Column::Account, account.as_str()))
+            find.filter(crate::compare::eq_unindexed(Column::Account, account.as_str()))
         })
-        // The condition of the partial index, word for word.
+        // Must match the partial index's condition exactly.
         .filter(Expr::cust("finished_at IS NULL"))
         .filter(Column::State.ne(BatchState::Loading.as_str()))
         .order_by_asc(Column::CreatedAt)
         .order_by_asc(Column::RequestId);
-    let rows = in_time(async { Ok(find.all(connection).await?) }).await?;
+    let rows = with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let queued = crate::campaigns::platform_side::queued(connection, account).await?;
+    let queued = crate::campaigns::platform_side::queued_counts(connection, account).await?;
     rows.into_iter()
         .map(|row| {
             let queued = queued.get(&RequestId::new(row.request_id.as_str())).copied().unwrap_or(0);
@@ -61,19 +56,16 @@ pub async fn live(
         .collect()
 }
 
-/// Takes the next numbers of a batch out, in their order, at most `limit`: in the same transaction
-/// they become attempts. A batch that was paused in the meantime gives none.
-///
-/// # Errors
-/// Those of a write.
-pub async fn take(
+/// Removes and returns up to `limit` of a batch's next numbers, in order. The caller turns them
+/// into attempts in the same transaction. Returns nothing if the batch has since been paused.
+pub async fn take_numbers(
     tx: &impl ConnectionTrait,
     batch: &Batch,
     limit: u32,
 ) -> Result<Vec<BatchNumber>, StoreError> {
     let id = batch.request_id.as_str();
-    // Nodes that feed at the same time pass by each other's rows; SQLite has one writer.
-    let next = backend::among(
+    // Concurrent nodes skip each other's locked rows. SQLite has only one writer.
+    let next = backend::in_unlocked_rows(
         tx.get_database_backend(),
         "n",
         "SELECT n FROM batch_number WHERE request_id = ? ORDER BY n LIMIT ?",
@@ -86,7 +78,7 @@ pub async fn take(
         vec![id.into(), id.into(), i64::from(limit).into(), id.into(), batch.state.as_str().into()];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
     let mut rows = batch_number::Entity::find().from_raw_sql(statement).all(tx).await?;
-    // RETURNING has no order of its own.
+    // RETURNING does not guarantee an order.
     rows.sort_by_key(|row| row.n);
     if !rows.is_empty() {
         let taken = i32::try_from(rows.len()).unwrap_or(i32::MAX);
@@ -104,11 +96,8 @@ pub async fn take(
         .collect())
 }
 
-/// Puts rows that `node` has claimed, of batches that are believed to be paused, back into the queue:
-/// parked where the batch is paused indeed, else due at `due_at`, because it was resumed in the meantime.
-///
-/// # Errors
-/// Those of a write.
+/// Requeues rows that `node` has claimed from batches that it believes are paused. A row is parked
+/// if its batch is still paused, and is due at `due_at` if the batch has been resumed.
 pub async fn park(
     tx: &impl ConnectionTrait,
     node: NodeNumber,
@@ -118,41 +107,38 @@ pub async fn park(
     if ids.is_empty() {
         return Ok(());
     }
-    // A node that resumes such a batch at this moment waits for the end of this transaction, and
-    // then finds the rows in the queue; SQLite has one writer.
+    // The lock makes a concurrent resume wait for this transaction, and then find the rows queued.
+    // SQLite has only one writer.
     let lock = match tx.get_database_backend() {
         DbBackend::Postgres => " FOR SHARE",
         _ => "",
     };
-    let marks = vec!["?"; ids.len()].join(", ");
-    let of_ids = || ids.iter().map(|id| (*id).into()).collect::<Vec<sea_orm::Value>>();
+    let placeholders = vec!["?"; ids.len()].join(", ");
+    let id_values = || ids.iter().map(|id| (*id).into()).collect::<Vec<sea_orm::Value>>();
     let sql = format!(
         "SELECT request_id FROM batch WHERE state = 'paused' AND request_id IN (\
-         SELECT request_id FROM attempt WHERE id IN ({marks})){lock}"
+         SELECT request_id FROM attempt WHERE id IN ({placeholders})){lock}"
     );
-    let statement = backend::statement(tx.get_database_backend(), &sql, of_ids());
-    let paused = Paused::find_by_statement(statement).all(tx).await?;
+    let statement = backend::statement(tx.get_database_backend(), &sql, id_values());
+    let paused = PausedRow::find_by_statement(statement).all(tx).await?;
     release(tx, node, ids, due_at).await?;
-    for Paused { request_id } in paused {
+    for PausedRow { request_id } in paused {
         let sql = format!(
-            "UPDATE attempt SET due_at = ? WHERE request_id = ? AND state = 0 AND id IN ({marks})"
+            "UPDATE attempt SET due_at = ? WHERE request_id = ? AND state = 0 AND id IN ({placeholders})"
         );
         let mut values = vec![PARKED.0.into(), request_id.into()];
-        values.extend(of_ids());
+        values.extend(id_values());
         tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     }
     Ok(())
 }
 
 #[derive(FromQueryResult)]
-struct Paused {
+struct PausedRow {
     request_id: String,
 }
 
-/// The stored numbers that [`take`] would return now.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the numbers that [`take_numbers`] would return now, without removing them.
 pub async fn upcoming(
     connection: &impl ConnectionTrait,
     batch: &Batch,

@@ -1,5 +1,5 @@
-//! Taking a batch in: its row first, then its numbers in turns, then all of it at once becomes
-//! something. What a process that died left half done is dropped by the next start.
+//! Loads a batch: first its row, then its numbers in chunks, and finally one update that makes it
+//! visible. A load interrupted by a crash is dropped at the next start.
 
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
@@ -17,45 +17,42 @@ use crate::{
     requests::RequestState,
 };
 
-/// A batch to be taken in; its request is stored in the same transaction.
+/// A batch to load. Its request is stored in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBatch {
-    /// Its `requestid`.
+    /// The published `requestid`.
     pub request_id: RequestId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// The node that takes it in.
+    /// The node that loads the batch.
     pub node: NodeNumber,
-    /// The line number to be shown; absent: chosen when a number is dialled.
+    /// The caller ID; `None` to choose it when dialling.
     pub from_number: Option<String>,
     /// The pool that chooses a caller ID for each number.
     pub from_pool: Option<String>,
-    /// Its numbers, each counted once.
+    /// The count of distinct numbers.
     pub total: u32,
-    /// Entries that were dropped because they named a number again.
+    /// The count of entries dropped as repeats.
     pub duplicates: u32,
-    /// When it came.
     pub created_at: Micros,
 }
 
 /// One number of a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchNumber {
-    /// Its place in the request, from 0.
+    /// The position in the request, from 0.
     pub n: u32,
-    /// The callee, as [`NewAttempt::to_number`](crate::attempts::NewAttempt); empty for an entry that
-    /// is no number.
+    /// The callee, in the form of [`NewAttempt::to_number`](crate::attempts::NewAttempt); empty for
+    /// an invalid entry.
     pub to_number: String,
     /// The callee as callbacks echo it.
     pub to_shown: String,
 }
 
-/// Begins a batch: [`BatchState::Loading`].
+/// Inserts a batch in the state [`BatchState::Loading`].
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn begin(tx: &impl ConnectionTrait, new: &NewBatch) -> Result<(), StoreError> {
     let row = ActiveModel {
         request_id: Set(new.request_id.to_string()),
@@ -66,9 +63,9 @@ pub async fn begin(tx: &impl ConnectionTrait, new: &NewBatch) -> Result<(), Stor
         node: Set(node_text(new.node)),
         from_number: Set(new.from_number.clone()),
         from_pool: Set(new.from_pool.clone()),
-        total: Set(count(new.total)),
-        duplicates: Set(count(new.duplicates)),
-        unqueued: Set(count(new.total)),
+        total: Set(saturating_i32(new.total)),
+        duplicates: Set(saturating_i32(new.duplicates)),
+        unqueued: Set(saturating_i32(new.total)),
         answered: Set(0),
         unanswered: Set(0),
         failed: Set(0),
@@ -82,14 +79,11 @@ pub async fn begin(tx: &impl ConnectionTrait, new: &NewBatch) -> Result<(), Stor
     Ok(())
 }
 
-fn count(of: u32) -> i32 {
-    i32::try_from(of).unwrap_or(i32::MAX)
+fn saturating_i32(value: u32) -> i32 {
+    i32::try_from(value).unwrap_or(i32::MAX)
 }
 
-/// Adds numbers, at most [`BULK_ROWS`](crate::BULK_ROWS) at a time.
-///
-/// # Errors
-/// Those of a write.
+/// Adds up to [`BULK_ROWS`](crate::BULK_ROWS) numbers.
 pub async fn add(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -97,7 +91,7 @@ pub async fn add(
 ) -> Result<(), StoreError> {
     let rows = numbers.iter().map(|number| batch_number::ActiveModel {
         request_id: Set(id.to_string()),
-        n: Set(count(number.n)),
+        n: Set(saturating_i32(number.n)),
         to_number: Set(number.to_number.clone()),
         to_shown: Set(number.to_shown.clone()),
     });
@@ -105,10 +99,10 @@ pub async fn add(
     Ok(())
 }
 
-/// The last step: from now on the batch is there, and it runs.
+/// Completes the load, making the batch visible and running.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the account has no such batch that loads.
+/// [`StoreError::NotFound`] if the account has no such loading batch.
 pub async fn make_ready(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -127,10 +121,7 @@ pub async fn make_ready(
     crate::requests::set_state(tx, account, id, RequestState::Accepted).await
 }
 
-/// Drops some of the numbers of a batch that never became ready. Gives how many.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes up to `limit` numbers of a batch whose load never completed. Returns the number deleted.
 pub async fn drop_numbers(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -152,11 +143,9 @@ pub async fn drop_numbers(
     Ok(tx.execute_raw(statement).await?.rows_affected())
 }
 
-/// Drops a batch that never became ready, once its numbers are gone, with its request.
-///
-/// # Errors
-/// Those of a write.
-pub async fn drop_unready(
+/// Deletes a batch whose load never completed, and its request. Call this after its numbers are
+/// gone.
+pub async fn drop_unfinished_load(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
@@ -177,12 +166,9 @@ pub async fn drop_unready(
     Ok(())
 }
 
-/// Batches that a node had not finished taking in when it died: it has just started, so it takes in
-/// none.
-///
-/// # Errors
-/// Those of a read.
-pub async fn unready_of(
+/// Returns the batches that a node was loading when it died. Call this at startup, before the node
+/// loads any others.
+pub async fn loading_on_node(
     connection: &impl ConnectionTrait,
     node: NodeNumber,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {
@@ -201,28 +187,25 @@ pub async fn unready_of(
 }
 
 #[derive(FromQueryResult)]
-struct Unready {
+struct LoadingRow {
     account: String,
     request_id: String,
 }
 
-/// Batches that were begun before `before` by nodes whose numbers nobody holds any more. None is taken in
-/// for that long: what a moment without the database makes look so is not among them.
-///
-/// # Errors
-/// Those of a read.
-pub async fn unready_of_gone(
+/// Returns the batches that began loading before `before` on nodes that now have no lease. `before`
+/// must be older than any real load, so that a brief database outage does not match one.
+pub async fn loading_on_lost_nodes(
     connection: &impl ConnectionTrait,
     before: Micros,
     now: Micros,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {
-    // The condition of the partial index, word for word.
+    // Must match the partial index's condition exactly.
     let sql = "SELECT account, request_id FROM batch WHERE finished_at IS NULL \
                AND state = 'loading' AND created_at < ? AND NOT EXISTS (SELECT 1 FROM node_lease \
                WHERE node_lease.node = batch.node AND node_lease.until > ?)";
     let values = vec![before.0.into(), now.0.into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let rows = Unready::find_by_statement(statement).all(connection).await?;
-    let ids = |row: Unready| (AccountId::new(row.account), RequestId::new(row.request_id));
+    let rows = LoadingRow::find_by_statement(statement).all(connection).await?;
+    let ids = |row: LoadingRow| (AccountId::new(row.account), RequestId::new(row.request_id));
     Ok(rows.into_iter().map(ids).collect())
 }

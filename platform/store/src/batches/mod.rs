@@ -1,9 +1,9 @@
-//! Batches: a request to many numbers. Its numbers wait in rows of their own and become attempts a
-//! few at a time, so that the table that the dispatcher works on stays small.
+//! Batches: one request to many numbers. The numbers wait in their own table and become attempts a
+//! few at a time, so that the dispatcher's table stays small.
 //!
-//! A batch is [loaded](load) in many turns and is nothing to anybody until the last one; then it is
-//! [fed](feed) to the dispatcher, may be [paused, resumed and cancelled](control), and its
-//! [results](results) are counted.
+//! A batch is [loaded](load) in many transactions and is invisible until the last. It is then
+//! [fed](feed) to the dispatcher, may be [paused, resumed and cancelled](control), and has its
+//! [results](results) counted.
 
 mod control;
 mod feed;
@@ -17,41 +17,39 @@ use sea_orm::{
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::{AccountId, ApplicationId, Micros, NodeNumber, RequestId};
 
-pub use control::{Changed, cancel, pause, resume};
-pub use load::{BatchNumber, NewBatch, add, begin, drop_numbers, drop_unready, make_ready};
-pub use results::{note_result, note_results};
+pub use control::{BatchTransition, cancel, pause, resume};
+pub use load::{BatchNumber, NewBatch, add, begin, drop_numbers, drop_unfinished_load, make_ready};
+pub use results::{record_result, record_results};
 
 use crate::{
     Cursor, Page, PageRequest, StoreError, backend, compare,
     entity::batch::{Column, Entity, Model},
 };
 
-/// What the platform needs across tenants.
+/// Cross-tenant operations.
 pub mod platform_side {
     pub use super::{
-        feed::{LiveBatch, PARKED, live, park, take, upcoming},
-        load::{unready_of, unready_of_gone},
-        results::{Tally, add_up, finish, tally},
+        feed::{LiveBatch, PARKED, list_live, park, take_numbers, upcoming},
+        load::{loading_on_lost_nodes, loading_on_node},
+        results::{RollUpStatus, finish, roll_up, roll_up_status},
     };
 }
 
-/// How far a batch is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum BatchState {
-    /// Its numbers are still being written; nobody was told of it yet.
+    /// The numbers are still being written, and the batch is not visible yet.
     Loading,
-    /// Its numbers are called.
     Running,
     /// No further number is called until it is resumed.
     Paused,
-    /// No further number is called; the rest get their results.
+    /// No further number is called. The remaining numbers still get results.
     Cancelled,
-    /// Every number has its result.
+    /// Every number has a result.
     Finished,
 }
 
 impl BatchState {
-    /// As stored and shown.
+    /// Returns the name used in the database and the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Loading => "loading",
@@ -68,37 +66,32 @@ impl BatchState {
             .find(|state| state.as_str() == text)
             .ok_or_else(|| StoreError::Undecodable {
                 table: "batch",
-                what: format!("the state {text:?}"),
+                detail: format!("the state {text:?}"),
             })
     }
 }
 
-/// A stored batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Batch {
-    /// Its `requestid`.
+    /// The published `requestid`.
     pub request_id: RequestId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application it was made for.
     pub application: ApplicationId,
-    /// How far it is.
     pub state: BatchState,
-    /// Set while the platform has paused it.
+    /// Set while the platform has paused the batch.
     pub pause_reason: Option<String>,
-    /// The line number to be shown, as [`NewAttempt`](crate::attempts::NewAttempt).
+    /// The caller ID, as in [`NewAttempt`](crate::attempts::NewAttempt).
     pub from_number: Option<String>,
     /// The pool that chooses a caller ID for each number.
     pub from_pool: Option<String>,
-    /// Its numbers, each counted once.
+    /// The count of distinct numbers.
     pub total: u32,
-    /// Entries that were dropped because they named a number again.
+    /// The count of entries dropped as repeats.
     pub duplicates: u32,
     /// Numbers that are not queued yet.
     pub unqueued: u32,
-    /// When it was accepted.
     pub created_at: Micros,
-    /// When its last number had its result.
+    /// When the last number got its result.
     pub finished_at: Option<Micros>,
 }
 
@@ -123,47 +116,43 @@ impl TryFrom<Model> for Batch {
     }
 }
 
-/// A batch and its counts, which belong to the same moment.
+/// A consistent snapshot of a batch and its counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Progress {
-    /// The batch.
+pub struct BatchProgress {
     pub batch: Batch,
-    /// Its results, in the order of [`BatchOutcome::ALL`].
+    /// Result counts, in the order of [`BatchOutcome::ALL`].
     pub results: [u32; BatchOutcome::ALL.len()],
-    /// How many of them came since the instant that was asked about.
+    /// The number of results since the query's `since`.
     pub recent: u32,
-    /// Its calls that are under way.
+    /// The number of calls in progress.
     pub in_progress: u32,
 }
 
-impl Progress {
-    /// Numbers that have their result.
+impl BatchProgress {
+    /// Counts the numbers that have a result.
     pub fn done(&self) -> u32 {
         self.results.iter().sum()
     }
 
-    /// Numbers that wait for their turn or for a line.
+    /// Counts the numbers that are waiting to be queued or for a line.
     pub fn waiting(&self) -> u32 {
         self.batch.total.saturating_sub(self.done()).saturating_sub(self.in_progress)
     }
 
-    /// How many came to this.
+    /// Counts the numbers with this outcome.
     pub fn count(&self, outcome: BatchOutcome) -> u32 {
-        let place = BatchOutcome::ALL.iter().position(|one| *one == outcome);
-        place.map_or(0, |place| self.results[place])
+        let index = BatchOutcome::ALL.iter().position(|candidate| *candidate == outcome);
+        index.map_or(0, |index| self.results[index])
     }
 }
 
-/// The account's batch of that identifier. `since` is for [`Progress::recent`].
-///
-/// # Errors
-/// Those of a read.
+/// Returns a batch and its counts. `since` determines [`BatchProgress::recent`].
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     since: Micros,
-) -> Result<Option<Progress>, StoreError> {
+) -> Result<Option<BatchProgress>, StoreError> {
     let row = Entity::find_by_id(id.as_str())
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::State.ne(BatchState::Loading.as_str()))
@@ -173,19 +162,16 @@ pub async fn get(
         .one(connection)
         .await?;
     let Some(id) = row else { return Ok(None) };
-    Ok(progress(connection, account, &[id], since).await?.pop())
+    Ok(load_progress(connection, account, &[id], since).await?.pop())
 }
 
-/// The account's batches, newest first. `since` is for [`Progress::recent`].
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's batches, newest first. `since` determines [`BatchProgress::recent`].
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     since: Micros,
     page: &PageRequest,
-) -> Result<Page<Progress>, StoreError> {
+) -> Result<Page<BatchProgress>, StoreError> {
     let mut find = Condition::all()
         .add(Column::Account.eq(account.as_str()))
         .add(Column::State.ne(BatchState::Loading.as_str()));
@@ -207,39 +193,36 @@ pub async fn list(
         .into_tuple::<String>()
         .all(connection)
         .await?;
-    let rows = progress(connection, account, &ids, since).await?;
-    Ok(Page::cut(rows, page, |row| Cursor {
+    let rows = load_progress(connection, account, &ids, since).await?;
+    Ok(Page::from_rows(rows, page, |row| Cursor {
         at: row.batch.created_at,
         id: row.batch.request_id.to_string(),
     }))
 }
 
 #[derive(FromQueryResult)]
-struct Waiting {
+struct UnqueuedRow {
     numbers: Option<i64>,
 }
 
-/// How many numbers of the account's batches are not queued yet, those of batches that are being
-/// taken in too.
-///
-/// # Errors
-/// Those of a read.
-pub async fn waiting_of(
+/// Counts the numbers not yet queued in the account's batches, including batches that are still
+/// loading.
+pub async fn count_unqueued(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<u64, StoreError> {
-    // The condition of the partial index, word for word.
+    // Must match the partial index's condition exactly.
     let sql = "SELECT CAST(SUM(unqueued) AS BIGINT) AS numbers FROM batch \
                WHERE finished_at IS NULL AND account = ?";
     let values = vec![account.as_str().into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let found = Waiting::find_by_statement(statement).one(connection).await?;
+    let found = UnqueuedRow::find_by_statement(statement).one(connection).await?;
     Ok(found.and_then(|found| found.numbers).map_or(0, i64::unsigned_abs))
 }
 
-/// The latest results of a batch, added up by the database.
+/// Counts of a batch's results that have not been rolled up yet.
 #[derive(Debug, Default, FromQueryResult)]
-struct Counted {
+struct ResultCountsRow {
     latest_0: i64,
     latest_1: i64,
     latest_2: i64,
@@ -250,23 +233,23 @@ struct Counted {
 }
 
 #[derive(FromQueryResult)]
-struct UnderWay {
+struct InProgressRow {
     request_id: String,
     calls: i64,
 }
 
-/// The batches with their counts, newest first. One statement for a batch and its results: between
-/// two, some could be added up and be seen twice or not at all.
-async fn progress(
+/// Loads batches with their counts, newest first. One statement reads both a batch and its results,
+/// because a roll-up between two statements could count results twice or not at all.
+async fn load_progress(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     ids: &[String],
     since: Micros,
-) -> Result<Vec<Progress>, StoreError> {
+) -> Result<Vec<BatchProgress>, StoreError> {
     if ids.is_empty() {
         return Ok(Vec::new());
     }
-    let marks = vec!["?"; ids.len()].join(", ");
+    let placeholders = vec!["?"; ids.len()].join(", ");
     let latest: String = BatchOutcome::ALL
         .iter()
         .map(|outcome| {
@@ -274,11 +257,11 @@ async fn progress(
             format!("COUNT(CASE WHEN r.outcome = {n} THEN 1 END) AS latest_{n}, ")
         })
         .collect();
-    // `|| ''` as in `compare::these`: the rows are found by their keys, not by the account.
+    // `|| ''` avoids the account index; see `compare::keys_in_account`.
     let sql = format!(
         "SELECT b.*, {latest} COUNT(CASE WHEN r.at >= ? THEN 1 END) AS recent \
          FROM batch b LEFT JOIN batch_result r ON r.request_id = b.request_id \
-         WHERE b.account || '' = ? AND b.request_id IN ({marks}) \
+         WHERE b.account || '' = ? AND b.request_id IN ({placeholders}) \
          GROUP BY b.request_id ORDER BY b.created_at DESC, b.request_id DESC"
     );
     let mut values = vec![since.0.into(), account.as_str().into()];
@@ -286,42 +269,43 @@ async fn progress(
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     let rows = connection.query_all_raw(statement).await?;
 
-    // The condition of the partial index on held rows, word for word: those of ended calls are many.
+    // Must match the condition of the partial index on held rows exactly, to skip the many ended
+    // rows.
     let sql = "SELECT request_id, COUNT(*) AS calls FROM attempt \
                WHERE state IN (1, 2, 3) AND state > 1 AND account = ? AND lane = 2 \
                GROUP BY request_id";
     let statement =
         backend::statement(connection.get_database_backend(), sql, vec![account.as_str().into()]);
-    let under_way = UnderWay::find_by_statement(statement).all(connection).await?;
+    let live_calls = InProgressRow::find_by_statement(statement).all(connection).await?;
 
     rows.iter()
         .map(|row| {
             let stored = Model::from_query_result(row, "")?;
-            let counted = Counted::from_query_result(row, "")?;
-            let in_progress = under_way
+            let counts = ResultCountsRow::from_query_result(row, "")?;
+            let in_progress = live_calls
                 .iter()
-                .find(|one| one.request_id == stored.request_id)
-                .map_or(0, |one| one.calls);
-            let narrow = |count: i64| u32::try_from(count).unwrap_or(0);
+                .find(|candidate| candidate.request_id == stored.request_id)
+                .map_or(0, |candidate| candidate.calls);
+            let to_u32 = |count: i64| u32::try_from(count).unwrap_or(0);
             let results = [
-                narrow(i64::from(stored.answered) + counted.latest_0),
-                narrow(i64::from(stored.unanswered) + counted.latest_1),
-                narrow(i64::from(stored.failed) + counted.latest_2),
-                narrow(i64::from(stored.refused) + counted.latest_3),
-                narrow(i64::from(stored.invalid) + counted.latest_4),
-                narrow(i64::from(stored.cancelled) + counted.latest_5),
+                to_u32(i64::from(stored.answered) + counts.latest_0),
+                to_u32(i64::from(stored.unanswered) + counts.latest_1),
+                to_u32(i64::from(stored.failed) + counts.latest_2),
+                to_u32(i64::from(stored.refused) + counts.latest_3),
+                to_u32(i64::from(stored.invalid) + counts.latest_4),
+                to_u32(i64::from(stored.cancelled) + counts.latest_5),
             ];
-            Ok(Progress {
+            Ok(BatchProgress {
                 batch: Batch::try_from(stored)?,
                 results,
-                recent: narrow(counted.recent),
-                in_progress: narrow(in_progress),
+                recent: to_u32(counts.recent),
+                in_progress: to_u32(in_progress),
             })
         })
         .collect()
 }
 
-/// The node's number as it stands in rows.
+/// Formats a node number as it is stored.
 fn node_text(node: NodeNumber) -> String {
     node.to_string()
 }

@@ -1,5 +1,5 @@
-//! Counting a batch's results. Each is a row of its own in the transaction that ends its call, so
-//! that no two calls wait for one another; the rows are added up into the batch a minute later.
+//! Counts a batch's results. The transaction that ends a call appends a row, so calls never contend
+//! for one. The rows are rolled up into the batch a minute later.
 
 use sea_orm::{ActiveValue, ConnectionTrait, FromQueryResult};
 use yunling_domain::batch::BatchOutcome;
@@ -8,28 +8,22 @@ use yunling_domain::{Micros, RequestId};
 use super::BatchState;
 use crate::{
     StoreError,
-    backend::{self, in_time},
+    backend::{self, with_read_timeout},
     entity::batch_result::ActiveModel,
 };
 
-/// Notes what became of a number.
-///
-/// # Errors
-/// Those of a write.
-pub async fn note_result(
+/// Records the outcome for one number.
+pub async fn record_result(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     at: Micros,
     outcome: BatchOutcome,
 ) -> Result<(), StoreError> {
-    note_results(tx, &[(id, at, outcome)]).await
+    record_results(tx, &[(id, at, outcome)]).await
 }
 
-/// [`note_result`] for many numbers.
-///
-/// # Errors
-/// Those of a write.
-pub async fn note_results(
+/// [`record_result`] for many numbers.
+pub async fn record_results(
     tx: &impl ConnectionTrait,
     results: &[(&RequestId, Micros, BatchOutcome)],
 ) -> Result<(), StoreError> {
@@ -46,34 +40,30 @@ pub async fn note_results(
 }
 
 #[derive(FromQueryResult)]
-struct Taken {
+struct ResultRow {
     outcome: i16,
 }
 
-/// What there is to add up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Tally {
-    /// There are results from before the instant that was asked about.
+pub struct RollUpStatus {
+    /// Whether there are results older than the query's `before`.
     pub has_older: bool,
-    /// Every number has its result.
+    /// Whether every number has a result.
     pub is_complete: bool,
 }
 
 #[derive(FromQueryResult)]
-struct Found {
+struct StatusRow {
     older: i64,
     lacking: i64,
 }
 
-/// Whether there is anything to add up, or to finish.
-///
-/// # Errors
-/// Those of a read.
-pub async fn tally(
+/// Checks whether a batch has results to roll up, or can be finished.
+pub async fn roll_up_status(
     connection: &impl ConnectionTrait,
     id: &RequestId,
     before: Micros,
-) -> Result<Tally, StoreError> {
+) -> Result<RollUpStatus, StoreError> {
     let sql = "SELECT CASE WHEN EXISTS (SELECT 1 FROM batch_result \
                WHERE request_id = ? AND at < ?) THEN 1 ELSE 0 END + CAST(0 AS BIGINT) AS older, \
                total - answered - unanswered - failed - refused - invalid - cancelled - \
@@ -82,40 +72,38 @@ pub async fn tally(
     let id = id.as_str();
     let values = vec![id.into(), before.0.into(), id.into(), id.into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let found = Found::find_by_statement(statement);
-    let found = in_time(async { Ok(found.one(connection).await?) }).await?;
-    Ok(found.map_or(Tally { has_older: false, is_complete: false }, |found| Tally {
+    let found = StatusRow::find_by_statement(statement);
+    let found = with_read_timeout(async { Ok(found.one(connection).await?) }).await?;
+    Ok(found.map_or(RollUpStatus { has_older: false, is_complete: false }, |found| RollUpStatus {
         has_older: found.older != 0,
         is_complete: found.lacking <= 0,
     }))
 }
 
-/// Adds results from before `before` up into the batch, at most `limit` of them. Gives how many.
-///
-/// # Errors
-/// Those of a write.
-pub async fn add_up(
+/// Moves up to `limit` results older than `before` into the batch's counters. Returns the number
+/// moved.
+pub async fn roll_up(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     before: Micros,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    // Of several nodes that add up at the same time each takes rows of its own.
-    let some = backend::among(
+    // Concurrent nodes take disjoint rows.
+    let picked = backend::in_unlocked_rows(
         tx.get_database_backend(),
         "id",
         "SELECT id FROM batch_result WHERE request_id = ? AND at < ? LIMIT ?",
     );
-    let sql = format!("DELETE FROM batch_result WHERE {some} RETURNING outcome");
+    let sql = format!("DELETE FROM batch_result WHERE {picked} RETURNING outcome");
     let values = vec![id.as_str().into(), before.0.into(), i64::from(limit).into()];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
-    let taken = Taken::find_by_statement(statement).all(tx).await?;
-    if taken.is_empty() {
+    let results = ResultRow::find_by_statement(statement).all(tx).await?;
+    if results.is_empty() {
         return Ok(0);
     }
     let counts = BatchOutcome::ALL.map(|outcome| {
-        let same = taken.iter().filter(|row| row.outcome == outcome as i16).count();
-        i32::try_from(same).unwrap_or(i32::MAX)
+        let count = results.iter().filter(|row| row.outcome == outcome as i16).count();
+        i32::try_from(count).unwrap_or(i32::MAX)
     });
     let sql = "UPDATE batch SET answered = answered + ?, unanswered = unanswered + ?, \
                failed = failed + ?, refused = refused + ?, invalid = invalid + ?, \
@@ -123,14 +111,10 @@ pub async fn add_up(
     let mut values: Vec<sea_orm::Value> = counts.into_iter().map(Into::into).collect();
     values.push(id.as_str().into());
     tx.execute_raw(backend::statement(tx.get_database_backend(), sql, values)).await?;
-    Ok(taken.len() as u64)
+    Ok(results.len() as u64)
 }
 
-/// Finishes a batch whose every result has been added up. Says whether it did: there may be numbers
-/// or results yet to come.
-///
-/// # Errors
-/// Those of a write.
+/// Finishes a batch if every number's result has been rolled up. Returns whether it did.
 pub async fn finish(
     tx: &impl ConnectionTrait,
     id: &RequestId,

@@ -1,4 +1,4 @@
-//! What a tenant may do to a campaign.
+//! Starting, pausing, resuming and cancelling a campaign.
 
 use sea_orm::ConnectionTrait;
 use yunling_domain::campaign::{CANCELLED_RULE, PAUSED_RULE};
@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// The result of a change to a campaign.
-pub type Changed = transition::Changed<CampaignState>;
+pub type CampaignTransition = transition::Transition<CampaignState>;
 
 impl RunState for CampaignState {
     const TABLE: &'static str = "campaign";
@@ -21,13 +21,12 @@ impl RunState for CampaignState {
         self.as_str()
     }
 
-    fn visible(name: &str) -> Result<Option<Self>, StoreError> {
+    fn parse_visible(name: &str) -> Result<Option<Self>, StoreError> {
         Self::parse(name).map(Some)
     }
 }
 
-/// The time of the campaign's attempts that no dispatcher has taken yet is up: it puts their numbers
-/// back.
+/// Expires the campaign's unclaimed attempts, so that the dispatcher puts their numbers back.
 async fn withdraw_queued(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -40,21 +39,18 @@ async fn withdraw_queued(
     Ok(())
 }
 
-/// Starts a draft that has numbers. `next_fire_at` is for a recurring one. Nothing where there is no
-/// such campaign.
-///
-/// # Errors
-/// Those of a write.
+/// Starts a draft that has numbers. `next_fire_at` applies to a recurring campaign. Returns `None`
+/// if there is no such campaign.
 pub async fn start(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     next_fire_at: Option<Micros>,
     now: Micros,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<CampaignTransition>, StoreError> {
     let from = [CampaignState::Draft];
     let changed = change(tx, account, id, &from, CampaignState::Running).await?;
-    if changed == Some(Changed::Yes) {
+    if changed == Some(CampaignTransition::Applied) {
         let sql = "UPDATE campaign SET started_at = ?, next_fire_at = ? WHERE request_id = ?";
         let next = next_fire_at.map(|at| at.0);
         let values = vec![now.0.into(), next.into(), id.as_str().into()];
@@ -63,53 +59,45 @@ pub async fn start(
     Ok(changed)
 }
 
-/// Stops a campaign for a while: its queued numbers go back. Nothing where there is no such one.
-///
-/// # Errors
-/// Those of a write.
+/// Pauses a campaign and puts its queued numbers back. Returns `None` if there is no such campaign.
 pub async fn pause(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     now: Micros,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<CampaignTransition>, StoreError> {
     let from = [CampaignState::Running];
     let changed = change(tx, account, id, &from, CampaignState::Paused).await?;
-    if changed == Some(Changed::Yes) {
+    if changed == Some(CampaignTransition::Applied) {
         withdraw_queued(tx, id, PAUSED_RULE, now).await?;
     }
     Ok(changed)
 }
 
-/// Lets a paused campaign go on. Nothing where there is no such one.
-///
-/// # Errors
-/// Those of a write.
+/// Resumes a paused campaign. Returns `None` if there is no such campaign.
 pub async fn resume(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
-) -> Result<Option<Changed>, StoreError> {
-    // A recurring one has none where its new list was not taken in to its end.
+) -> Result<Option<CampaignTransition>, StoreError> {
+    // A recurring campaign has no numbers if the upload of its new list was interrupted.
     change(tx, account, id, &[CampaignState::Paused], CampaignState::Running).await
 }
 
-/// Ends a campaign before its time: calls that are under way go on to their end, no other number is
-/// called. A draft and a recurring campaign are over at once. Nothing where there is no such one.
-///
-/// # Errors
-/// Those of a write.
+/// Cancels a campaign. Calls in progress continue, and no other number is called. A draft or a
+/// recurring campaign finishes at once. Returns `None` if there is no such campaign.
 pub async fn cancel(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     now: Micros,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<CampaignTransition>, StoreError> {
     let from = [CampaignState::Draft, CampaignState::Running, CampaignState::Paused];
     let changed = change(tx, account, id, &from, CampaignState::Cancelled).await?;
-    if changed == Some(Changed::Yes) {
+    if changed == Some(CampaignTransition::Applied) {
         withdraw_queued(tx, id, CANCELLED_RULE, now).await?;
-        // Its numbers are closed in turns, but for those that nobody would have called.
+        // Drafts and recurring campaigns call no numbers, so they finish here. Other campaigns have
+        // their numbers closed later, in chunks.
         let sql = "UPDATE campaign SET finished_at = ?, next_fire_at = NULL WHERE request_id = ? AND \
                    (cron IS NOT NULL OR started_at IS NULL)";
         let values = vec![now.0.into(), id.as_str().into()];

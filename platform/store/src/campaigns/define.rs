@@ -1,4 +1,4 @@
-//! Making a campaign.
+//! Creating a campaign.
 
 use sea_orm::{ActiveValue::Set, ConnectionTrait, EntityTrait};
 use serde_json::Value;
@@ -11,33 +11,27 @@ use crate::{
     entity::{campaign, campaign_line},
 };
 
-/// A campaign to be made; its request is stored in the same transaction.
+/// A campaign to create. Its request is stored in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewCampaign {
-    /// Its identifier.
     pub id: RequestId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The application it is made for.
     pub application: ApplicationId,
-    /// For people.
     pub name: String,
-    /// Its rules.
     pub rules: Rules,
-    /// When it comes round, for a recurring one.
+    /// The schedule of a recurring campaign.
     pub cron: Option<String>,
-    /// When it was made.
     pub created_at: Micros,
 }
 
-pub(super) fn stored(rules: &Rules) -> Result<Value, StoreError> {
+pub(super) fn rules_to_json(rules: &Rules) -> Result<Value, StoreError> {
     serde_json::to_value(rules).map_err(|error| StoreError::Undecodable {
         table: "campaign",
-        what: format!("cannot serialise the rules: {error}"),
+        detail: format!("cannot serialise the rules: {error}"),
     })
 }
 
-/// A row without numbers yet.
+/// Builds the row of a campaign with no numbers.
 pub(super) fn row(
     new: &NewCampaign,
     state: CampaignState,
@@ -55,7 +49,7 @@ pub(super) fn row(
         cron: Set(new.cron.clone()),
         next_fire_at: Set(None),
         skipped_at: Set(None),
-        rules: Set(stored(&new.rules)?),
+        rules: Set(rules_to_json(&new.rules)?),
         total: Set(0),
         rejected: Set(0),
         duplicates: Set(0),
@@ -76,16 +70,16 @@ pub(super) fn row(
     })
 }
 
-/// The counters of a campaign's caller IDs.
+/// Inserts a usage counter for each of the campaign's caller IDs.
 pub(super) async fn insert_lines(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     rules: &Rules,
 ) -> Result<(), StoreError> {
-    if rules.lines.numbers.is_empty() {
+    if rules.caller_ids.numbers.is_empty() {
         return Ok(());
     }
-    let rows = rules.lines.numbers.iter().map(|number| campaign_line::ActiveModel {
+    let rows = rules.caller_ids.numbers.iter().map(|number| campaign_line::ActiveModel {
         request_id: Set(id.to_string()),
         number: Set(number.clone()),
         calls: Set(0),
@@ -94,10 +88,10 @@ pub(super) async fn insert_lines(
     Ok(())
 }
 
-/// Makes a campaign: [`CampaignState::Draft`], without numbers.
+/// Inserts an empty campaign in the state [`CampaignState::Draft`].
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn insert(tx: &impl ConnectionTrait, new: &NewCampaign) -> Result<(), StoreError> {
     let row = row(new, CampaignState::Draft)?;
     campaign::Entity::insert(row).exec_without_returning(tx).await?;

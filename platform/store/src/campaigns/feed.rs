@@ -1,5 +1,5 @@
-//! From a campaign's numbers to attempts: what is due, what the decision needs to know, and what
-//! becomes of a number.
+//! Turns a campaign's numbers into attempts: finds the due numbers, reads the history that the
+//! decision needs, and stores the decision.
 
 use std::collections::HashMap;
 
@@ -9,26 +9,26 @@ use sea_orm::{
     QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
 };
 use serde_json::Value;
-use yunling_domain::campaign::{LineCall, NumberResult, PastCall, Rule, Rules, Tries};
+use yunling_domain::campaign::{CallerIdCall, NumberResult, PastCall, RetryCounts, Rule, Rules};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
-use super::{Campaign, CampaignState, call_state, number_state, undialled};
+use super::{Campaign, CampaignState, call_state, number_state, undialled_results_sql};
 use crate::{
     StoreError,
-    backend::{self, in_time},
+    backend::{self, with_read_timeout},
     entity::{
         campaign::{Column, Entity},
         campaign_call, campaign_line, campaign_number,
     },
 };
 
-/// An arbitrary number that whoever decides about unasked calls locks on PostgreSQL.
+/// The arbitrary PostgreSQL advisory lock key that serialises decisions about unsolicited calls.
 const ADVISORY_LOCK: i64 = 0x0079_756E_6361_6D70;
 
-/// A number whose time to be asked about has come.
+/// A number that is due to be evaluated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DueNumber {
-    /// Its place in the list.
+    /// The position in the list.
     pub n: u32,
     /// The callee, as stored.
     pub to_number: String,
@@ -36,15 +36,15 @@ pub struct DueNumber {
     pub to_shown: String,
     /// The callee's area code.
     pub area: Option<String>,
-    /// When its next call is due.
+    /// When the next call is due.
     pub due_at: Micros,
-    /// What it waits for; a retry's pause where there was a call before.
+    /// The rule that deferred the number, such as the retry pause after an earlier call.
     pub rule: Option<String>,
-    /// Its calls so far.
-    pub tries: Tries,
-    /// The caller ID that the next call shall not show.
-    pub avoid: Option<String>,
-    /// What its last call came to, if there was one.
+    /// The calls made so far.
+    pub tries: RetryCounts,
+    /// The caller ID that the next call must not use.
+    pub avoid_caller_id: Option<String>,
+    /// The result of the last call, if any.
     pub last_result: Option<NumberResult>,
 }
 
@@ -57,118 +57,103 @@ impl From<campaign_number::Model> for DueNumber {
             area: row.area,
             due_at: Micros(row.due_at),
             rule: row.rule,
-            tries: Tries {
+            tries: RetryCounts {
                 by_kind: [row.busy, row.no_answer, row.failed, row.unconfirmed]
                     .map(i16::unsigned_abs),
             },
-            avoid: row.avoid,
+            avoid_caller_id: row.avoid,
             last_result: row.result.and_then(NumberResult::from_stored),
         }
     }
 }
 
-/// Every campaign that is started and not finished, and every run that is being made, oldest first.
-/// Without `account`, covers all accounts.
-///
-/// # Errors
-/// Those of a read.
-pub async fn live(
+/// Returns the started, unfinished campaigns of one account or of all, oldest first. Includes runs
+/// that are still being created.
+pub async fn list_live(
     connection: &impl ConnectionTrait,
     account: Option<&AccountId>,
 ) -> Result<Vec<Campaign>, StoreError> {
     let find = Entity::find()
         .apply_if(account, |find, account| {
-            find.filter(crate::compare::besides(Column::Account, account.as_str()))
+            find.filter(crate::compare::eq_unindexed(Column::Account, account.as_str()))
         })
-        // The condition of the partial index, word for word.
+        // Must match the partial index's condition exactly.
         .filter(Expr::cust("finished_at IS NULL"))
         .filter(Column::StartedAt.is_not_null())
         .order_by_asc(Column::CreatedAt)
         .order_by_asc(Column::RequestId);
-    let rows = in_time(async { Ok(find.all(connection).await?) }).await?;
+    let rows = with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
     rows.into_iter().map(Campaign::try_from).collect()
 }
 
-/// Until when numbers are taken as due: once the campaign's end has come, all are. None of them has a call
-/// before it, so they are done now, and not when their pauses are over.
-pub fn due_by(campaign: &Campaign, now: Micros) -> Micros {
-    let is_over = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
-    if is_over { Micros(i64::MAX) } else { now }
+/// Returns the time up to which numbers count as due. After the campaign's end time, all are due:
+/// none can be called, so they are closed now instead of after their pauses.
+pub fn due_cutoff(campaign: &Campaign, now: Micros) -> Micros {
+    let has_ended = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
+    if has_ended { Micros(i64::MAX) } else { now }
 }
 
-/// Whether a number of the campaign is due by then ([`due_by`]).
-///
-/// # Errors
-/// Those of a read.
+/// Whether any of the campaign's numbers is due by `cutoff` ([`due_cutoff`]).
 pub async fn has_due(
     connection: &impl ConnectionTrait,
     id: &RequestId,
-    by: Micros,
+    cutoff: Micros,
 ) -> Result<bool, StoreError> {
     let find = campaign_number::Entity::find()
         .select_only()
         .column(campaign_number::Column::N)
         .filter(campaign_number::Column::RequestId.eq(id.as_str()))
         .filter(Expr::cust("state = 0"))
-        .filter(campaign_number::Column::DueAt.lte(by.0))
+        .filter(campaign_number::Column::DueAt.lte(cutoff.0))
         .limit(1)
         .into_tuple::<i32>();
-    let found = in_time(async { Ok(find.one(connection).await?) }).await?;
+    let found = with_read_timeout(async { Ok(find.one(connection).await?) }).await?;
     Ok(found.is_some())
 }
 
 #[derive(FromQueryResult)]
-struct Queued {
+struct QueuedRow {
     request_id: String,
     rows: i64,
 }
 
-/// How many attempts of each batch and campaign are queued, in one account or in all.
-///
-/// # Errors
-/// Those of a read.
-pub async fn queued(
+/// Counts the queued attempts of each batch and campaign, in one account or in all.
+pub async fn queued_counts(
     connection: &impl ConnectionTrait,
     account: Option<&AccountId>,
 ) -> Result<HashMap<RequestId, u32>, StoreError> {
-    let of_account = if account.is_some() { "AND account = ?" } else { "" };
+    let account_filter = if account.is_some() { "AND account = ?" } else { "" };
     let sql = format!(
         "SELECT request_id, COUNT(*) AS rows FROM attempt \
-         WHERE state = 0 AND lane = 2 {of_account} GROUP BY request_id"
+         WHERE state = 0 AND lane = 2 {account_filter} GROUP BY request_id"
     );
     let values: Vec<_> = account.iter().map(|account| account.as_str().into()).collect();
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    let find = Queued::find_by_statement(statement);
-    let rows = in_time(async { Ok(find.all(connection).await?) }).await?;
+    let find = QueuedRow::find_by_statement(statement);
+    let rows = with_read_timeout(async { Ok(find.all(connection).await?) }).await?;
     let pairs = rows
         .into_iter()
         .map(|row| (RequestId::new(row.request_id), u32::try_from(row.rows).unwrap_or(u32::MAX)));
     Ok(pairs.collect())
 }
 
-/// Until the transaction's end nobody else decides about unasked calls: what it reads of callees' calls
-/// is all there is.
-///
-/// # Errors
-/// Those of a write.
-pub async fn hold_callees(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
-    // SQLite has one writer.
+/// Blocks other decisions about unsolicited calls until the transaction ends, so that the callees'
+/// call history is complete when read.
+pub async fn lock_callees(tx: &impl ConnectionTrait) -> Result<(), StoreError> {
+    // SQLite has only one writer.
     if tx.get_database_backend() == DbBackend::Postgres {
         tx.execute_unprepared(&format!("SELECT pg_advisory_xact_lock({ADVISORY_LOCK})")).await?;
     }
     Ok(())
 }
 
-/// Until the transaction's end nobody else feeds ([`hold_callees`]), nor stops this campaign. Gives it as
-/// it is now; none, and nothing is to be fed, where it does not run.
-///
-/// # Errors
-/// Those of a write.
-pub async fn hold(
+/// Blocks other feeders ([`lock_callees`]) and state changes to this campaign until the transaction
+/// ends. Returns the current campaign, or `None` if it is not running and must not be fed.
+pub async fn lock_running(
     tx: &impl ConnectionTrait,
     id: &RequestId,
 ) -> Result<Option<Campaign>, StoreError> {
-    hold_callees(tx).await?;
+    lock_callees(tx).await?;
     let running = Entity::find_by_id(id.as_str())
         .filter(Column::State.eq(CampaignState::Running.as_str()))
         .lock_shared()
@@ -177,31 +162,28 @@ pub async fn hold(
     running.map(Campaign::try_from).transpose()
 }
 
-/// The numbers that are due, at most `limit`. First those that have been called before: a retry that
-/// waited for the rest of a long list would come hours late. Then those that have waited longest.
-///
-/// # Errors
-/// Those of a read.
+/// Returns up to `limit` due numbers. Retries come first, because behind the rest of a long list
+/// they would be hours late. Then come the numbers that have waited longest.
 pub async fn due(
     tx: &impl ConnectionTrait,
     id: &RequestId,
-    by: Micros,
+    cutoff: Micros,
     limit: u32,
 ) -> Result<Vec<DueNumber>, StoreError> {
     let mut numbers = Vec::new();
-    // The first is the condition of a partial index, word for word.
-    for which in ["state = 0 AND calls > 0", "state = 0 AND calls = 0"] {
-        let left = u64::from(limit).saturating_sub(numbers.len() as u64);
-        if left == 0 {
+    // The first must match a partial index's condition exactly.
+    for condition in ["state = 0 AND calls > 0", "state = 0 AND calls = 0"] {
+        let remaining = u64::from(limit).saturating_sub(numbers.len() as u64);
+        if remaining == 0 {
             break;
         }
         let rows = campaign_number::Entity::find()
             .filter(campaign_number::Column::RequestId.eq(id.as_str()))
-            .filter(Expr::cust(which))
-            .filter(campaign_number::Column::DueAt.lte(by.0))
+            .filter(Expr::cust(condition))
+            .filter(campaign_number::Column::DueAt.lte(cutoff.0))
             .order_by_asc(campaign_number::Column::DueAt)
             .order_by_asc(campaign_number::Column::N)
-            .limit(left)
+            .limit(remaining)
             .all(tx)
             .await?;
         numbers.extend(rows.into_iter().map(DueNumber::from));
@@ -209,10 +191,7 @@ pub async fn due(
     Ok(numbers)
 }
 
-/// Numbers of the account's campaign that wait, in the order of the list, behind the place `after`.
-///
-/// # Errors
-/// Those of a read.
+/// Returns a campaign's waiting numbers in list order, starting after position `after`.
 pub async fn upcoming(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -234,17 +213,14 @@ pub async fn upcoming(
 }
 
 #[derive(FromQueryResult)]
-struct Past {
+struct PastCallRow {
     to_number: String,
     from_number: Option<String>,
     at: i64,
 }
 
-/// Calls of the account's campaigns to these numbers since an instant, those that are under way too. A
-/// number that was put back without a call has had none.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the account's campaign calls to these numbers since `since`, including calls in
+/// progress. A number that was put back undialled does not count.
 pub async fn past_calls(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -255,60 +231,54 @@ pub async fn past_calls(
     if numbers.is_empty() {
         return Ok(calls);
     }
-    let marks = vec!["?"; numbers.len()].join(", ");
+    let placeholders = vec!["?"; numbers.len()].join(", ");
     let sql = format!(
         "SELECT to_number, from_number, at FROM campaign_call \
-         WHERE account = ? AND to_number IN ({marks}) AND at >= ? \
+         WHERE account = ? AND to_number IN ({placeholders}) AND at >= ? \
          AND (result IS NULL OR result NOT IN ({}))",
-        undialled()
+        undialled_results_sql()
     );
     let mut values: Vec<sea_orm::Value> = vec![account.as_str().into()];
     values.extend(numbers.iter().map(|number| (*number).into()));
     values.push(since.0.into());
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
-    for row in Past::find_by_statement(statement).all(connection).await? {
+    for row in PastCallRow::find_by_statement(statement).all(connection).await? {
         let call = PastCall { at: Micros(row.at), from: row.from_number };
         calls.entry(row.to_number).or_default().push(call);
     }
     Ok(calls)
 }
 
-/// The newest calls of the account's campaigns that showed a caller ID and are over, newest first. What
-/// was never dialled says nothing of how the caller ID is answered.
-///
-/// # Errors
-/// Those of a read.
-pub async fn line_calls(
+/// Returns the account's latest ended campaign calls with this caller ID, newest first. Excludes
+/// undialled calls, which do not reflect its answer rate.
+pub async fn caller_id_calls(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     from: &str,
     limit: u32,
-) -> Result<Vec<LineCall>, StoreError> {
+) -> Result<Vec<CallerIdCall>, StoreError> {
     let rows: Vec<(i64, Option<i64>)> = campaign_call::Entity::find()
         .select_only()
         .column(campaign_call::Column::At)
         .column(campaign_call::Column::AnsweredAt)
         .filter(campaign_call::Column::Account.eq(account.as_str()))
         .filter(campaign_call::Column::FromNumber.eq(from))
-        .filter(campaign_call::Column::State.gt(call_state::OUT))
-        .filter(Expr::cust(format!("result NOT IN ({})", undialled())))
+        .filter(campaign_call::Column::State.gt(call_state::DISPATCHED))
+        .filter(Expr::cust(format!("result NOT IN ({})", undialled_results_sql())))
         .order_by_desc(campaign_call::Column::At)
         .limit(u64::from(limit))
         .into_tuple()
         .all(connection)
         .await?;
-    let call = |(at, answered_at): (i64, Option<i64>)| LineCall {
+    let call = |(at, answered_at): (i64, Option<i64>)| CallerIdCall {
         at: Micros(at),
         answered: answered_at.is_some(),
     };
     Ok(rows.into_iter().map(call).collect())
 }
 
-/// How often the campaign has shown each of its caller IDs.
-///
-/// # Errors
-/// Those of a read.
-pub async fn lines(
+/// Returns how often the campaign has used each of its caller IDs.
+pub async fn caller_id_usage(
     connection: &impl ConnectionTrait,
     id: &RequestId,
 ) -> Result<HashMap<String, u64>, StoreError> {
@@ -319,46 +289,42 @@ pub async fn lines(
     Ok(rows.into_iter().map(|row| (row.number, row.calls.unsigned_abs())).collect())
 }
 
-/// Counts that a caller ID is shown so many times more.
-///
-/// # Errors
-/// Those of a write.
-pub async fn count_shown(
+/// Adds `count` to a caller ID's usage counter.
+pub async fn add_caller_id_usage(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     number: &str,
-    more: u32,
+    count: u32,
 ) -> Result<(), StoreError> {
     let sql = "UPDATE campaign_line SET calls = calls + ? WHERE request_id = ? AND number = ?";
-    let values = vec![i64::from(more).into(), id.as_str().into(), number.into()];
+    let values = vec![i64::from(count).into(), id.as_str().into(), number.into()];
     tx.execute_raw(backend::statement(tx.get_database_backend(), sql, values)).await?;
     Ok(())
 }
 
-/// A call that is queued.
+/// A campaign call that is being queued.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewCall {
-    /// Its identifier, which is its attempt's.
+pub struct NewCampaignCall {
+    /// The same as the attempt's call ID.
     pub call_id: CallId,
-    /// Whose it is.
     pub account: AccountId,
     /// The campaign.
     pub request_id: RequestId,
-    /// Which number of its list.
+    /// The number's position in the list.
     pub n: u32,
     /// The callee, as stored.
     pub to_number: String,
-    /// What it will see; absent: chosen when it is dialled.
+    /// The caller ID; `None` to choose it when dialling.
     pub from_number: Option<String>,
-    /// When it was queued.
+    /// When the call was queued.
     pub at: Micros,
 }
 
-/// Notes calls that are queued in the same transaction.
-///
-/// # Errors
-/// Those of a write.
-pub async fn insert_calls(tx: &impl ConnectionTrait, calls: &[NewCall]) -> Result<(), StoreError> {
+/// Records calls whose attempts are queued in the same transaction.
+pub async fn insert_calls(
+    tx: &impl ConnectionTrait,
+    calls: &[NewCampaignCall],
+) -> Result<(), StoreError> {
     if calls.is_empty() {
         return Ok(());
     }
@@ -374,13 +340,13 @@ pub async fn insert_calls(tx: &impl ConnectionTrait, calls: &[NewCall]) -> Resul
         ended_at: Set(None),
         talk_s: Set(0),
         result: Set(None),
-        state: Set(call_state::OUT),
+        state: Set(call_state::DISPATCHED),
     });
     campaign_call::Entity::insert_many(rows).exec_without_returning(tx).await?;
     Ok(())
 }
 
-async fn change_waiting(
+async fn update_waiting(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     n: u32,
@@ -394,22 +360,16 @@ async fn change_waiting(
     Ok(tx.execute_raw(statement).await?.rows_affected() > 0)
 }
 
-/// Takes a number out for a call. False where it does not wait any more.
-///
-/// # Errors
-/// Those of a write.
-pub async fn send_out(
+/// Marks a number as dispatched. Returns false if it is not waiting.
+pub async fn mark_dispatched(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     n: u32,
 ) -> Result<bool, StoreError> {
-    change_waiting(tx, id, n, "state = ?, rule = NULL", vec![number_state::OUT.into()]).await
+    update_waiting(tx, id, n, "state = ?, rule = NULL", vec![number_state::DISPATCHED.into()]).await
 }
 
-/// Has a number asked about again later.
-///
-/// # Errors
-/// Those of a write.
+/// Defers a number's next evaluation until `at`.
 pub async fn defer(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -418,14 +378,11 @@ pub async fn defer(
     rule: Rule,
 ) -> Result<(), StoreError> {
     let values = vec![at.0.into(), rule.name().into()];
-    change_waiting(tx, id, n, "due_at = ?, rule = ?", values).await.map(drop)
+    update_waiting(tx, id, n, "due_at = ?, rule = ?", values).await.map(drop)
 }
 
-/// Closes a number that is not called any more. False where it does not wait any more. It is still to
-/// be counted.
-///
-/// # Errors
-/// Those of a write.
+/// Closes a number without a further call. Returns false if it is not waiting. The caller must
+/// update the campaign's counts.
 pub async fn close(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -434,26 +391,24 @@ pub async fn close(
     rule: &str,
 ) -> Result<bool, StoreError> {
     let values = vec![number_state::DONE.into(), (result as i16).into(), rule.into()];
-    change_waiting(tx, id, n, "state = ?, result = ?, rule = ?", values).await
+    update_waiting(tx, id, n, "state = ?, result = ?, rule = ?", values).await
 }
 
-/// What there is to know of a call right before it is dialled.
+/// The details that are read just before a campaign call is dialled.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Briefing {
-    /// How far its campaign is.
+pub struct DialDetails {
     pub state: CampaignState,
-    /// The row's texts for the places of the contents.
+    /// The list row's values for the placeholders in the contents.
     pub variables: Value,
-    /// What its callbacks echo, instead of the campaign's own.
+    /// User data that overrides the campaign's in callbacks.
     pub userdata: Option<String>,
-    /// The account's do-not-call list has its number.
-    pub is_listed: bool,
-    /// Its campaign's rules.
+    /// Whether the number is on the account's do-not-call list.
+    pub is_do_not_call: bool,
     pub rules: Rules,
 }
 
 #[derive(FromQueryResult)]
-struct Briefed {
+struct DialDetailsRow {
     state: String,
     variables: Value,
     userdata: Option<String>,
@@ -461,14 +416,11 @@ struct Briefed {
     rules: Value,
 }
 
-/// The briefing of a call; nothing where it is none of a campaign.
-///
-/// # Errors
-/// Those of a read.
-pub async fn briefing(
+/// Returns a call's details, or `None` if it is not a campaign call.
+pub async fn dial_details(
     connection: &impl ConnectionTrait,
     call: &CallId,
-) -> Result<Option<Briefing>, StoreError> {
+) -> Result<Option<DialDetails>, StoreError> {
     let sql = "SELECT c.state, c.rules, n.variables, n.userdata, \
                (SELECT COUNT(*) FROM do_not_call d \
                WHERE d.account = k.account AND d.number = k.to_number) AS listed \
@@ -478,19 +430,19 @@ pub async fn briefing(
                WHERE k.call_id = ?";
     let values = vec![call.as_str().into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let find = Briefed::find_by_statement(statement);
-    let found = in_time(async { Ok(find.one(connection).await?) }).await?;
+    let find = DialDetailsRow::find_by_statement(statement);
+    let found = with_read_timeout(async { Ok(find.one(connection).await?) }).await?;
     found
         .map(|row| {
             let rules: Rules = serde_json::from_value(row.rules).map_err(|error| {
-                let what = format!("the rules of the campaign of {call}: {error}");
-                StoreError::Undecodable { table: "campaign", what }
+                let detail = format!("the rules of the campaign of {call}: {error}");
+                StoreError::Undecodable { table: "campaign", detail }
             })?;
-            Ok(Briefing {
+            Ok(DialDetails {
                 state: CampaignState::parse(&row.state)?,
                 variables: row.variables,
                 userdata: row.userdata,
-                is_listed: row.listed > 0,
+                is_do_not_call: row.listed > 0,
                 rules,
             })
         })

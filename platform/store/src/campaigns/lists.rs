@@ -1,5 +1,5 @@
-//! Taking a campaign's list in: in turns, under a campaign that loads, so that half a list is never
-//! called.
+//! Loads a campaign's list in chunks. The campaign is in the loading state meanwhile, so a partial
+//! list is never called.
 
 use std::collections::HashSet;
 
@@ -19,87 +19,78 @@ use crate::{
 /// One number of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewEntry {
-    /// Its place in the list, from 0.
+    /// The position in the list, from 0.
     pub n: u32,
-    /// The callee, as [`NewAttempt::to_number`](crate::attempts::NewAttempt).
+    /// The callee, in the form of [`NewAttempt::to_number`](crate::attempts::NewAttempt).
     pub to_number: String,
     /// The callee as callbacks echo it.
     pub to_shown: String,
-    /// The row's texts for the places of the contents: an object.
+    /// An object with the row's values for the placeholders in the contents.
     pub variables: Value,
-    /// What its callbacks echo, instead of the campaign's own.
+    /// User data that overrides the campaign's in callbacks.
     pub userdata: Option<String>,
     /// The callee's area code.
     pub area: Option<String>,
 }
 
-/// What a list came to.
+/// The totals of a loaded list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ListCounts {
-    /// Numbers that were taken.
+    /// Accepted numbers.
     pub total: u32,
-    /// Rows that were not.
     pub rejected: u32,
-    /// Rows that named a number again.
+    /// Rows dropped as repeats.
     pub duplicates: u32,
 }
 
-fn narrow(count: u32) -> i32 {
+fn saturating_i32(count: u32) -> i32 {
     i32::try_from(count).unwrap_or(i32::MAX)
 }
 
-/// What a list is to the one before.
+/// How an uploaded list combines with the existing one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ListKind {
-    /// It takes its place.
-    Whole,
-    /// Its numbers come behind the others.
-    More,
+pub enum ListMode {
+    Replace,
+    Append,
 }
 
-impl ListKind {
-    /// Which campaigns take it. A whole one forgets what became of numbers: so the campaign has called
-    /// nobody itself.
-    const fn taken_by(self) -> &'static str {
+impl ListMode {
+    /// Returns the SQL condition for the campaigns that allow this mode. Replacing discards the
+    /// numbers' results, so the campaign must not have made calls itself.
+    const fn state_condition(self) -> &'static str {
         match self {
-            Self::Whole => "(state = 'draft' OR (state = 'paused' AND cron IS NOT NULL))",
-            Self::More => "state IN ('draft', 'paused')",
+            Self::Replace => "(state = 'draft' OR (state = 'paused' AND cron IS NOT NULL))",
+            Self::Append => "state IN ('draft', 'paused')",
         }
     }
 }
 
-/// Begins to take a list in. False where the account has no such campaign that takes one: a run has the
-/// numbers of its recurring campaign, which has to wait until it has them all.
-///
-/// # Errors
-/// Those of a write.
-pub async fn open_list(
+/// Starts loading a list. Returns false if the campaign does not exist or cannot accept one. A run
+/// never can, and a recurring campaign must wait until its run has copied the numbers.
+pub async fn begin_list(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
-    kind: ListKind,
+    mode: ListMode,
     node: NodeNumber,
 ) -> Result<bool, StoreError> {
-    let total = match kind {
-        ListKind::Whole => "0",
-        ListKind::More => "total",
+    let total = match mode {
+        ListMode::Replace => "0",
+        ListMode::Append => "total",
     };
     let sql = format!(
         "UPDATE campaign SET state = 'loading', node = ?, total = {total}, rejected = 0, \
          duplicates = 0 WHERE request_id = ? AND account = ? AND parent IS NULL AND {} \
          AND NOT EXISTS (SELECT 1 FROM campaign AS run \
          WHERE run.parent = campaign.request_id AND run.state = 'loading')",
-        kind.taken_by()
+        mode.state_condition()
     );
     let values = vec![node.to_string().into(), id.as_str().into(), account.as_str().into()];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
     Ok(tx.execute_raw(statement).await?.rows_affected() > 0)
 }
 
-/// The numbers of a campaign's list, as stored.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the numbers on a campaign's list, as stored.
 pub async fn listed_numbers(
     connection: &impl ConnectionTrait,
     id: &RequestId,
@@ -114,59 +105,55 @@ pub async fn listed_numbers(
     Ok(rows.into_iter().collect())
 }
 
-/// How many numbers a list that is loading has stored after the campaign's first `total`.
-///
-/// # Errors
-/// Those of a read.
+/// Counts the numbers that a loading list has stored after the campaign's first `total`.
 pub async fn stored_after(
     connection: &impl ConnectionTrait,
     id: &RequestId,
     total: u32,
 ) -> Result<u32, StoreError> {
-    let places = || {
+    let positions = || {
         campaign_number::Entity::find()
             .select_only()
             .column(campaign_number::Column::N)
             .filter(campaign_number::Column::RequestId.eq(id.as_str()))
-            .filter(campaign_number::Column::N.gte(narrow(total)))
+            .filter(campaign_number::Column::N.gte(saturating_i32(total)))
     };
     let first: Option<i32> =
-        places().order_by_asc(campaign_number::Column::N).into_tuple().one(connection).await?;
-    // Rows that do not begin at `total` are the rest of a list that is being dropped.
-    if first != Some(narrow(total)) {
+        positions().order_by_asc(campaign_number::Column::N).into_tuple().one(connection).await?;
+    // Rows that do not start at `total` are left from a list that is being dropped.
+    if first != Some(saturating_i32(total)) {
         return Ok(0);
     }
     let last: Option<i32> =
-        places().order_by_desc(campaign_number::Column::N).into_tuple().one(connection).await?;
+        positions().order_by_desc(campaign_number::Column::N).into_tuple().one(connection).await?;
     Ok(last.map_or(0, |last| (last.unsigned_abs() + 1).saturating_sub(total)))
 }
 
-/// Drops some rows that are not of the list as it stands: numbers beyond its total, which are those of the
-/// list that is replaced or of one that was not taken in to its end, and then the rows that were rejected
-/// before. Gives how many; 0 when there is none left.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes up to `limit` rows that are not part of the current list. First come the numbers beyond
+/// its total, from a replaced or interrupted list, and then the previously rejected rows. Returns
+/// the number deleted, or 0 if none is left.
 pub async fn drop_entries(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    // The campaign is a parameter: so its total is looked up once, and the key gives the rows.
-    let beyond = "AND n >= (SELECT total FROM campaign WHERE request_id = ?)";
-    for (table, key, which) in [("campaign_number", "n", beyond), ("campaign_rejected", "line", "")]
+    // Passing the campaign as a parameter makes the database look up its total once and find the
+    // rows by key.
+    let beyond_total = "AND n >= (SELECT total FROM campaign WHERE request_id = ?)";
+    for (table, key, condition) in
+        [("campaign_number", "n", beyond_total), ("campaign_rejected", "line", "")]
     {
         let sql = format!(
             "DELETE FROM {table} WHERE request_id = ? AND {key} IN (\
-             SELECT {key} FROM {table} WHERE request_id = ? {which} LIMIT ?) AND EXISTS (\
+             SELECT {key} FROM {table} WHERE request_id = ? {condition} LIMIT ?) AND EXISTS (\
              SELECT 1 FROM campaign WHERE request_id = ? AND state = 'loading')"
         );
-        let of = || sea_orm::Value::from(id.as_str());
-        let mut values = vec![of(), of()];
-        if !which.is_empty() {
-            values.push(of());
+        let id_value = || sea_orm::Value::from(id.as_str());
+        let mut values = vec![id_value(), id_value()];
+        if !condition.is_empty() {
+            values.push(id_value());
         }
-        values.extend([i64::from(limit).into(), of()]);
+        values.extend([i64::from(limit).into(), id_value()]);
         let statement = backend::statement(tx.get_database_backend(), &sql, values);
         let dropped = tx.execute_raw(statement).await?.rows_affected();
         if dropped > 0 {
@@ -176,11 +163,8 @@ pub async fn drop_entries(
     Ok(0)
 }
 
-/// Adds numbers, at most [`BULK_ROWS`](crate::BULK_ROWS) at a time. All are due at once: the rules
-/// say when they are called.
-///
-/// # Errors
-/// Those of a write.
+/// Adds up to [`BULK_ROWS`](crate::BULK_ROWS) numbers. All are due at once; the rules decide when
+/// they are called.
 pub async fn add_entries(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -188,13 +172,13 @@ pub async fn add_entries(
 ) -> Result<(), StoreError> {
     let rows = entries.iter().map(|entry| campaign_number::ActiveModel {
         request_id: Set(id.to_string()),
-        n: Set(narrow(entry.n)),
+        n: Set(saturating_i32(entry.n)),
         to_number: Set(entry.to_number.clone()),
         to_shown: Set(entry.to_shown.clone()),
         variables: Set(entry.variables.clone()),
         userdata: Set(entry.userdata.clone()),
         area: Set(entry.area.clone()),
-        state: Set(number_state::WAITS),
+        state: Set(number_state::WAITING),
         due_at: Set(0),
         rule: Set(None),
         result: Set(None),
@@ -209,11 +193,8 @@ pub async fn add_entries(
     Ok(())
 }
 
-/// Adds rows that were not taken: line, reason and content, at most
-/// [`BULK_ROWS`](crate::BULK_ROWS) at a time. The line 0 is for the names of the list's columns.
-///
-/// # Errors
-/// Those of a write.
+/// Adds up to [`BULK_ROWS`](crate::BULK_ROWS) rejected rows as (line, reason, content). Line 0
+/// holds the column names.
 pub async fn add_rejected(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -221,7 +202,7 @@ pub async fn add_rejected(
 ) -> Result<(), StoreError> {
     let rows = rows.iter().map(|(line, reason, content)| campaign_rejected::ActiveModel {
         request_id: Set(id.to_string()),
-        line: Set(narrow(*line)),
+        line: Set(saturating_i32(*line)),
         reason: Set(reason.clone()),
         content: Set(content.clone()),
     });
@@ -229,27 +210,27 @@ pub async fn add_rejected(
     Ok(())
 }
 
-/// Only drafts and paused campaigns take lists.
-const STATE_BEFORE: &str = "state = CASE WHEN started_at IS NULL THEN 'draft' ELSE 'paused' END";
+/// Restores the state from before the load. Only drafts and paused campaigns accept lists.
+const RESTORE_STATE: &str = "state = CASE WHEN started_at IS NULL THEN 'draft' ELSE 'paused' END";
 
-/// The last step: the list is whole.
+/// Completes the load.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the campaign does not load any more.
-pub async fn list_done(
+/// [`StoreError::NotFound`] if the campaign is not loading.
+pub async fn complete_list(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     counts: ListCounts,
 ) -> Result<(), StoreError> {
     let sql = format!(
-        "UPDATE campaign SET {STATE_BEFORE}, total = ?, rejected = ?, duplicates = ? \
+        "UPDATE campaign SET {RESTORE_STATE}, total = ?, rejected = ?, duplicates = ? \
          WHERE request_id = ? AND account = ? AND state = 'loading'"
     );
     let values = vec![
-        narrow(counts.total).into(),
-        narrow(counts.rejected).into(),
-        narrow(counts.duplicates).into(),
+        saturating_i32(counts.total).into(),
+        saturating_i32(counts.rejected).into(),
+        saturating_i32(counts.duplicates).into(),
         id.as_str().into(),
         account.as_str().into(),
     ];
@@ -260,18 +241,15 @@ pub async fn list_done(
     }
 }
 
-/// A list was not taken in to its end, and its rows are [dropped](drop_entries): the campaign is as it was
-/// before, without numbers where they were to be replaced.
-///
-/// # Errors
-/// Those of a write.
-pub async fn list_failed(
+/// Ends a failed load whose rows have been [dropped](drop_entries). The campaign returns to its
+/// previous state, with no numbers if the list was to replace them.
+pub async fn abort_list(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
 ) -> Result<(), StoreError> {
     let sql = format!(
-        "UPDATE campaign SET {STATE_BEFORE} \
+        "UPDATE campaign SET {RESTORE_STATE} \
          WHERE request_id = ? AND account = ? AND state = 'loading' AND parent IS NULL"
     );
     let values = vec![id.as_str().into(), account.as_str().into()];
@@ -280,47 +258,43 @@ pub async fn list_failed(
 }
 
 #[derive(FromQueryResult)]
-struct Loading {
+struct LoadingRow {
     account: String,
     request_id: String,
 }
 
-/// Campaigns whose lists were being taken in by this node. Where it has just started, it takes in none.
-///
-/// # Errors
-/// Those of a read.
-pub async fn lists_of(
+/// Returns the campaigns whose lists this node was loading. At startup, these loads were all
+/// interrupted.
+pub async fn loading_on_node(
     connection: &impl ConnectionTrait,
     node: NodeNumber,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {
-    loading(connection, "node = ?", node.to_string().into()).await
+    find_loading(connection, "node = ?", node.to_string().into()).await
 }
 
-/// The same by nodes whose numbers nobody has held since `before`.
-///
-/// # Errors
-/// Those of a read.
-pub async fn lists_of_gone(
+/// Returns the campaigns whose lists were being loaded by nodes that have had no lease since
+/// `before`.
+pub async fn loading_on_lost_nodes(
     connection: &impl ConnectionTrait,
     before: Micros,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {
-    let gone = "NOT EXISTS (SELECT 1 FROM node_lease \
+    let node_is_lost = "NOT EXISTS (SELECT 1 FROM node_lease \
                 WHERE node_lease.node = campaign.node AND node_lease.until > ?)";
-    loading(connection, gone, before.0.into()).await
+    find_loading(connection, node_is_lost, before.0.into()).await
 }
 
-async fn loading(
+async fn find_loading(
     connection: &impl ConnectionTrait,
-    by: &str,
+    condition: &str,
     value: sea_orm::Value,
 ) -> Result<Vec<(AccountId, RequestId)>, StoreError> {
-    // The first is the condition of the partial index, word for word.
+    // The first term must match the partial index's condition exactly.
     let sql = format!(
         "SELECT account, request_id FROM campaign WHERE finished_at IS NULL \
-         AND state = 'loading' AND parent IS NULL AND {by}"
+         AND state = 'loading' AND parent IS NULL AND {condition}"
     );
     let statement = backend::statement(connection.get_database_backend(), &sql, vec![value]);
-    let rows = Loading::find_by_statement(statement).all(connection).await?;
-    let ids = |row: Loading| (AccountId::new(row.account), RequestId::new(row.request_id));
+    let rows = LoadingRow::find_by_statement(statement).all(connection).await?;
+    let ids = |row: LoadingRow| (AccountId::new(row.account), RequestId::new(row.request_id));
     Ok(rows.into_iter().map(ids).collect())
 }

@@ -1,4 +1,4 @@
-//! Campaigns whose time is over: their rows go in turns, the request last.
+//! Purges campaigns past their retention period: first their rows in chunks, and then the request.
 
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::{AccountId, Micros, RequestId};
@@ -6,15 +6,12 @@ use yunling_domain::{AccountId, Micros, RequestId};
 use crate::{StoreError, backend, deliveries::DeliveryState};
 
 #[derive(FromQueryResult)]
-struct Old {
+struct ExpiredRow {
     request_id: String,
 }
 
-/// The account's campaigns that were over before `before`, at most `limit`, behind `after` in the
-/// order of their identifiers.
-///
-/// # Errors
-/// Those of a read.
+/// Returns up to `limit` of the account's campaigns that finished before `before`, in ID order,
+/// starting after `after`.
 pub async fn finished_before(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -31,46 +28,46 @@ pub async fn finished_before(
         i64::from(limit).into(),
     ];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let rows = Old::find_by_statement(statement).all(connection).await?;
+    let rows = ExpiredRow::find_by_statement(statement).all(connection).await?;
     Ok(rows.into_iter().map(|row| RequestId::new(row.request_id)).collect())
 }
 
-/// Deletes some rows of a campaign that is over: its numbers, the rows that were not taken, its
-/// calls, at most `limit` of one kind. Gives how many; 0 when none is left.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes up to `limit` of a finished campaign's numbers, rejected rows or calls, from one table
+/// at a time. Returns the number deleted, or 0 if none is left.
 pub async fn purge_rows(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    let parts =
+    let tables =
         [("campaign_number", "n"), ("campaign_rejected", "line"), ("campaign_call", "call_id")];
-    for (table, key) in parts {
+    for (table, key) in tables {
         let sql = format!(
             "DELETE FROM {table} WHERE request_id = ? AND {key} IN (\
              SELECT {key} FROM {table} WHERE request_id = ? LIMIT ?) AND EXISTS (\
              SELECT 1 FROM campaign WHERE request_id = ? AND account = ? \
              AND finished_at IS NOT NULL)"
         );
-        let of = || sea_orm::Value::from(id.as_str());
-        let values = vec![of(), of(), i64::from(limit).into(), of(), account.as_str().into()];
+        let id_value = || sea_orm::Value::from(id.as_str());
+        let values = vec![
+            id_value(),
+            id_value(),
+            i64::from(limit).into(),
+            id_value(),
+            account.as_str().into(),
+        ];
         let statement = backend::statement(tx.get_database_backend(), &sql, values);
-        let gone = tx.execute_raw(statement).await?.rows_affected();
-        if gone > 0 {
-            return Ok(gone);
+        let deleted = tx.execute_raw(statement).await?.rows_affected();
+        if deleted > 0 {
+            return Ok(deleted);
         }
     }
     Ok(0)
 }
 
-/// The last step: the campaign itself, with its request and what told that it was over. While call
-/// records or attempts still refer to the request nothing goes: false.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes the campaign itself, its request and its completion callback. Returns false, deleting
+/// nothing, while CDRs or attempts still refer to the request.
 pub async fn purge(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -82,8 +79,8 @@ pub async fn purge(
                AND NOT EXISTS (SELECT 1 FROM \"call\" AS c \
                                WHERE c.account = request.account AND c.request_id = request.id)";
     let values = vec![id.as_str().into(), account.as_str().into()];
-    let gone = tx.execute_raw(backend::statement(backend, sql, values)).await?.rows_affected();
-    if gone == 0 {
+    let deleted = tx.execute_raw(backend::statement(backend, sql, values)).await?.rows_affected();
+    if deleted == 0 {
         return Ok(false);
     }
     for sql in [

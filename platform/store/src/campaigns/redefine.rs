@@ -1,10 +1,10 @@
-//! Changing what a campaign goes by, before its start or while it is paused.
+//! Changes a campaign's settings before it starts or while it is paused.
 
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::campaign::{Rule, Rules};
 use yunling_domain::{AccountId, Micros, RequestId};
 
-use super::{CampaignState, Changed, define};
+use super::{CampaignState, CampaignTransition, define};
 use crate::{
     StoreError, backend,
     entity::{
@@ -13,43 +13,39 @@ use crate::{
     },
 };
 
-/// What a campaign goes by from now on.
+/// A campaign's new settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Redefinition {
-    /// For people.
     pub name: String,
-    /// Its rules.
     pub rules: Rules,
-    /// Of a recurring one: when the next run is due.
+    /// When a recurring campaign's next run is due.
     pub next_fire_at: Option<Micros>,
-    /// The callback URLs of its request.
+    /// The callback URLs of the campaign's request.
     pub urls: serde_json::Value,
 }
 
-/// Changes a draft or a paused campaign. Its caller IDs are shown equally often from now on, whatever
-/// they were before: a new one would else be shown alone until it has caught up. Nothing where there
-/// is no such campaign.
+/// Changes a draft or paused campaign. Returns `None` if there is no such campaign.
 ///
-/// # Errors
-/// Those of a write.
+/// The caller IDs' usage counters are reset, because a new caller ID would otherwise be used alone
+/// until it caught up.
 pub async fn redefine(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
     new: &Redefinition,
-) -> Result<Option<Changed>, StoreError> {
+) -> Result<Option<CampaignTransition>, StoreError> {
     let row = Entity::find_by_id(id.as_str())
         .filter(Column::Account.eq(account.as_str()))
         .one(tx)
         .await?;
     let Some(row) = row else { return Ok(None) };
     let state = CampaignState::parse(&row.state)?;
-    if !state.takes_changes() {
-        return Ok(Some(Changed::NotIn(state)));
+    if !state.is_editable() {
+        return Ok(Some(CampaignTransition::NotAllowedIn(state)));
     }
     let changes = ActiveModel {
         name: Set(new.name.clone()),
-        rules: Set(define::stored(&new.rules)?),
+        rules: Set(define::rules_to_json(&new.rules)?),
         next_fire_at: Set(new.next_fire_at.map(|at| at.0)),
         ..Default::default()
     };
@@ -74,21 +70,17 @@ pub async fn redefine(
         .exec(tx)
         .await?;
     define::insert_lines(tx, id, &new.rules).await?;
-    Ok(Some(Changed::Yes))
+    Ok(Some(CampaignTransition::Applied))
 }
 
-/// Has some numbers asked about again as soon as the campaign goes on, at most `limit`: those that wait
-/// for what a rule said before. The pause before a retry is kept. Gives how many; 0 when there is none
-/// left.
-///
-/// # Errors
-/// Those of a write.
-pub async fn ask_again(
+/// Makes up to `limit` numbers that the old rules deferred due as soon as the campaign resumes.
+/// Retry pauses are preserved. Returns the number changed, or 0 if none is left.
+pub async fn reset_deferred(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    // The condition of the partial index, word for word.
+    // Must match the partial index's condition exactly.
     let sql = "UPDATE campaign_number SET due_at = 0 WHERE request_id = ? AND n IN (\
                SELECT n FROM campaign_number WHERE request_id = ? AND state = 0 AND due_at > 0 \
                AND rule <> ? LIMIT ?)";

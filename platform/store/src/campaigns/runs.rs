@@ -1,5 +1,5 @@
-//! The runs of recurring campaigns. Making one is a few turns of the bulk lane, each of which can be
-//! the last before a crash: whoever feeds goes on with it.
+//! Runs of recurring campaigns. Creating one takes several bulk transactions. After a crash between
+//! them, the feeder resumes the work.
 
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
@@ -15,23 +15,17 @@ use crate::{
     requests,
 };
 
-/// A run to be made.
+/// A run to create.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRun {
-    /// Its identifier.
     pub id: RequestId,
-    /// Which time of the recurring campaign it is.
+    /// The occurrence that this run is for.
     pub fires_at: Micros,
-    /// When that comes round again.
+    /// The recurring campaign's next occurrence.
     pub next_fire_at: Option<Micros>,
-    /// Now.
     pub created_at: Micros,
 }
 
-/// Whether a run of the campaign goes on.
-///
-/// # Errors
-/// Those of a read.
 pub async fn has_unfinished_run(
     connection: &impl ConnectionTrait,
     parent: &RequestId,
@@ -48,12 +42,9 @@ pub async fn has_unfinished_run(
     Ok(found.is_some())
 }
 
-/// Has a recurring campaign come round again at `next`, if it was due at `due` until now. False where
-/// somebody else has done so.
-///
-/// # Errors
-/// Those of a write.
-pub async fn next_fire(
+/// Moves a recurring campaign's next occurrence from `due` to `next`. Returns false if it was
+/// already moved.
+pub async fn advance_schedule(
     tx: &impl ConnectionTrait,
     parent: &RequestId,
     due: Micros,
@@ -66,17 +57,14 @@ pub async fn next_fire(
     Ok(tx.execute_raw(statement).await?.rows_affected() > 0)
 }
 
-/// Leaves the time `due` out, and has the campaign come round again at `next`.
-///
-/// # Errors
-/// Those of a write.
-pub async fn skip_fire(
+/// Skips the occurrence at `due` and schedules the next at `next`.
+pub async fn skip_occurrence(
     tx: &impl ConnectionTrait,
     parent: &RequestId,
     due: Micros,
     next: Option<Micros>,
 ) -> Result<(), StoreError> {
-    if next_fire(tx, parent, due, next).await? {
+    if advance_schedule(tx, parent, due, next).await? {
         let sql = "UPDATE campaign SET skipped_at = ? WHERE request_id = ?";
         let values = vec![due.0.into(), parent.as_str().into()];
         tx.execute_raw(backend::statement(tx.get_database_backend(), sql, values)).await?;
@@ -84,16 +72,13 @@ pub async fn skip_fire(
     Ok(())
 }
 
-/// Begins a run, once for each time. False where it was begun before.
-///
-/// # Errors
-/// Those of a write.
+/// Starts creating a run. Returns false if the occurrence already has one.
 pub async fn begin_run(
     tx: &impl ConnectionTrait,
     parent: &Campaign,
     run: &NewRun,
 ) -> Result<bool, StoreError> {
-    if !next_fire(tx, &parent.id, run.fires_at, run.next_fire_at).await? {
+    if !advance_schedule(tx, &parent.id, run.fires_at, run.next_fire_at).await? {
         return Ok(false);
     }
     let request = requests::get(tx, &parent.account, &parent.id)
@@ -122,10 +107,7 @@ pub async fn begin_run(
     Ok(true)
 }
 
-/// Ends a recurring campaign that comes round no more.
-///
-/// # Errors
-/// Those of a write.
+/// Finishes a recurring campaign that has no further occurrences.
 pub async fn end_recurring(
     tx: &impl ConnectionTrait,
     id: &RequestId,
@@ -139,15 +121,12 @@ pub async fn end_recurring(
 }
 
 #[derive(FromQueryResult)]
-struct Copied {
+struct LastCopiedRow {
     last: Option<i32>,
 }
 
-/// Copies some more of the recurring campaign's numbers into a run that is being made, at most
-/// `limit`. Gives how many; 0 when all are there.
-///
-/// # Errors
-/// Those of a write.
+/// Copies up to `limit` more numbers from a recurring campaign into its new run. Returns the number
+/// copied, or 0 once all are there.
 pub async fn copy_entries(
     tx: &impl ConnectionTrait,
     run: &RequestId,
@@ -157,9 +136,9 @@ pub async fn copy_entries(
     let sql = "SELECT MAX(n) AS last FROM campaign_number WHERE request_id = ?";
     let values = vec![run.as_str().into()];
     let statement = backend::statement(tx.get_database_backend(), sql, values);
-    let copied = Copied::find_by_statement(statement).one(tx).await?;
+    let copied = LastCopiedRow::find_by_statement(statement).one(tx).await?;
     let last = copied.and_then(|copied| copied.last).unwrap_or(-1);
-    // The run's identifier is a parameter among columns: without the cast PostgreSQL cannot tell its
+    // The run's ID is a parameter in the select list, so PostgreSQL needs the cast to infer its
     // type.
     let sql = "INSERT INTO campaign_number (request_id, n, to_number, to_shown, variables, \
                userdata, area, state, due_at, busy, no_answer, failed, unconfirmed, calls) \
@@ -178,10 +157,7 @@ pub async fn copy_entries(
     Ok(tx.execute_raw(statement).await?.rows_affected())
 }
 
-/// The last step: the run has all its numbers, and runs.
-///
-/// # Errors
-/// Those of a write.
+/// Starts a run once all of its numbers are copied.
 pub async fn finish_copy(
     tx: &impl ConnectionTrait,
     account: &AccountId,

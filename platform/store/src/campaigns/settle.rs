@@ -1,41 +1,35 @@
-//! What calls came to. The transaction that ends a call only notes its result in the call's own row;
-//! whoever feeds takes the number back later, so that no two calls wait for one another.
+//! Settles campaign calls. The transaction that ends a call writes only that call's row, so calls
+//! never contend. The feeder updates the number later.
 
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult};
-use yunling_domain::campaign::{CallResult, NumberResult, Tries};
+use yunling_domain::campaign::{CallResult, NumberResult, RetryCounts};
 use yunling_domain::{CallId, Micros, RequestId};
 
 use super::{CampaignState, call_state, number_state};
 use crate::{
     StoreError,
-    backend::{self, in_time},
+    backend::{self, with_read_timeout},
 };
 
-/// A call of a campaign that is over.
+/// The result of an ended campaign call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Ended {
-    /// When dialling began, or when it was decided that it does not.
+pub struct CampaignCallEnd {
+    /// When dialling started, or when it was decided not to dial.
     pub at: Micros,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Micros,
-    /// How long was talked, seconds.
+    /// Talk time, in seconds.
     pub talk_s: u32,
-    /// What it came to.
     pub result: CallResult,
-    /// The line number shown, where it is known better than before, as stored.
+    /// The caller ID used, in stored form. `None` leaves the stored value unchanged.
     pub from_number: Option<String>,
 }
 
-/// Notes what a call came to, in the transaction that ends it.
-///
-/// # Errors
-/// Those of a write.
-pub async fn note_result(
+/// Records a call's result, in the transaction that ends it.
+pub async fn record_result(
     tx: &impl ConnectionTrait,
     call: &CallId,
-    ended: &Ended,
+    ended: &CampaignCallEnd,
 ) -> Result<(), StoreError> {
     let sql = "UPDATE campaign_call SET at = ?, answered_at = ?, ended_at = ?, talk_s = ?, \
                result = ?, state = ?, from_number = COALESCE(?, from_number) \
@@ -46,59 +40,54 @@ pub async fn note_result(
         ended.ended_at.0.into(),
         i64::from(ended.talk_s).into(),
         (ended.result as i16).into(),
-        call_state::OVER.into(),
+        call_state::ENDED.into(),
         ended.from_number.clone().into(),
         call.as_str().into(),
-        call_state::OUT.into(),
+        call_state::DISPATCHED.into(),
     ];
     tx.execute_raw(backend::statement(tx.get_database_backend(), sql, values)).await?;
     Ok(())
 }
 
 #[derive(FromQueryResult)]
-struct Found {
+struct ExistsRow {
     found: i64,
 }
 
-/// Whether calls of the campaign are over and not counted yet.
-///
-/// # Errors
-/// Those of a read.
-pub async fn has_ended(
+/// Whether the campaign has ended calls that are not counted yet.
+pub async fn has_unsettled(
     connection: &impl ConnectionTrait,
     id: &RequestId,
 ) -> Result<bool, StoreError> {
-    // The condition of the partial index, word for word.
+    // Must match the partial index's condition exactly.
     let sql = "SELECT CASE WHEN EXISTS (SELECT 1 FROM campaign_call \
                WHERE request_id = ? AND state = 1) THEN 1 ELSE 0 END + CAST(0 AS BIGINT) AS found";
     let values = vec![id.as_str().into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let find = Found::find_by_statement(statement);
-    let found = in_time(async { Ok(find.one(connection).await?) }).await?;
+    let find = ExistsRow::find_by_statement(statement);
+    let found = with_read_timeout(async { Ok(find.one(connection).await?) }).await?;
     Ok(found.is_some_and(|row| row.found != 0))
 }
 
-/// A call that is over, with its number's calls before it.
+/// An ended call, with its number's earlier tries.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Settled {
-    /// Which number of the list.
+pub struct SettledCall {
+    /// The number's position in the list.
     pub n: u32,
-    /// What it came to.
     pub result: CallResult,
-    /// The end.
     pub ended_at: Micros,
-    /// How long was talked, seconds.
+    /// Talk time, in seconds.
     pub talk_s: u64,
-    /// The line number shown.
+    /// The caller ID.
     pub from_number: Option<String>,
     /// The number's calls before this one.
-    pub tries: Tries,
-    /// The rule that decided, as the call's record has it.
+    pub tries: RetryCounts,
+    /// The deciding rule, from the call's CDR.
     pub rule: Option<String>,
 }
 
 #[derive(FromQueryResult)]
-struct Row {
+struct EndedCallRow {
     call_id: String,
     n: i32,
     result: Option<i16>,
@@ -112,17 +101,14 @@ struct Row {
     unconfirmed: i16,
 }
 
-/// Takes calls that are over, at most `limit`: each is given once, to one taker. Calls whose numbers were
-/// just put back are forgotten; the others stay as history.
-///
-/// # Errors
-/// Those of a write.
+/// Takes up to `limit` ended calls, each exactly once. Calls whose number was put back undialled
+/// are deleted, and the others stay as history.
 pub async fn take_ended(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     limit: u32,
-) -> Result<Vec<Settled>, StoreError> {
-    // Of several nodes that settle at the same time each takes calls of its own.
+) -> Result<Vec<SettledCall>, StoreError> {
+    // Concurrent nodes take disjoint calls.
     let lock = match tx.get_database_backend() {
         DbBackend::Postgres => " FOR UPDATE OF k SKIP LOCKED",
         _ => "",
@@ -137,77 +123,72 @@ pub async fn take_ended(
     );
     let values = vec![id.as_str().into(), i64::from(limit).into()];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
-    let rows = Row::find_by_statement(statement).all(tx).await?;
+    let rows = EndedCallRow::find_by_statement(statement).all(tx).await?;
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let marks = vec!["?"; rows.len()].join(", ");
-    let of_calls = || rows.iter().map(|row| sea_orm::Value::from(row.call_id.as_str()));
-    let sql = format!("DELETE FROM campaign_call WHERE result = ? AND call_id IN ({marks})");
+    let placeholders = vec!["?"; rows.len()].join(", ");
+    let call_ids = || rows.iter().map(|row| sea_orm::Value::from(row.call_id.as_str()));
+    let sql = format!("DELETE FROM campaign_call WHERE result = ? AND call_id IN ({placeholders})");
     let mut values: Vec<sea_orm::Value> = vec![(CallResult::PutBack as i16).into()];
-    values.extend(of_calls());
+    values.extend(call_ids());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
-    let sql = format!("UPDATE campaign_call SET state = ? WHERE call_id IN ({marks})");
+    let sql = format!("UPDATE campaign_call SET state = ? WHERE call_id IN ({placeholders})");
     let mut values: Vec<sea_orm::Value> = vec![call_state::COUNTED.into()];
-    values.extend(of_calls());
+    values.extend(call_ids());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
-    rows.into_iter().map(settled).collect()
+    rows.into_iter().map(to_settled_call).collect()
 }
 
-fn settled(row: Row) -> Result<Settled, StoreError> {
+fn to_settled_call(row: EndedCallRow) -> Result<SettledCall, StoreError> {
     let result = row.result.and_then(CallResult::from_stored).ok_or_else(|| {
-        let what = format!("the result {:?} of call {}", row.result, row.call_id);
-        StoreError::Undecodable { table: "campaign_call", what }
+        let detail = format!("the result {:?} of call {}", row.result, row.call_id);
+        StoreError::Undecodable { table: "campaign_call", detail }
     })?;
-    Ok(Settled {
+    Ok(SettledCall {
         n: row.n.unsigned_abs(),
         result,
         ended_at: Micros(row.ended_at.unwrap_or_default()),
         talk_s: row.talk_s.unsigned_abs(),
         from_number: row.from_number,
         rule: row.rule,
-        tries: Tries {
+        tries: RetryCounts {
             by_kind: [row.busy, row.no_answer, row.failed, row.unconfirmed].map(i16::unsigned_abs),
         },
     })
 }
 
-/// How a number comes back from its call.
+/// The change to a number after its call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Back {
-    /// It had no call: it waits as before, and is asked about at this instant.
+pub enum NumberUpdate {
+    /// No call was made. The number waits again, and is evaluated at this time.
     Undialled(Micros),
-    /// It waits for its next call.
-    Waits {
-        /// When it is asked about next.
+    /// The number waits for its next call.
+    Retry {
+        /// When the number is next evaluated.
         due_at: Micros,
-        /// What it waits for.
+        /// The rule that defers the number.
         rule: &'static str,
-        /// The caller ID that the next call shall not show.
-        avoid: Option<String>,
-        /// What its last call came to.
-        last: NumberResult,
+        /// The caller ID that the next call must not use.
+        avoid_caller_id: Option<String>,
+        last_result: NumberResult,
     },
-    /// It is done.
     Done {
-        /// What it came to.
         result: NumberResult,
-        /// What ended it without a call.
+        /// The rule that closed the number without a call.
         rule: Option<String>,
     },
 }
 
-impl Back {
-    /// Stores it, with the number's calls by now. `dialled` says that the call was one.
-    ///
-    /// # Errors
-    /// Those of a write.
+impl NumberUpdate {
+    /// Applies the update and stores the number's new `tries`. `dialled` is whether the call was
+    /// actually made.
     pub async fn store(
         &self,
         tx: &impl ConnectionTrait,
         id: &RequestId,
         n: u32,
-        tries: Tries,
+        tries: RetryCounts,
         dialled: bool,
     ) -> Result<(), StoreError> {
         let counts = tries.by_kind.map(|count| i16::try_from(count).unwrap_or(i16::MAX));
@@ -215,16 +196,16 @@ impl Back {
         values.push(i16::from(dialled).into());
         let set = match self {
             Self::Undialled(due_at) => {
-                values.extend([number_state::WAITS.into(), due_at.0.into()]);
+                values.extend([number_state::WAITING.into(), due_at.0.into()]);
                 "state = ?, due_at = ?, rule = NULL"
             }
-            Self::Waits { due_at, rule, avoid, last } => {
+            Self::Retry { due_at, rule, avoid_caller_id, last_result } => {
                 values.extend([
-                    number_state::WAITS.into(),
+                    number_state::WAITING.into(),
                     due_at.0.into(),
                     (*rule).into(),
-                    avoid.clone().into(),
-                    (*last as i16).into(),
+                    avoid_caller_id.clone().into(),
+                    (*last_result as i16).into(),
                 ]);
                 "state = ?, due_at = ?, rule = ?, avoid = ?, result = ?"
             }
@@ -244,34 +225,31 @@ impl Back {
     }
 }
 
-/// What a turn adds to a campaign's counts.
+/// The amounts that one transaction adds to a campaign's counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Counts {
+pub struct CountDelta {
     /// Numbers that are done, in the order of [`NumberResult::ALL`].
     pub results: [u32; NumberResult::ALL.len()],
     /// Calls that were dialled.
     pub calls: u32,
-    /// How long they talked, seconds.
+    /// Talk time, in seconds.
     pub talk_s: u64,
 }
 
-impl Counts {
-    /// One number more is done.
-    pub fn done(&mut self, result: NumberResult) {
+impl CountDelta {
+    /// Counts one more number as done.
+    pub fn add_result(&mut self, result: NumberResult) {
         self.results[result as usize] += 1;
     }
 }
 
-/// Adds up.
-///
-/// # Errors
-/// Those of a write.
+/// Adds `counts` to the campaign's totals.
 pub async fn add_counts(
     tx: &impl ConnectionTrait,
     id: &RequestId,
-    counts: &Counts,
+    counts: &CountDelta,
 ) -> Result<(), StoreError> {
-    if *counts == Counts::default() {
+    if *counts == CountDelta::default() {
         return Ok(());
     }
     let sets: String =
@@ -279,38 +257,35 @@ pub async fn add_counts(
     let sql = format!(
         "UPDATE campaign SET {sets}calls = calls + ?, talk_s = talk_s + ? WHERE request_id = ?"
     );
-    let narrow = |count: u32| i32::try_from(count).unwrap_or(i32::MAX);
+    let saturating_i32 = |count: u32| i32::try_from(count).unwrap_or(i32::MAX);
     let mut values: Vec<sea_orm::Value> =
-        counts.results.iter().map(|count| narrow(*count).into()).collect();
+        counts.results.iter().map(|count| saturating_i32(*count).into()).collect();
     let talk_s = i64::try_from(counts.talk_s).unwrap_or(i64::MAX);
-    values.extend([narrow(counts.calls).into(), talk_s.into(), id.as_str().into()]);
+    values.extend([saturating_i32(counts.calls).into(), talk_s.into(), id.as_str().into()]);
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     Ok(())
 }
 
 #[derive(FromQueryResult)]
-struct Closed {
+struct ClosedRow {
     result: i16,
 }
 
-/// Closes waiting numbers of a cancelled campaign, at most `limit`, and counts them. Those that were
-/// called before keep what that came to. Gives how many.
-///
-/// # Errors
-/// Those of a write.
+/// Closes and counts up to `limit` waiting numbers of a cancelled campaign. A number that was
+/// already called retains its last result. Returns the number closed.
 pub async fn close_waiting(
     tx: &impl ConnectionTrait,
     id: &RequestId,
     limit: u32,
 ) -> Result<u32, StoreError> {
-    let some = backend::among(
+    let picked = backend::in_unlocked_rows(
         tx.get_database_backend(),
         "n",
         "SELECT n FROM campaign_number WHERE request_id = ? AND state = 0 LIMIT ?",
     );
     let sql = format!(
         "UPDATE campaign_number SET state = ?, result = COALESCE(result, ?), rule = ? \
-         WHERE request_id = ? AND state = 0 AND {some} AND EXISTS (\
+         WHERE request_id = ? AND state = 0 AND {picked} AND EXISTS (\
          SELECT 1 FROM campaign WHERE request_id = ? AND state = 'cancelled') RETURNING result"
     );
     let values = vec![
@@ -323,19 +298,16 @@ pub async fn close_waiting(
         id.as_str().into(),
     ];
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
-    let closed = Closed::find_by_statement(statement).all(tx).await?;
-    let mut counts = Counts::default();
+    let closed = ClosedRow::find_by_statement(statement).all(tx).await?;
+    let mut counts = CountDelta::default();
     for row in &closed {
-        counts.done(NumberResult::from_stored(row.result).unwrap_or(NumberResult::Cancelled));
+        counts.add_result(NumberResult::from_stored(row.result).unwrap_or(NumberResult::Cancelled));
     }
     add_counts(tx, id, &counts).await?;
     Ok(u32::try_from(closed.len()).unwrap_or(u32::MAX))
 }
 
-/// Finishes a campaign whose every number is done. Says whether it did.
-///
-/// # Errors
-/// Those of a write.
+/// Finishes a campaign if every number is done. Returns whether it did.
 pub async fn finish(
     tx: &impl ConnectionTrait,
     id: &RequestId,

@@ -1,12 +1,12 @@
-//! The columns that a result shows, read by position: an export reads millions of rows, and reading
-//! by name costs a lookup for each value.
+//! The columns of a search result. They are read by position, because an export reads millions of
+//! rows and reading by name costs a lookup per value.
 
 use sea_orm::{ConnectionTrait, DbBackend, QueryResult, Statement};
 
 use crate::{StoreError, calls::Cdr, entity::call::Model};
 
-/// Of `"call" AS c`, in the order of [`Model`]'s fields. The measurements are left out, because they
-/// would have to be parsed as JSON.
+/// Columns of `"call" AS c`, in the order of [`Model`]'s fields. The media statistics are omitted
+/// to avoid parsing their JSON.
 pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.application, \
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
@@ -22,12 +22,12 @@ pub(crate) async fn read(
         return connection.query_all_raw(statement).await?.iter().map(decode).collect();
     }
     // SQLite's driver copies each value and sends each row to another thread, which costs more than
-    // the query. One JSON array avoids both, and keeps the subquery's order.
+    // the query. One JSON array avoids both, and preserves the subquery's order.
     statement.sql =
         format!("SELECT json_group_array(json_array({COLUMNS})) FROM ({}) AS c", statement.sql);
     let Some(row) = connection.query_one_raw(statement).await? else { return Ok(Vec::new()) };
     let rows: Vec<Model> = serde_json::from_str(&row.try_get_by_index::<String>(0)?)
-        .map_err(|error| StoreError::Undecodable { table: "call", what: error.to_string() })?;
+        .map_err(|error| StoreError::Undecodable { table: "call", detail: error.to_string() })?;
     rows.into_iter().map(Cdr::try_from).collect()
 }
 

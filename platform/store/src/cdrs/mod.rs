@@ -1,15 +1,15 @@
-//! Call records as they are searched: one result a conversation, shown at the first of its legs that
-//! the conditions pick, newest first.
+//! CDR search. Each conversation gives one result, represented by its first matching leg, newest
+//! first.
 //!
-//! A condition with an index of its own ([`Driver`]) is answered from it, and a page costs what its
-//! rows cost, however deep it lies. Other conditions are looked at row by row behind that index, at
-//! most so many rows a page; what was found until there is given, with a cursor to go on from. So no
-//! page is slow, and none is counted.
+//! One condition with its own index ([`SearchIndex`]) drives the query, so a page's cost does not
+//! depend on its depth. Other conditions are checked row by row, up to a scan limit per page. At
+//! that limit, the search returns what it has found, with a cursor to resume from. No page is slow,
+//! and no total is computed.
 
 pub(crate) mod columns;
 mod outcome;
 mod purge;
-mod text;
+mod sql_builder;
 mod user_data;
 
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult, Value};
@@ -20,105 +20,99 @@ use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use self::columns::COLUMNS;
 use crate::{Cursor, RequestKind, StoreError, TimeRange, calls::Cdr};
-use text::Text;
+use sql_builder::SqlBuilder;
 
 pub use outcome::outcome;
 
-/// What the platform needs besides.
+/// Retention operations.
 pub mod platform_side {
-    pub use super::purge::{Old, begun_before, purge, purge_callbacks};
+    pub use super::purge::{ExpiredCall, purge, purge_callbacks, started_before};
 }
 
-/// How many rows a page looks at where a condition has no index.
-pub const SCANNED_ROWS: u64 = 50_000;
+/// The scan limit per page when a condition has no index.
+pub const MAX_SCANNED_ROWS: u64 = 50_000;
 
-/// Which call records are wanted. Conditions are joined by "and". Stored with an export, so its form
-/// is one that older rows have.
+/// A CDR search filter. All conditions must match. Exports store it, so its serialised form must
+/// stay compatible.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrFilter {
-    /// One of whose legs called this number, as stored.
+    /// The callee of any leg, in stored form.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to_number: Option<String>,
-    /// For a reader who sees numbers of masked conversations only in part: [`Self::to_number`] does
-    /// not find them then.
+    /// Whether the reader sees masked numbers only in part. If so, [`Self::to_number`] does not
+    /// match them.
     pub masked_numbers: bool,
-    /// One of whose legs showed this line number.
+    /// The caller ID of any leg.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_number: Option<String>,
-    /// One of whose legs called the agent of this number (`agentNo`).
+    /// The number (`agentNo`) of the agent that any leg called.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// One of whose legs came through the queue of this name.
+    /// The name of the queue that any leg came through.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
-    /// One of whose legs was last dialled on this trunk.
+    /// The last trunk of any leg.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
-    /// One of whose legs has this published cause.
+    /// The published cause of any leg.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
-    /// Of this application.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<ApplicationId>,
-    /// Of this request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_id: Option<RequestId>,
-    /// Of this kind.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<RequestKind>,
-    /// With this result: 0 if and only if the callee answered.
+    /// 0 if and only if the callee answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<u8>,
-    /// Click-to-call that ended so.
+    /// How a click-to-call conversation ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bye_type: Option<ByeType>,
-    /// With this outcome.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CallOutcome>,
-    /// With exactly this user data.
+    /// Matched exactly.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user_data: Option<String>,
-    /// One of whose legs called a number that ends in these digits. Masked like [`Self::to_number`].
+    /// The last digits of any leg's callee. Masked like [`Self::to_number`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to_suffix: Option<String>,
-    /// One of whose legs came from a number that ends in these digits.
+    /// The last digits of any leg's calling number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_suffix: Option<String>,
-    /// One of whose legs had poor audio.
+    /// Whether to require a leg with poor audio.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub poor_quality: bool,
-    /// The leg that they are shown at began in this range.
+    /// The range in which the representative leg started.
     pub started: TimeRange,
 }
 
-/// Which part of the results is wanted.
+/// The slice of the results to return.
 #[derive(Debug, Clone)]
-pub struct Part<'a> {
-    /// Behind this place; from the newest where absent.
+pub struct SearchWindow<'a> {
+    /// Where to start; `None` for the newest result.
     pub after: Option<&'a Cursor>,
-    /// At most so many results.
     pub limit: u64,
-    /// Without the first so many.
+    /// The number of leading results to skip.
     pub skip: u64,
-    /// At most so many rows are looked at where a condition has no index.
-    pub scanned_rows: u64,
+    /// The scan limit when a condition has no index.
+    pub max_scanned_rows: u64,
 }
 
-/// A part of the results.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Found {
-    /// The leg that stands for each result, newest first.
+pub struct SearchPage {
+    /// The representative leg of each result, newest first.
     pub rows: Vec<Cdr>,
-    /// Where the next part begins; absent behind the last one.
+    /// Where the next page starts; `None` on the last page.
     pub next: Option<Cursor>,
-    /// Where the look ended before the part was full; absent where it was full, or nothing is left.
+    /// Where the scan limit stopped a short page; `None` if the page is full or no rows are left.
     pub scanned_until: Option<Micros>,
 }
 
-/// The condition whose index is read: the first that is given, in this order.
+/// The index that drives a search: the first one, in this order, whose condition is set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Driver {
+enum SearchIndex {
     Request,
     To,
     Agent,
@@ -126,14 +120,15 @@ enum Driver {
     Quality,
     From,
     Application,
-    /// None: the account's calls in order.
+    /// No indexed condition: all of the account's calls, in order.
     Account,
 }
 
-/// Conditions that one and the same leg has to meet. An agent's leg is not that of the customer.
+/// A group of conditions that a single leg must meet. The groups are separate because an agent's
+/// leg is not the customer's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Pick {
-    /// Number, line, trunk and cause.
+enum LegGroup {
+    /// Callee, caller ID, trunk and cause.
     Dialled,
     Agent,
     Queue,
@@ -141,185 +136,201 @@ enum Pick {
 }
 
 impl CdrFilter {
-    fn driver(&self) -> Driver {
+    fn search_index(&self) -> SearchIndex {
         if self.request_id.is_some() {
-            Driver::Request
+            SearchIndex::Request
         } else if self.to_number.is_some() {
-            Driver::To
+            SearchIndex::To
         } else if self.agent.is_some() {
-            Driver::Agent
+            SearchIndex::Agent
         } else if self.queue.is_some() {
-            Driver::Queue
+            SearchIndex::Queue
         } else if self.poor_quality {
-            Driver::Quality
+            SearchIndex::Quality
         } else if self.from_number.is_some() {
-            Driver::From
+            SearchIndex::From
         } else if self.application.is_some() {
-            Driver::Application
+            SearchIndex::Application
         } else {
-            Driver::Account
+            SearchIndex::Account
         }
     }
 
-    /// Those of its conditions on legs that are given: the column, and what it has to be.
-    fn of_leg(&self, pick: Pick) -> impl Iterator<Item = (&'static str, &str)> {
+    /// Returns the column and required value of each condition that is set in `group`.
+    fn leg_conditions(&self, group: LegGroup) -> impl Iterator<Item = (&'static str, &str)> {
         let all = [
-            (Pick::Dialled, "to_number", &self.to_number),
-            (Pick::Dialled, "from_number", &self.from_number),
-            (Pick::Dialled, "trunk", &self.trunk),
-            (Pick::Dialled, "cause", &self.cause),
-            (Pick::Agent, "agent", &self.agent),
-            (Pick::Queue, "queue", &self.queue),
+            (LegGroup::Dialled, "to_number", &self.to_number),
+            (LegGroup::Dialled, "from_number", &self.from_number),
+            (LegGroup::Dialled, "trunk", &self.trunk),
+            (LegGroup::Dialled, "cause", &self.cause),
+            (LegGroup::Agent, "agent", &self.agent),
+            (LegGroup::Queue, "queue", &self.queue),
         ];
         all.into_iter()
-            .filter(move |(of, ..)| *of == pick)
+            .filter(move |(own_group, ..)| *own_group == group)
             .filter_map(|(_, column, value)| Some((column, value.as_deref()?)))
     }
 
-    /// The columns whose last digits are given, with those digits.
-    fn suffixes(&self, pick: Pick) -> impl Iterator<Item = (&'static str, &str)> {
+    /// Returns the column and digits of each suffix condition that is set in `group`.
+    fn suffixes(&self, group: LegGroup) -> impl Iterator<Item = (&'static str, &str)> {
         [("to_number", &self.to_suffix), ("from_number", &self.from_suffix)]
             .into_iter()
-            .filter(move |_| pick == Pick::Dialled)
+            .filter(move |_| group == LegGroup::Dialled)
             .filter_map(|(column, digits)| Some((column, digits.as_deref()?)))
     }
 
-    fn picks(&self, pick: Pick) -> bool {
-        (pick == Pick::Quality && self.poor_quality)
-            || self.of_leg(pick).chain(self.suffixes(pick)).next().is_some()
+    fn has_conditions(&self, group: LegGroup) -> bool {
+        (group == LegGroup::Quality && self.poor_quality)
+            || self.leg_conditions(group).chain(self.suffixes(group)).next().is_some()
     }
 
-    /// The column whose index is read, and what it has to be.
-    fn driven(&self, driver: Driver) -> Option<(&'static str, &str)> {
-        match driver {
-            Driver::Request => self.request_id.as_ref().map(|id| ("request_id", id.as_str())),
-            Driver::To => self.to_number.as_deref().map(|number| ("to_number", number)),
-            Driver::Agent => self.agent.as_deref().map(|agent| ("agent", agent)),
-            Driver::Queue => self.queue.as_deref().map(|queue| ("queue", queue)),
-            Driver::From => self.from_number.as_deref().map(|number| ("from_number", number)),
-            Driver::Application => self.application.as_ref().map(|id| ("application", id.as_str())),
-            Driver::Quality | Driver::Account => None,
+    /// Returns the indexed column and its required value.
+    fn index_condition(&self, index: SearchIndex) -> Option<(&'static str, &str)> {
+        match index {
+            SearchIndex::Request => self.request_id.as_ref().map(|id| ("request_id", id.as_str())),
+            SearchIndex::To => self.to_number.as_deref().map(|number| ("to_number", number)),
+            SearchIndex::Agent => self.agent.as_deref().map(|agent| ("agent", agent)),
+            SearchIndex::Queue => self.queue.as_deref().map(|queue| ("queue", queue)),
+            SearchIndex::From => self.from_number.as_deref().map(|number| ("from_number", number)),
+            SearchIndex::Application => {
+                self.application.as_ref().map(|id| ("application", id.as_str()))
+            }
+            SearchIndex::Quality | SearchIndex::Account => None,
         }
     }
 }
 
 #[derive(FromQueryResult)]
-struct Place {
+struct PositionRow {
     started_at: i64,
     call_id: String,
 }
 
-/// A part of the account's results.
-///
-/// # Errors
-/// Those of a read.
+/// Returns one page of the account's search results.
 pub async fn find(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &CdrFilter,
-    part: &Part<'_>,
-) -> Result<Found, StoreError> {
+    window: &SearchWindow<'_>,
+) -> Result<SearchPage, StoreError> {
     let backend = connection.get_database_backend();
-    let reach = reach(connection, account, filter, part).await?;
-    let look = page(account, filter, part, &reach);
-    let mut rows = columns::read(connection, look.statement(backend)).await?;
-    let limit = usize::try_from(part.limit).unwrap_or(usize::MAX);
+    let extent = scan_bound(connection, account, filter, window).await?;
+    let query = page_query(account, filter, window, &extent);
+    let mut rows = columns::read(connection, query.statement(backend)).await?;
+    let limit = usize::try_from(window.limit).unwrap_or(usize::MAX);
     if rows.len() > limit {
         rows.truncate(limit);
         let next =
             rows.last().map(|row| Cursor { at: row.started_at, id: row.call_id.to_string() });
-        return Ok(Found { rows, next, scanned_until: None });
+        return Ok(SearchPage { rows, next, scanned_until: None });
     }
-    let next = match reach {
-        Reach::Until(bound) => Some(Cursor { at: Micros(bound.started_at), id: bound.call_id }),
-        Reach::All | Reach::Among(_) => None,
+    let next = match extent {
+        ScanBound::Until(bound) => Some(Cursor { at: Micros(bound.started_at), id: bound.call_id }),
+        ScanBound::All | ScanBound::Among(_) => None,
     };
     let is_short = rows.len() < limit;
     let scanned_until = next.as_ref().filter(|_| is_short).map(|next| next.at);
-    Ok(Found { rows, next, scanned_until })
+    Ok(SearchPage { rows, next, scanned_until })
 }
 
-/// The rows that a page may look at.
-enum Reach {
+/// The rows that a page may scan.
+enum ScanBound {
     All,
-    /// Down to this place, where the scan limit is reached.
-    Until(Place),
+    /// Down to this position, where the scan limit is reached.
+    Until(PositionRow),
     /// The legs of these few conversations.
     Among(Vec<String>),
 }
 
-async fn reach(
+async fn scan_bound(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &CdrFilter,
-    part: &Part<'_>,
-) -> Result<Reach, StoreError> {
+    window: &SearchWindow<'_>,
+) -> Result<ScanBound, StoreError> {
     if let Some(text) = &filter.user_data
-        && let Some(few) = user_data::candidates(connection, account, text).await?
+        && let Some(conversations) = user_data::candidates(connection, account, text).await?
     {
-        return Ok(Reach::Among(few));
+        return Ok(ScanBound::Among(conversations));
     }
-    let Some(look) = last_scanned(account, filter, part) else { return Ok(Reach::All) };
-    let look = look.statement(connection.get_database_backend());
-    Ok(Place::find_by_statement(look).one(connection).await?.map_or(Reach::All, Reach::Until))
+    let Some(query) = scan_limit_query(account, filter, window) else { return Ok(ScanBound::All) };
+    let query = query.statement(connection.get_database_backend());
+    Ok(PositionRow::find_by_statement(query)
+        .one(connection)
+        .await?
+        .map_or(ScanBound::All, ScanBound::Until))
 }
 
-/// The place of the last row that may be looked at; nothing where an index answers every condition.
-fn last_scanned(account: &AccountId, filter: &CdrFilter, part: &Part<'_>) -> Option<Text> {
-    let driver = filter.driver();
-    let mut rest = Text::default();
-    rest.rest(filter, driver);
-    if !rest.is_scanned() {
+/// Builds the query for the position of the last row within the scan limit. Returns `None` if the
+/// index covers every condition.
+fn scan_limit_query(
+    account: &AccountId,
+    filter: &CdrFilter,
+    window: &SearchWindow<'_>,
+) -> Option<SqlBuilder> {
+    let index = filter.search_index();
+    let mut residual = SqlBuilder::default();
+    residual.push_residual(filter, index);
+    if !residual.is_scanned() {
         return None;
     }
-    let mut look = Text::new("SELECT c.started_at, c.call_id FROM \"call\" AS c");
-    look.driven(account, filter, driver, part.after);
-    look.newest_first();
-    look.push(" LIMIT 1 OFFSET ?", [number(part.scanned_rows.saturating_sub(1))]);
-    Some(look)
+    let mut query = SqlBuilder::new("SELECT c.started_at, c.call_id FROM \"call\" AS c");
+    query.where_indexed(account, filter, index, window.after);
+    query.newest_first();
+    query.push(" LIMIT 1 OFFSET ?", [to_sql_value(window.max_scanned_rows.saturating_sub(1))]);
+    Some(query)
 }
 
-/// One row more than are wanted, until that place.
-fn page(account: &AccountId, filter: &CdrFilter, part: &Part<'_>, reach: &Reach) -> Text {
-    let driver = filter.driver();
-    let mut look = Text::new(&format!("SELECT {COLUMNS} FROM \"call\" AS c"));
-    match reach {
-        Reach::Among(few) => look.among(account, few, filter, driver, part.after),
-        Reach::All | Reach::Until(_) => look.driven(account, filter, driver, part.after),
+/// Builds the query for a page plus one extra row, within `extent`.
+fn page_query(
+    account: &AccountId,
+    filter: &CdrFilter,
+    window: &SearchWindow<'_>,
+    extent: &ScanBound,
+) -> SqlBuilder {
+    let index = filter.search_index();
+    let mut query = SqlBuilder::new(&format!("SELECT {COLUMNS} FROM \"call\" AS c"));
+    match extent {
+        ScanBound::Among(conversations) => {
+            query.where_conversations(account, conversations, filter, index, window.after)
+        }
+        ScanBound::All | ScanBound::Until(_) => {
+            query.where_indexed(account, filter, index, window.after)
+        }
     }
-    look.rest(filter, driver);
-    if let Reach::Until(bound) = reach {
-        let place = [bound.started_at.into(), bound.call_id.as_str().into()];
-        look.push(" AND (c.started_at, c.call_id) >= (?, ?)", place);
+    query.push_residual(filter, index);
+    if let ScanBound::Until(bound) = extent {
+        let position = [bound.started_at.into(), bound.call_id.as_str().into()];
+        query.push(" AND (c.started_at, c.call_id) >= (?, ?)", position);
     }
-    look.newest_first();
-    look.push(" LIMIT ? OFFSET ?", [number(part.limit.saturating_add(1)), number(part.skip)]);
-    look
+    query.newest_first();
+    query.push(
+        " LIMIT ? OFFSET ?",
+        [to_sql_value(window.limit.saturating_add(1)), to_sql_value(window.skip)],
+    );
+    query
 }
 
-/// How the database answers a part of the results, in its own words: for tests, and for whoever
-/// wonders at a slow page.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the database's query plans for a search, for tests and for diagnosing slow pages.
 pub async fn plan(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &CdrFilter,
-    part: &Part<'_>,
+    window: &SearchWindow<'_>,
 ) -> Result<Vec<String>, StoreError> {
     let backend = connection.get_database_backend();
     let (explain, column) = match backend {
         DbBackend::Postgres => ("EXPLAIN", "QUERY PLAN"),
         _ => ("EXPLAIN QUERY PLAN", "detail"),
     };
-    let reach = reach(connection, account, filter, part).await?;
+    let extent = scan_bound(connection, account, filter, window).await?;
     let lookup = filter.user_data.as_deref().map(|text| user_data::lookup(account, text));
-    let scan = last_scanned(account, filter, part).filter(|_| !matches!(reach, Reach::Among(_)));
+    let scan = scan_limit_query(account, filter, window)
+        .filter(|_| !matches!(extent, ScanBound::Among(_)));
     let mut lines = Vec::new();
-    for look in [lookup, scan, Some(page(account, filter, part, &reach))] {
-        let Some(look) = look else { continue };
-        let mut statement = look.statement(backend);
+    for query in [lookup, scan, Some(page_query(account, filter, window, &extent))] {
+        let Some(query) = query else { continue };
+        let mut statement = query.statement(backend);
         statement.sql = format!("{explain} {}", statement.sql);
         for row in connection.query_all_raw(statement).await? {
             lines.push(row.try_get("", column)?);
@@ -328,6 +339,6 @@ pub async fn plan(
     Ok(lines)
 }
 
-fn number(count: u64) -> Value {
+fn to_sql_value(count: u64) -> Value {
     i64::try_from(count).unwrap_or(i64::MAX).into()
 }

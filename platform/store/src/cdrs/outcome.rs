@@ -6,13 +6,13 @@ use yunling_domain::conversation::ByeType;
 use crate::RequestKind;
 use crate::calls::Cdr;
 
-/// The outcome of the conversation whose last leg this is.
+/// Returns a conversation's outcome from its last leg.
 pub fn outcome(last: &Cdr) -> CallOutcome {
     let was_bridged = |bye_type: ByeType| bye_type.number() >= ByeType::CallerHungUp.number();
     if last.bye_type.map_or(last.result == 0, was_bridged) {
         return CallOutcome::Answered;
     }
-    CallOutcome::of_unanswered(&LastLeg {
+    CallOutcome::from_unanswered(&LastLeg {
         was_waiting: last.answered_at.is_some()
             || last.kind == RequestKind::Inbound
             || last.role.as_deref().is_some_and(|role| role != "customer"),
@@ -23,7 +23,8 @@ pub fn outcome(last: &Cdr) -> CallOutcome {
     })
 }
 
-/// The outcome's name for the conversation of the leg `c`. Without a `bye_type` it has no other leg.
+/// Returns an SQL expression for the outcome of leg `c`'s conversation. A leg without a `bye_type`
+/// is the conversation's only leg.
 pub(super) fn sql() -> String {
     format!(
         "CASE WHEN c.bye_type IS NULL AND c.result = 0 OR c.bye_type >= 3 THEN '{}' \

@@ -10,28 +10,26 @@ use crate::{
     entity::{call, click, conversation, delivery, sip_trace, talk},
 };
 
-/// A call whose time is over.
+/// A call that is past its retention period.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Old {
-    /// Its place in the order of the account's calls.
-    pub place: Cursor,
+pub struct ExpiredCall {
+    /// The position among the account's calls.
+    pub cursor: Cursor,
     /// Its conversation.
     pub conversation: ConversationId,
     /// The request that asked for it.
     pub request: RequestId,
 }
 
-/// The account's calls that were begun before `before`, oldest first, at most `limit` behind `after`.
-///
-/// # Errors
-/// Those of a read.
-pub async fn begun_before(
+/// Returns up to `limit` of the account's calls that started before `before`, oldest first,
+/// starting after `after`.
+pub async fn started_before(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     before: Micros,
     after: Option<&Cursor>,
     limit: u64,
-) -> Result<Vec<Old>, StoreError> {
+) -> Result<Vec<ExpiredCall>, StoreError> {
     let mut find = call::Entity::find()
         .select_only()
         .columns([
@@ -43,10 +41,11 @@ pub async fn begun_before(
         .filter(call::Column::Account.eq(account.as_str()))
         .filter(call::Column::StartedAt.lt(before.0));
     if let Some(after) = after {
-        let place =
+        let position =
             Expr::tuple([Expr::col(call::Column::StartedAt), Expr::col(call::Column::CallId)]);
-        find = find
-            .filter(place.gt(Expr::tuple([Expr::val(after.at.0), Expr::val(after.id.as_str())])));
+        find = find.filter(
+            position.gt(Expr::tuple([Expr::val(after.at.0), Expr::val(after.id.as_str())])),
+        );
     }
     let rows: Vec<(i64, String, String, String)> = find
         .order_by_asc(call::Column::StartedAt)
@@ -55,33 +54,30 @@ pub async fn begun_before(
         .into_tuple()
         .all(connection)
         .await?;
-    let old = |(at, id, conversation, request): (i64, String, String, String)| Old {
-        place: Cursor { at: Micros(at), id },
+    let expired = |(at, id, conversation, request): (i64, String, String, String)| ExpiredCall {
+        cursor: Cursor { at: Micros(at), id },
         conversation: ConversationId::new(conversation),
         request: RequestId::new(request),
     };
-    Ok(rows.into_iter().map(old).collect())
+    Ok(rows.into_iter().map(expired).collect())
 }
 
-/// Deletes conversations with their call records, attempts, stories, SIP messages and callbacks (but those
-/// that are still to be delivered: they go by [`purge_callbacks`]), and those of the requests of which
-/// nothing else is left. Gives how many calls.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes conversations with their CDRs, attempts, event logs, SIP traces and callbacks, and any
+/// requests that have nothing left. Pending callbacks are left for [`purge_callbacks`]. Returns the
+/// number of calls deleted.
 pub async fn purge(
     tx: &impl ConnectionTrait,
     account: &AccountId,
-    old: &[Old],
+    expired: &[ExpiredCall],
 ) -> Result<u64, StoreError> {
-    if old.is_empty() {
+    if expired.is_empty() {
         return Ok(0);
     }
     let account = account.as_str();
-    let conversations = || old.iter().map(|old| old.conversation.as_str());
-    attempts(tx, account, old).await?;
+    let conversations = || expired.iter().map(|expired| expired.conversation.as_str());
+    purge_attempts(tx, account, expired).await?;
     let calls = call::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             call::Column::ConversationId,
             conversations(),
             call::Column::Account,
@@ -90,7 +86,7 @@ pub async fn purge(
         .exec(tx)
         .await?;
     conversation::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             conversation::Column::Id,
             conversations(),
             conversation::Column::Account,
@@ -99,7 +95,7 @@ pub async fn purge(
         .exec(tx)
         .await?;
     talk::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             talk::Column::ConversationId,
             conversations(),
             talk::Column::Account,
@@ -108,7 +104,7 @@ pub async fn purge(
         .exec(tx)
         .await?;
     click::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             click::Column::ConversationId,
             conversations(),
             click::Column::Account,
@@ -117,7 +113,7 @@ pub async fn purge(
         .exec(tx)
         .await?;
     sip_trace::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             sip_trace::Column::ConversationId,
             conversations(),
             sip_trace::Column::Account,
@@ -126,7 +122,7 @@ pub async fn purge(
         .exec(tx)
         .await?;
     delivery::Entity::delete_many()
-        .filter(compare::these(
+        .filter(compare::keys_in_account(
             delivery::Column::ConversationId,
             conversations(),
             delivery::Column::Account,
@@ -135,35 +131,42 @@ pub async fn purge(
         .filter(delivery::Column::State.ne(DeliveryState::Pending as i16))
         .exec(tx)
         .await?;
-    requests(tx, account, old).await?;
+    purge_requests(tx, account, expired).await?;
     Ok(calls.rows_affected)
 }
 
-/// Attempts have the callee's number too, and hold their request: one that stayed behind would keep it
-/// for ever, for nobody comes back to a request whose calls are gone.
-async fn attempts(tx: &impl ConnectionTrait, account: &str, old: &[Old]) -> Result<(), StoreError> {
-    let marks = vec!["?"; old.len()].join(", ");
-    // Found by their calls: there is no index of attempts by conversation.
+/// Deletes the calls' attempts, which also contain the callee's number. A leftover attempt would
+/// retain its request for ever, because a request is not revisited once its calls are gone.
+async fn purge_attempts(
+    tx: &impl ConnectionTrait,
+    account: &str,
+    expired: &[ExpiredCall],
+) -> Result<(), StoreError> {
+    let placeholders = vec!["?"; expired.len()].join(", ");
+    // Found through their calls, because attempts have no index by conversation.
     let sql = format!(
         "DELETE FROM attempt WHERE state = 4 AND call_id IN (SELECT c.call_id FROM \"call\" AS c \
-         WHERE c.conversation_id IN ({marks}) AND c.account || '' = ?)"
+         WHERE c.conversation_id IN ({placeholders}) AND c.account || '' = ?)"
     );
     let mut values: Vec<sea_orm::Value> =
-        old.iter().map(|old| old.conversation.as_str().into()).collect();
+        expired.iter().map(|expired| expired.conversation.as_str().into()).collect();
     values.push(account.into());
     tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
     Ok(())
 }
 
-/// A request goes with the last of its calls, once all of them had their results, and a batch with its
-/// request.
-async fn requests(tx: &impl ConnectionTrait, account: &str, old: &[Old]) -> Result<(), StoreError> {
-    let marks = vec!["?"; old.len()].join(", ");
+/// Deletes each finished request whose last call is gone, and its batch, if any.
+async fn purge_requests(
+    tx: &impl ConnectionTrait,
+    account: &str,
+    expired: &[ExpiredCall],
+) -> Result<(), StoreError> {
+    let placeholders = vec!["?"; expired.len()].join(", ");
     let mut values: Vec<sea_orm::Value> =
-        old.iter().map(|old| old.request.as_str().into()).collect();
+        expired.iter().map(|expired| expired.request.as_str().into()).collect();
     values.push(account.into());
     let sql = format!(
-        "DELETE FROM request WHERE id IN ({marks}) AND account || '' = ? \
+        "DELETE FROM request WHERE id IN ({placeholders}) AND account || '' = ? \
          AND state IN ('finished', 'cancelled') AND kind <> 'campaign' \
          AND NOT EXISTS (SELECT 1 FROM attempt WHERE attempt.request_id = request.id) \
          AND NOT EXISTS (SELECT 1 FROM batch WHERE batch.request_id = request.id \
@@ -174,28 +177,24 @@ async fn requests(tx: &impl ConnectionTrait, account: &str, old: &[Old]) -> Resu
     let backend = tx.get_database_backend();
     tx.execute_raw(backend::statement(backend, &sql, values.clone())).await?;
     let sql = format!(
-        "DELETE FROM batch WHERE request_id IN ({marks}) AND account || '' = ? \
+        "DELETE FROM batch WHERE request_id IN ({placeholders}) AND account || '' = ? \
          AND NOT EXISTS (SELECT 1 FROM request WHERE request.id = batch.request_id)"
     );
     tx.execute_raw(backend::statement(backend, &sql, values)).await?;
     Ok(())
 }
 
-/// Deletes callbacks that were caused before `before`, at most `limit`, and whose conversation is gone, or
-/// that tell of no single one (records that were pushed again, the end of a campaign); but those that are
-/// still to be delivered. Gives how many.
-///
-/// # Errors
-/// Those of a write.
+/// Deletes up to `limit` callbacks older than `before` whose conversation is gone or that have none
+/// (a CDR push, or the end of a campaign). Pending callbacks stay. Returns the number deleted.
 pub async fn purge_callbacks(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     before: Micros,
     limit: u32,
 ) -> Result<u64, StoreError> {
-    // A click that is not over has no call record yet. The records are looked up one by one: for a NOT
-    // EXISTS PostgreSQL might read them all.
-    let some = backend::among(
+    // A multi-leg conversation has no CDR until it ends. CDRs are looked up one by one, because
+    // PostgreSQL might scan them all for a NOT EXISTS.
+    let picked = backend::in_unlocked_rows(
         tx.get_database_backend(),
         "id",
         "SELECT id FROM delivery WHERE account = ? AND created_at < ? AND state <> ? \
@@ -210,7 +209,7 @@ pub async fn purge_callbacks(
         (DeliveryState::Pending as i16).into(),
         i64::from(limit).into(),
     ];
-    let sql = format!("DELETE FROM delivery WHERE {some}");
+    let sql = format!("DELETE FROM delivery WHERE {picked}");
     let statement = backend::statement(tx.get_database_backend(), &sql, values);
     Ok(tx.execute_raw(statement).await?.rows_affected())
 }

@@ -3,7 +3,7 @@
 use sea_orm::{ConnectionTrait, Value};
 use yunling_domain::AccountId;
 
-use super::text::Text;
+use super::sql_builder::SqlBuilder;
 use crate::StoreError;
 
 /// A value with more calls than this is found by a scan.
@@ -18,7 +18,7 @@ pub(super) const SQL: &str = "COALESCE(CASE WHEN c.kind = 'campaign' THEN \
     AND head.leg = 0 AND k.call_id = head.call_id AND n.request_id = k.request_id AND n.n = k.n \
     LIMIT 1) END, (SELECT r.userdata FROM request AS r WHERE r.id = c.request_id))";
 
-/// The conversations that may have this user data, or none if there are too many.
+/// Returns the conversations that may have this user data, or `None` if there are too many.
 pub(super) async fn candidates(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -34,7 +34,7 @@ pub(super) async fn candidates(
 }
 
 /// `CROSS JOIN` fixes the order of the tables on SQLite.
-pub(super) fn lookup(account: &AccountId, text: &str) -> Text {
+pub(super) fn lookup(account: &AccountId, text: &str) -> SqlBuilder {
     let start: String = text.chars().take(INDEXED_CHARS).collect();
     let matches = |row: &str| {
         format!(
@@ -55,7 +55,7 @@ pub(super) fn lookup(account: &AccountId, text: &str) -> Text {
         MAX_CANDIDATES + 1,
     );
     let values = [account.as_str(), start.as_str(), text];
-    let mut lookup = Text::default();
+    let mut lookup = SqlBuilder::default();
     lookup.push(&sql, values.into_iter().chain(values).map(Value::from));
     lookup
 }

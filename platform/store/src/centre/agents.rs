@@ -38,7 +38,8 @@ pub async fn start_period(
     Ok(())
 }
 
-/// The agents with an open period, their sign-in, and how many calls they had since `since`.
+/// Returns the agents with an open period, each with their sign-in and their number of calls since
+/// `since`.
 pub async fn current(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -62,8 +63,8 @@ pub async fn current(
         .collect())
 }
 
-/// The agent who last talked to or dialled a number, click-to-call included.
-pub async fn last_for(
+/// Returns the agent who last talked to or dialled a number, including by click-to-call.
+pub async fn last_agent_for(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     number: &str,
@@ -104,7 +105,7 @@ pub async fn set_bindings(
         .map(drop)
 }
 
-/// Each agent's newest bindings, and when they were stored.
+/// Returns each agent's newest bindings, and when they were stored.
 pub async fn bindings(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -117,13 +118,13 @@ pub async fn bindings(
     Ok(rows)
 }
 
-/// The agents who have a live leg on another node.
+/// Returns the agents who have a live leg on another node.
 pub async fn in_calls_elsewhere(
     connection: &impl ConnectionTrait,
     account: &AccountId,
-    own: NodeNumber,
+    this_node: NodeNumber,
 ) -> Result<Vec<String>, StoreError> {
     let sql = "SELECT DISTINCT info ->> 'agent' FROM attempt WHERE state IN (1, 2, 3) \
                AND account = ? AND node <> ? AND ended_at IS NULL AND info ->> 'agent' IS NOT NULL";
-    backend::query(connection, sql, values![account.as_str(), own.to_string()]).await
+    backend::query(connection, sql, values![account.as_str(), this_node.to_string()]).await
 }

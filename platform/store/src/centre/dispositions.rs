@@ -18,7 +18,6 @@ pub type Dispositions = BTreeMap<String, String>;
 /// A call that an agent has answered, which a disposition applies to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnsweredCall {
-    /// The conversation.
     pub conversation: ConversationId,
     /// The queue and the visit's number, for a queue call.
     pub visit: Option<(Name, u16)>,
@@ -43,8 +42,9 @@ pub async fn set(
     backend::execute(tx, sql, values).await.map(drop)
 }
 
-/// The dispositions of these conversations. An agent who answered one twice has the later.
-pub async fn of_conversations(
+/// Returns the dispositions of these conversations. If an agent answered one twice, the later
+/// disposition wins.
+pub async fn for_conversations(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversations: &[&ConversationId],
@@ -54,11 +54,11 @@ pub async fn of_conversations(
         return Ok(found);
     }
     let ids = conversations.iter().map(|id| [Value::from(id.as_str())]);
-    let (marks, mut values) = backend::rows(ids, &[Value::from("")]);
+    let (placeholders, mut values) = backend::values_list(ids, &[Value::from("")]);
     values.push(account.as_str().into());
     let sql = format!(
         "SELECT conversation_id, agent, disposition FROM call_disposition \
-         WHERE conversation_id IN ({marks}) AND account || '' = ? ORDER BY answered_at"
+         WHERE conversation_id IN ({placeholders}) AND account || '' = ? ORDER BY answered_at"
     );
     let rows: Vec<(String, String, String)> = backend::query(connection, &sql, values).await?;
     for (conversation, agent, disposition) in rows {
@@ -67,7 +67,7 @@ pub async fn of_conversations(
     Ok(found)
 }
 
-/// The agent's last answered leg in a conversation that was bridged and has ended.
+/// Returns the agent's last answered leg in a conversation that was bridged and has ended.
 pub async fn answered_call(
     connection: &impl ConnectionTrait,
     account: &AccountId,

@@ -9,16 +9,14 @@ use crate::resources::NewResource;
 use crate::{StoreError, backend};
 
 pub(crate) const KIND: &str = "flow";
-const KEPT: i64 = 50;
+const MAX_VERSIONS: i64 = 50;
 
 /// A flow as it was saved.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FlowVersion {
     /// The resource's version.
     pub version: i64,
-    /// The flow document.
     pub document: Value,
-    /// When it was saved.
     pub created_at: Micros,
 }
 
@@ -32,7 +30,7 @@ pub(crate) async fn add(
     // Higher versions remain if a node of an earlier release deleted the flow.
     let sql = "DELETE FROM flow_version WHERE account = ? AND flow = ? \
         AND (version <= ? OR version >= ?)";
-    backend::execute(tx, sql, values![account, name, version - KEPT, version]).await?;
+    backend::execute(tx, sql, values![account, name, version - MAX_VERSIONS, version]).await?;
     let sql =
         "INSERT INTO flow_version (account, flow, version, doc, created_at) VALUES (?, ?, ?, ?, ?)";
     backend::execute(tx, sql, values![account, name, version, flow.doc.clone(), at.0])
@@ -49,7 +47,7 @@ pub(crate) async fn delete(
     backend::execute(tx, sql, values![account, flow]).await.map(drop)
 }
 
-/// A flow's versions, newest first.
+/// Lists a flow's versions, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,

@@ -10,7 +10,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, Number};
 use crate::backend::values;
 use crate::{StoreError, backend};
 
-/// A row stays until the customer answers or its tries are used up.
+/// A queue call to dial. Its row stays until the customer answers or the tries are used up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueCall {
     /// Also the conversation ID of the first try.
@@ -21,13 +21,13 @@ pub struct QueueCall {
     pub from: Option<Number>,
     /// Takes precedence over `from`.
     pub caller_id_pool: Option<String>,
-    /// The place in the queue.
+    /// The position in the queue.
     pub ticket: Ticket,
     /// Data for the screen pop.
     pub variables: Variables,
     /// Returned in events and the CDR.
     pub user_data: Option<String>,
-    /// Whether the customer asked for it.
+    /// Whether the customer requested the call.
     pub is_call_back: bool,
     /// Whether the customer's number is masked.
     pub is_masked: bool,
@@ -66,7 +66,7 @@ pub async fn insert(
     .map(drop)
 }
 
-/// An account's calls, oldest first.
+/// Lists an account's calls, oldest first.
 pub async fn all(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -74,10 +74,9 @@ pub async fn all(
     let sql =
         "SELECT spec, tries, due_at FROM queue_call WHERE account = ? ORDER BY created_at, id";
     let rows = backend::query(connection, sql, values![account.as_str()]).await?;
-    Ok(rows.into_iter().filter_map(read).collect())
+    Ok(rows.into_iter().filter_map(from_row).collect())
 }
 
-/// One call of an account.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -85,17 +84,17 @@ pub async fn get(
 ) -> Result<Option<QueueCall>, StoreError> {
     let sql = "SELECT spec, tries, due_at FROM queue_call WHERE id = ? AND account = ?";
     let rows = backend::query(connection, sql, values![id.as_str(), account.as_str()]).await?;
-    Ok(rows.into_iter().find_map(read))
+    Ok(rows.into_iter().find_map(from_row))
 }
 
-fn read((spec, tries, due_at): (Value, i32, i64)) -> Option<QueueCall> {
+fn from_row((spec, tries, due_at): (Value, i32, i64)) -> Option<QueueCall> {
     let call = serde_json::from_value(spec)
         .inspect_err(|error| tracing::error!(%error, "skipped an invalid queue call"))
         .ok()?;
     Some(QueueCall { tries, due_at: Micros(due_at), ..call })
 }
 
-/// Counts a try. Returns false if another node took it or the call is gone.
+/// Claims the next try. Returns false if another node took it or the call is gone.
 pub async fn claim(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -112,7 +111,6 @@ pub async fn claim(
         == 1)
 }
 
-/// Removes a call.
 pub async fn delete(
     tx: &impl ConnectionTrait,
     account: &AccountId,

@@ -1,5 +1,4 @@
 //! Aggregates for queue and agent reports. Sums are cast because PostgreSQL widens them to NUMERIC.
-#![expect(missing_docs, reason = "docs/reference/reports.md defines each figure")]
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -39,7 +38,7 @@ pub async fn visits(
     queue: Option<&str>,
 ) -> Result<Vec<VisitGroup>, StoreError> {
     let spans = bounds.windows(2).map(|pair| [pair[0].0.into(), pair[1].0.into()]);
-    let (spans, mut values) = backend::rows(spans, &[0_i64.into(), 0_i64.into()]);
+    let (spans, mut values) = backend::values_list(spans, &[0_i64.into(), 0_i64.into()]);
     values.extend(values![account.as_str(), queue]);
     // CROSS JOIN makes SQLite use the index for each span.
     let sql = format!(
@@ -57,7 +56,7 @@ pub async fn visits(
     Ok(VisitGroup::find_by_statement(statement).all(connection).await?)
 }
 
-/// How often agents chose each disposition for the visits that began in `range`, by queue.
+/// Counts how often agents chose each disposition for the visits that began in `range`, by queue.
 pub async fn dispositions(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -85,7 +84,7 @@ pub struct AgentTotals {
     pub activity_ms: BTreeMap<String, i64>,
 }
 
-/// The totals of each agent who was active in `range`. An open period counts until `now`.
+/// Returns the totals of each agent who was active in `range`. An open period counts until `now`.
 pub async fn agents(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -113,12 +112,12 @@ pub async fn agents(
         "SELECT agent, COUNT(*) FILTER (WHERE handled = 1), {HANDLE_SUMS} FROM visit_share \
          WHERE account = ? AND entered_at >= ? AND entered_at < ? GROUP BY agent"
     );
-    for (agent, calls, talk, hold, wrap_up) in
+    for (agent, calls, talk_ms, hold_ms, wrap_up_ms) in
         backend::query(connection, &sql, values![account, since, until]).await?
     {
         let totals = agents.entry(agent).or_default();
         (totals.queue_calls, totals.talk_ms, totals.hold_ms, totals.wrap_up_ms) =
-            (calls, talk, hold, wrap_up);
+            (calls, talk_ms, hold_ms, wrap_up_ms);
     }
 
     let until = until.min(now.0).max(since);
@@ -133,7 +132,7 @@ pub async fn agents(
     Ok(agents)
 }
 
-/// A stretch of time that an agent spent in one activity.
+/// A span of time that an agent spent in one activity.
 #[derive(Debug)]
 pub struct Period {
     id: i64,
@@ -143,7 +142,7 @@ pub struct Period {
     pub ended_at: Option<Micros>,
 }
 
-/// A page of the periods that overlap `range`, newest first.
+/// Returns a page of the periods that overlap `range`, newest first.
 pub async fn history(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -173,5 +172,8 @@ pub async fn history(
         ended_at: ended_at.map(Micros),
     };
     let rows = backend::query(connection, &sql, values).await?.into_iter().map(read).collect();
-    Ok(Page::cut(rows, page, |row: &Period| Cursor { at: row.started_at, id: row.id.to_string() }))
+    Ok(Page::from_rows(rows, page, |row: &Period| Cursor {
+        at: row.started_at,
+        id: row.id.to_string(),
+    }))
 }

@@ -9,9 +9,6 @@ use crate::{StoreError, backend};
 /// Deletes old queue visits, dispositions and agent periods and clears old voicemail callers, up to
 /// `limit` rows of each. Returns the number of rows changed. Voicemail audio expires with the
 /// recordings.
-///
-/// # Errors
-/// Those of a write.
 pub async fn purge(
     tx: &impl ConnectionTrait,
     account: &AccountId,

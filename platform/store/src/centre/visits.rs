@@ -8,7 +8,7 @@ use yunling_domain::{AccountId, ConversationId, Micros};
 use crate::backend::values;
 use crate::{StoreError, backend};
 
-/// `handled` is 0 for an agent who never had the customer.
+/// `handled` is 0 for an agent who was never connected to the customer.
 const INSERT_SHARE: &str = "INSERT INTO visit_share (account, conversation_id, visit, agent, \
     entered_at, handled, talk_ms, hold_ms, wrap_up_ms)";
 const ON_SHARE_CONFLICT: &str = "ON CONFLICT (conversation_id, visit, agent) DO UPDATE SET";
@@ -41,7 +41,7 @@ pub async fn put(
     backend::execute(tx, sql, values).await?;
     // The agent who answered counts from the start, also if the node crashes during the call.
     let answerer = visit.agent.clone().filter(|agent| {
-        visit.exit == Some(Exit::Answered) && visit.shares.iter().all(|own| own.agent != *agent)
+        visit.exit == Some(Exit::Answered) && visit.shares.iter().all(|share| share.agent != *agent)
     });
     let answerer = answerer.map(|agent| Share { agent, talk_ms: 0, hold_ms: 0 });
     let sql = format!(
@@ -64,7 +64,7 @@ pub async fn put(
 }
 
 /// Adds wrap-up time to a visit and to the agent's share of it.
-pub async fn wrap_up(
+pub async fn add_wrap_up(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     (conversation, number): (&ConversationId, u16),

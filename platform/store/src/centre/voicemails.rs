@@ -6,16 +6,14 @@ use yunling_domain::{AccountId, ConversationId, Micros, RecordingId};
 use crate::backend::values;
 use crate::{Cursor, Page, PageRequest, StoreError, backend};
 
-/// Who left a message, and where.
+/// The origin of a voicemail.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewVoicemail {
-    /// The call.
     pub conversation: ConversationId,
     /// In national form; empty if withheld.
     pub caller: String,
     /// In national form.
     pub called: String,
-    /// The flow.
     pub flow: String,
     /// The voicemail step.
     pub step: String,
@@ -55,9 +53,8 @@ pub async fn insert(
 /// A stored message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Voicemail {
-    /// Its recording.
+    /// The ID of the recording.
     pub id: RecordingId,
-    /// Who left it, and where.
     pub origin: NewVoicemail,
     /// When recording began.
     pub created_at: Micros,
@@ -98,7 +95,7 @@ async fn select(
     Ok(backend::query(connection, &sql, values).await?.into_iter().map(read).collect())
 }
 
-/// One message, even while it is being recorded.
+/// Returns a message, even while it is being recorded.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -107,7 +104,7 @@ pub async fn get(
     Ok(select(connection, "id = ?", values![account.as_str(), id.as_str()]).await?.pop())
 }
 
-/// A page of the inbox, newest first.
+/// Returns a page of the inbox, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -123,11 +120,11 @@ pub async fn list(
         page.rows() + 1
     );
     let rows = select(connection, &condition, values![account.as_str(), at, id]).await?;
-    Ok(Page::cut(rows, page, |row| Cursor { at: row.created_at, id: row.id.to_string() }))
+    Ok(Page::from_rows(rows, page, |row| Cursor { at: row.created_at, id: row.id.to_string() }))
 }
 
-/// How many messages in the inbox are unheard.
-pub async fn unheard(
+/// Counts the unheard messages in the inbox.
+pub async fn count_unheard(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<i64, StoreError> {

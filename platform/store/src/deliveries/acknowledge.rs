@@ -1,5 +1,5 @@
-//! Acknowledged callbacks, many at once: each statement goes to the database and back, and that is most
-//! of what a callback costs.
+//! Stores acknowledged callbacks in bulk, because database round trips are most of a callback's
+//! cost.
 use std::collections::{BTreeSet, HashSet};
 
 use sea_orm::{ConnectionTrait, EntityTrait, QueryFilter, Value, sea_query::Expr};
@@ -13,59 +13,57 @@ use crate::{
 /// A callback that its receiver has acknowledged.
 #[derive(Debug, Clone)]
 pub struct Acknowledged {
-    /// The delivery.
+    /// The delivery's ID.
     pub id: String,
-    /// Its receiver.
     pub endpoint_id: i64,
-    /// The version that the claim gave it.
+    /// The delivery's version after the claim.
     pub version: i64,
-    /// How it went.
     pub attempt: DeliveryAttempt,
 }
 
-/// Stores attempts that succeeded. Each is kept in any case; the delivery is done where it is still as
-/// it was claimed. The receivers' counts of failures start anew.
+/// Stores successful attempts and resets their receivers' failure counts. Each attempt is always
+/// stored, but its delivery is marked delivered only if unchanged since the claim.
 ///
 /// # Errors
-/// Those of a write; nothing is stored where one of the deliveries is gone.
+/// Fails, storing nothing, if any of the deliveries has been deleted.
 pub async fn acknowledge(
     tx: &impl ConnectionTrait,
-    told: &[Acknowledged],
+    acks: &[Acknowledged],
 ) -> Result<(), StoreError> {
-    if told.is_empty() {
+    if acks.is_empty() {
         return Ok(());
     }
     let mut rows: Vec<[Value; 4]> = Vec::new();
-    for one in told {
-        let at = one.attempt.at;
-        let end = at.plus_ms(one.attempt.latency_ms.into());
-        rows.push([one.id.as_str().into(), one.version.into(), at.0.into(), end.0.into()]);
+    for ack in acks {
+        let at = ack.attempt.at;
+        let end = at.plus_ms(ack.attempt.latency_ms.into());
+        rows.push([ack.id.as_str().into(), ack.version.into(), at.0.into(), end.0.into()]);
     }
-    // The plus keeps SQLite from walking through all that waits, by the index of `state = 0`.
+    // The `+` stops SQLite from scanning every pending row through the `state = 0` index.
     let update = "UPDATE delivery SET state = 1, version = version + 1, tries = tries + 1, \
                   next_at = new_at, delivered_at = new_end FROM given \
                   WHERE version = new_version AND +state = 0";
     let _: HashSet<String> =
         backend::update_from(tx, "new_id, new_version, new_at, new_end", rows, update).await?;
 
-    let attempts: Vec<_> = told.iter().map(|one| (one.id.as_str(), &one.attempt)).collect();
-    keep(tx, &attempts).await?;
+    let attempts: Vec<_> = acks.iter().map(|ack| (ack.id.as_str(), &ack.attempt)).collect();
+    insert_attempts(tx, &attempts).await?;
 
-    let receivers: BTreeSet<i64> = told.iter().map(|one| one.endpoint_id).collect();
+    let receivers: BTreeSet<i64> = acks.iter().map(|ack| ack.endpoint_id).collect();
     Receivers::update_many()
         .col_expr(Receiver::ConsecutiveFailures, Expr::value(0))
         .col_expr(Receiver::FailingSince, Expr::value(Option::<i64>::None))
         .col_expr(Receiver::LastError, Expr::value(Option::<String>::None))
         .filter(sea_orm::ColumnTrait::is_in(&Receiver::Id, receivers))
-        // Nearly always there is nothing to change, and no row to lock for other nodes.
+        // Usually no row matches, so none is locked against other nodes.
         .filter(Expr::cust("(consecutive_failures <> 0 OR failing_since IS NOT NULL)"))
         .exec(tx)
         .await?;
     Ok(())
 }
 
-/// Stores attempts, each as the next one of its delivery. No two may be of the same one.
-pub(super) async fn keep(
+/// Appends each attempt to its delivery's history. Each delivery may appear only once.
+pub(super) async fn insert_attempts(
     tx: &impl ConnectionTrait,
     attempts: &[(&str, &DeliveryAttempt)],
 ) -> Result<(), StoreError> {
@@ -77,12 +75,12 @@ pub(super) async fn keep(
             status.into(),
             i64::from(attempt.latency_ms).into(),
             attempt.error.clone().into(),
-            attempt.answer_head.clone().into(),
+            attempt.response_head.clone().into(),
         ]
     });
     let none = || Value::from(None::<String>);
     let empty = ["".into(), 0_i64.into(), None::<i16>.into(), 0_i64.into(), none(), none()];
-    let (rows, values) = backend::rows(rows, &empty);
+    let (rows, values) = backend::values_list(rows, &empty);
     let sql = format!(
         "WITH tried (tried_id, at, status, latency_ms, error, answer_head) AS (VALUES {rows}) \
          INSERT INTO delivery_attempt (delivery_id, n, at, status, latency_ms, error, answer_head) \

@@ -15,20 +15,16 @@ const MAX_URLS: u32 = 20;
 /// A URL that has failing callbacks.
 #[derive(Debug, Clone, PartialEq, Eq, FromQueryResult)]
 pub struct FailingUrl {
-    /// The whole URL.
     pub url: String,
-    /// When the oldest of them was created, in microseconds.
+    /// When the oldest failing callback was created, in microseconds.
     pub since: i64,
-    /// The last error of the newest one that was attempted.
+    /// The last error of the newest callback that was attempted.
     pub last_error: Option<String>,
-    /// Whether some are held back because the URL is disabled.
+    /// Whether any callbacks are held back because the URL is disabled.
     pub disabled: bool,
 }
 
-/// The account's URLs with the most failing callbacks.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the account's URLs with the most failing callbacks.
 pub async fn failing_urls(
     connection: &impl ConnectionTrait,
     account: &AccountId,

@@ -1,5 +1,5 @@
-//! Holding back what waits for a receiver or an address that was disabled: read and then written in
-//! turns, because a dead receiver may have millions of rows.
+//! Holds back the pending deliveries of a disabled receiver or URL. They are read and updated in
+//! chunks, because a dead receiver may have millions of rows.
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
     sea_query::{Expr, ExprTrait},
@@ -13,23 +13,19 @@ use crate::{
     entity::delivery::{Column, Entity},
 };
 
-/// What waits.
+/// Selects the pending deliveries of one receiver.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Waiting {
-    /// For this receiver.
+pub struct PendingFilter {
     pub endpoint_id: i64,
-    /// For this address of it; absent for all of them.
+    /// One of the receiver's URLs; `None` for all.
     pub url: Option<String>,
 }
 
-/// Pending deliveries in the order in which they are due (the cursors' instants), at most `limit`
-/// after `after`.
-///
-/// # Errors
-/// Those of a read.
-pub async fn waiting(
+/// Returns cursors for up to `limit` pending deliveries, ordered by due time, starting after
+/// `after`.
+pub async fn list_pending(
     connection: &impl ConnectionTrait,
-    what: &Waiting,
+    filter: &PendingFilter,
     after: Option<&Cursor>,
     limit: u64,
 ) -> Result<Vec<Cursor>, StoreError> {
@@ -40,9 +36,9 @@ pub async fn waiting(
     let mut find = Entity::find()
         .select_only()
         .columns([Column::NextAt, Column::Id])
-        .filter(Column::EndpointId.eq(what.endpoint_id))
+        .filter(Column::EndpointId.eq(filter.endpoint_id))
         .filter(Expr::cust("state = 0"));
-    if let Some(url) = &what.url {
+    if let Some(url) = &filter.url {
         find = find.filter(Column::Url.eq(url.as_str()));
     }
     if let Some(after) = after {
@@ -58,10 +54,7 @@ pub async fn waiting(
     Ok(rows.into_iter().map(|(at, id)| Cursor { at: Micros(at), id }).collect())
 }
 
-/// Holds back those of `ids` that are still pending. Gives how many.
-///
-/// # Errors
-/// Those of a write.
+/// Holds back those of `ids` that are still pending. Returns the number held back.
 pub async fn hold_back(tx: &impl ConnectionTrait, ids: &[String]) -> Result<u64, StoreError> {
     let held = Entity::update_many()
         .col_expr(Column::State, Expr::value(DeliveryState::Disabled as i16))

@@ -1,5 +1,5 @@
-//! The outbox: each callback event is one row, written in the transaction of the fact that causes
-//! it, and delivered at least once with the same identifier and body.
+//! The callback outbox. Each event is one row, written in the same transaction as the change that
+//! causes it, and delivered at least once with the same ID and body.
 
 mod acknowledge;
 mod deliverer;
@@ -16,7 +16,7 @@ use std::collections::{HashMap, hash_map::Entry};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
 pub use failing::{FailingUrl, failing_urls};
-pub use resend::{Resend, resend_one, resend_these, resendable};
+pub use resend::{Resend, resend_many, resend_one, resendable};
 pub use url_source::{UrlSource, set_url};
 
 use crate::{
@@ -27,17 +27,16 @@ use crate::{
     },
 };
 
-/// What the platform needs across tenants: the deliverer's side.
+/// Cross-tenant operations for the deliverer.
 pub mod platform_side {
     pub use super::acknowledge::{Acknowledged, acknowledge};
     pub use super::deliverer::{
-        After, DeliveryAttempt, Due, FoundDue, claim, due, due_at_endpoint, first_of_round,
-        give_back, next_due_at, overdue, postpone, record_failure,
+        DeliveryAttempt, DueDeliveries, DueQuery, FailureAction, claim, due, due_at_endpoint,
+        first_of_round, next_due_at, overdue, postpone, record_failure, release,
     };
-    pub use super::hold_back::{Waiting, hold_back, waiting};
+    pub use super::hold_back::{PendingFilter, hold_back, list_pending};
 }
 
-/// How far a delivery is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[repr(i16)]
 pub enum DeliveryState {
@@ -45,16 +44,16 @@ pub enum DeliveryState {
     Pending = 0,
     /// Acknowledged by a 2xx.
     Delivered = 1,
-    /// Given up after the last retry. It can be re-sent.
+    /// The last retry failed. It can be resent.
     Failed = 2,
-    /// Held back because its address is disabled. It can be re-sent.
+    /// Held back because its endpoint is disabled. It can be resent.
     Disabled = 3,
 }
 
 impl DeliveryState {
     const ALL: [Self; 4] = [Self::Pending, Self::Delivered, Self::Failed, Self::Disabled];
 
-    /// As shown.
+    /// Returns the name used in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Pending => "pending",
@@ -68,44 +67,38 @@ impl DeliveryState {
 /// A callback event to be delivered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewDelivery {
-    /// The `webhook-id`, the same for every repeat.
+    /// The `webhook-id`, the same for every retry.
     pub id: String,
-    /// The application whose secret signs it.
+    /// The application whose secret signs the callback.
     pub application: ApplicationId,
-    /// The conversation that it tells of; absent where nothing was dialled.
+    /// `None` if nothing was dialled.
     pub conversation_id: Option<ConversationId>,
-    /// Its place among the conversation's callbacks.
+    /// The position among the conversation's callbacks.
     pub seq: u32,
-    /// What it tells, as `notice.result`.
+    /// The event type, such as `notice.result`.
     pub kind: String,
-    /// Where it goes.
     pub url: String,
     /// Set if `url` is the application's: every attempt then uses the application's current URL.
     pub url_source: Option<UrlSource>,
-    /// The bytes of the body.
     pub body: String,
-    /// When it was caused; it is due at once.
+    /// When the event occurred. The delivery is due at once.
     pub created_at: Micros,
 }
 
-/// A stored delivery.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delivery {
-    /// As it was caused.
-    pub caused: NewDelivery,
-    /// Whose it is.
+    pub event: NewDelivery,
     pub account: AccountId,
-    /// Its receiver's row.
+    /// The receiver's row ID.
     pub endpoint_id: i64,
-    /// How far it is.
     pub state: DeliveryState,
-    /// When it is tried next, while pending.
+    /// The time of the next try, while pending.
     pub next_at: Micros,
-    /// How often it was tried since it was caused or last re-sent.
+    /// The number of tries since the delivery was created or last resent.
     pub tries: u32,
     /// Changes with every claim and every outcome.
     pub version: i64,
-    /// When it was acknowledged.
+    /// When the receiver acknowledged the delivery.
     pub delivered_at: Option<Micros>,
 }
 
@@ -118,10 +111,10 @@ impl TryFrom<Model> for Delivery {
             .find(|state| *state as i16 == row.state)
             .ok_or_else(|| StoreError::Undecodable {
                 table: "delivery",
-                what: format!("the state {}", row.state),
+                detail: format!("the state {}", row.state),
             })?;
         Ok(Self {
-            caused: NewDelivery {
+            event: NewDelivery {
                 id: row.id,
                 application: ApplicationId::new(row.application),
                 conversation_id: row.conversation_id.map(ConversationId::new),
@@ -143,18 +136,14 @@ impl TryFrom<Model> for Delivery {
     }
 }
 
-/// Which deliveries a list shows. Conditions are joined by "and".
+/// A filter for listing deliveries. All conditions must match.
 #[derive(Debug, Clone, Default)]
 pub struct DeliveryFilter {
-    /// In this state.
     pub state: Option<DeliveryState>,
-    /// To this receiver.
     pub endpoint_id: Option<i64>,
-    /// Of this conversation.
     pub conversation_id: Option<ConversationId>,
-    /// Caused in this range.
     pub created: TimeRange,
-    /// Only those that are being retried, were given up or are held back.
+    /// Whether to return only deliveries that are being retried, have failed or are held back.
     pub failing: bool,
 }
 
@@ -170,10 +159,10 @@ impl DeliveryFilter {
     }
 }
 
-/// Puts an event into the outbox, due at once, or held back where its address is disabled.
+/// Adds an event to the outbox. It is due at once, or held back if its endpoint is disabled.
 ///
 /// # Errors
-/// [`StoreError::Conflict`] where the identifier is taken.
+/// [`StoreError::Conflict`] if the ID exists.
 pub async fn insert(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -187,21 +176,24 @@ pub(crate) async fn insert_all(
     tx: &impl ConnectionTrait,
     events: &[(&AccountId, &NewDelivery)],
 ) -> Result<(), StoreError> {
-    let (mut places, mut rows) = (HashMap::new(), Vec::new());
+    let (mut receivers, mut rows) = (HashMap::new(), Vec::new());
     for &(account, new) in events {
-        let place = match places.entry((account, new.url.as_str())) {
-            Entry::Occupied(known) => *known.get(),
-            Entry::Vacant(unknown) => {
-                *unknown.insert(endpoints::place(tx, account, &new.url, new.created_at).await?)
-            }
+        let receiver = match receivers.entry((account, new.url.as_str())) {
+            Entry::Occupied(entry) => *entry.get(),
+            Entry::Vacant(entry) => *entry
+                .insert(endpoints::resolve_receiver(tx, account, &new.url, new.created_at).await?),
         };
-        rows.push(row(account, new, place));
+        rows.push(row(account, new, receiver));
     }
     backend::insert_all(tx, rows).await
 }
 
-fn row(account: &AccountId, new: &NewDelivery, (endpoint_id, in_use): (i64, bool)) -> ActiveModel {
-    let state = if in_use { DeliveryState::Pending } else { DeliveryState::Disabled };
+fn row(
+    account: &AccountId,
+    new: &NewDelivery,
+    (endpoint_id, is_enabled): (i64, bool),
+) -> ActiveModel {
+    let state = if is_enabled { DeliveryState::Pending } else { DeliveryState::Disabled };
     ActiveModel {
         id: Set(new.id.clone()),
         account: Set(account.to_string()),
@@ -222,10 +214,7 @@ fn row(account: &AccountId, new: &NewDelivery, (endpoint_id, in_use): (i64, bool
     }
 }
 
-/// The place of a conversation's next callback.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the sequence number of a conversation's next callback.
 pub async fn next_seq(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -244,10 +233,7 @@ pub async fn next_seq(
     Ok(last.map_or(0, |last| last.unsigned_abs().saturating_add(1)))
 }
 
-/// A delivery with every attempt at it, oldest first.
-///
-/// # Errors
-/// Those of a read.
+/// Returns a delivery and its attempts, oldest first.
 pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -265,15 +251,12 @@ pub async fn get(
 }
 
 #[derive(FromQueryResult)]
-struct Counted {
+struct PendingRow {
     pending: i64,
 }
 
-/// How many of the account's deliveries are to be tried, counted up to `limit`.
-///
-/// # Errors
-/// Those of a read.
-pub async fn pending(
+/// Counts the account's pending deliveries, up to `limit`.
+pub async fn count_pending(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     limit: u32,
@@ -282,31 +265,28 @@ pub async fn pending(
                WHERE account = ? AND state = 0 LIMIT ?) AS waiting";
     let values = vec![account.as_str().into(), i64::from(limit).into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let counted = Counted::find_by_statement(statement).one(connection).await?;
-    Ok(counted.map_or(0, |counted| counted.pending.unsigned_abs()))
+    let row = PendingRow::find_by_statement(statement).one(connection).await?;
+    Ok(row.map_or(0, |row| row.pending.unsigned_abs()))
 }
 
-/// The deliveries that tell of the account's conversation, in the order in which they were caused, each
-/// with every attempt at it. `besides` are others that belong to it.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_conversation(
+/// Returns a conversation's deliveries in sequence order, followed by those in `extra_ids`, each
+/// with its attempts.
+pub async fn for_conversation(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversation: &ConversationId,
-    besides: &[String],
+    extra_ids: &[String],
 ) -> Result<Vec<(Delivery, Vec<platform_side::DeliveryAttempt>)>, StoreError> {
-    let own = Entity::find().filter(Column::Account.eq(account.as_str()));
-    let mut rows = own
+    let query = Entity::find().filter(Column::Account.eq(account.as_str()));
+    let mut rows = query
         .clone()
         .filter(Column::ConversationId.eq(conversation.as_str()))
         .order_by_asc(Column::Seq)
         .all(connection)
         .await?;
-    if !besides.is_empty() {
-        let others = besides.iter().map(String::as_str);
-        rows.extend(own.filter(Column::Id.is_in(others)).all(connection).await?);
+    if !extra_ids.is_empty() {
+        let others = extra_ids.iter().map(String::as_str);
+        rows.extend(query.filter(Column::Id.is_in(others)).all(connection).await?);
     }
     let ids = rows.iter().map(|row| row.id.as_str());
     let attempts = delivery_attempt::Entity::find()
@@ -314,22 +294,20 @@ pub async fn of_conversation(
         .order_by_asc(delivery_attempt::Column::N)
         .all(connection)
         .await?;
-    let mut of_each: HashMap<String, Vec<platform_side::DeliveryAttempt>> = HashMap::new();
+    let mut attempts_by_delivery: HashMap<String, Vec<platform_side::DeliveryAttempt>> =
+        HashMap::new();
     for attempt in attempts {
-        of_each.entry(attempt.delivery_id.clone()).or_default().push(attempt.into());
+        attempts_by_delivery.entry(attempt.delivery_id.clone()).or_default().push(attempt.into());
     }
     rows.into_iter()
         .map(|row| {
-            let attempts = of_each.remove(&row.id).unwrap_or_default();
+            let attempts = attempts_by_delivery.remove(&row.id).unwrap_or_default();
             Ok((row.try_into()?, attempts))
         })
         .collect()
 }
 
-/// The account's deliveries, newest first.
-///
-/// # Errors
-/// Those of a read.
+/// Lists the account's deliveries, newest first.
 pub async fn list(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -340,5 +318,8 @@ pub async fn list(
         Entity::find().filter(Column::Account.eq(account.as_str())).filter(filter.condition());
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Delivery::try_from).collect::<Result<Vec<_>, _>>()?;
-    Ok(Page::cut(rows, page, |row| Cursor { at: row.caused.created_at, id: row.caused.id.clone() }))
+    Ok(Page::from_rows(rows, page, |row| Cursor {
+        at: row.event.created_at,
+        id: row.event.id.clone(),
+    }))
 }

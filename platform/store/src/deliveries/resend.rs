@@ -11,16 +11,17 @@ use crate::{
     entity::delivery::{Column, Entity},
 };
 
-/// What is to be sent again.
+/// The deliveries to resend.
 #[derive(Debug, Clone)]
 pub enum Resend {
-    /// One, in whatever state it is, delivered ones too.
+    /// One delivery in any state, including delivered.
     One(String),
-    /// Those that the filter selects; only failing ones unless it names a state.
+    /// The deliveries that match the filter. Only failing ones match unless it names a state.
     Matching(DeliveryFilter),
 }
 
-/// Due at `now`, with the same identifier and body and a fresh round of retries.
+/// Builds an update that makes deliveries due at `now`, with the same ID and body and a fresh round
+/// of retries.
 fn due_again(account: &AccountId, now: Micros) -> UpdateMany<Entity> {
     Entity::update_many()
         .col_expr(Column::State, Expr::value(DeliveryState::Pending as i16))
@@ -31,15 +32,15 @@ fn due_again(account: &AccountId, now: Micros) -> UpdateMany<Entity> {
         .filter(Column::Account.eq(account.as_str()))
 }
 
-fn picked(filter: &DeliveryFilter) -> Condition {
+fn resend_condition(filter: &DeliveryFilter) -> Condition {
     let failing = filter.failing || filter.state.is_none();
     DeliveryFilter { failing, ..filter.clone() }.condition()
 }
 
-/// Makes one delivery due at `now`, whatever became of it.
+/// Makes one delivery due at `now`, whatever its state.
 ///
 /// # Errors
-/// [`StoreError::NotFound`] where the account does not have it.
+/// [`StoreError::NotFound`] if the account has no such delivery.
 pub async fn resend_one(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -50,11 +51,8 @@ pub async fn resend_one(
     if changed.rows_affected == 0 { Err(StoreError::NotFound("delivery")) } else { Ok(()) }
 }
 
-/// Deliveries that the filter picks for sending again, oldest first (the cursors' instants are
-/// their causes'), at most `limit` after `after`.
-///
-/// # Errors
-/// Those of a read.
+/// Returns cursors for up to `limit` deliveries that the filter selects for resending, ordered by
+/// creation time, starting after `after`.
 pub async fn resendable(
     connection: &impl ConnectionTrait,
     account: &AccountId,
@@ -70,7 +68,7 @@ pub async fn resendable(
         .select_only()
         .columns([Column::CreatedAt, Column::Id])
         .filter(Column::Account.eq(account.as_str()))
-        .filter(picked(filter))
+        .filter(resend_condition(filter))
         .filter(Condition::all().add_option(after))
         .order_by_asc(Column::CreatedAt)
         .order_by_asc(Column::Id)
@@ -81,11 +79,8 @@ pub async fn resendable(
     Ok(rows.into_iter().map(|(at, id)| Cursor { at: Micros(at), id }).collect())
 }
 
-/// Makes those of `ids` due at `now` that the filter still picks. Gives how many.
-///
-/// # Errors
-/// Those of a write.
-pub async fn resend_these(
+/// Makes those of `ids` that still match the filter due at `now`. Returns the number changed.
+pub async fn resend_many(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     filter: &DeliveryFilter,
@@ -94,7 +89,7 @@ pub async fn resend_these(
 ) -> Result<u64, StoreError> {
     let changed = due_again(account, now)
         .filter(Column::Id.is_in(ids.iter().map(String::as_str)))
-        .filter(picked(filter))
+        .filter(resend_condition(filter))
         .exec(tx)
         .await?;
     Ok(changed.rows_affected)

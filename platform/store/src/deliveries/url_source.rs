@@ -9,20 +9,15 @@ use crate::{StoreError, endpoints};
 /// The field of an application that a callback inherited its URL from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UrlSource {
-    /// `notice_url`
     Notice,
-    /// `status_url`
     Status,
-    /// `cdr_url`
     Cdr,
-    /// `recording_url`
     Recording,
-    /// `agent_url`
     Agent,
 }
 
 impl UrlSource {
-    /// The field's name.
+    /// Returns the field's name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Notice => "notice_url",
@@ -40,9 +35,6 @@ impl UrlSource {
 }
 
 /// Changes a delivery's URL. Returns the ID of its new endpoint.
-///
-/// # Errors
-/// Those of a write.
 pub async fn set_url(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -50,7 +42,7 @@ pub async fn set_url(
     url: &str,
     now: Micros,
 ) -> Result<i64, StoreError> {
-    let (endpoint_id, _) = endpoints::place(tx, account, url, now).await?;
+    let (endpoint_id, _) = endpoints::resolve_receiver(tx, account, url, now).await?;
     Entity::update_many()
         .col_expr(Column::Url, Expr::value(url))
         .col_expr(Column::EndpointId, Expr::value(endpoint_id))

@@ -1,11 +1,11 @@
-//! Requests that accounts' programs have made.
+//! The log of accounts' API requests.
 use sea_orm::entity::prelude::*;
 
 /// One row of `api_request`.
 #[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel)]
 #[sea_orm(table_name = "api_request")]
 pub(crate) struct Model {
-    /// The answer's `x-request-id`.
+    /// The response's `x-request-id`.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) id: String,
     pub(crate) account: String,
@@ -19,7 +19,7 @@ pub(crate) struct Model {
     pub(crate) latency_ms: i64,
     pub(crate) credential: Option<String>,
     pub(crate) address: String,
-    /// The `requestid` or `conversationSid` that was answered.
+    /// The `requestid` or `conversationSid` in the response.
     pub(crate) request_id: Option<String>,
     #[sea_orm(column_type = "Text", nullable)]
     pub(crate) request_body: Option<String>,

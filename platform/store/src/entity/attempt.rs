@@ -1,4 +1,4 @@
-//! Whom to call, from when, in which lane: the rows that drive the dialling.
+//! The rows that drive dialling, each with a callee, a due time and a lane.
 use sea_orm::entity::prelude::*;
 
 /// One row of `attempt`.

@@ -1,4 +1,4 @@
-//! Batches and how far they are.
+//! Batches and their progress.
 use sea_orm::entity::prelude::*;
 
 /// One row of `batch`.
@@ -11,16 +11,16 @@ pub(crate) struct Model {
     pub(crate) application: String,
     pub(crate) state: String,
     pub(crate) pause_reason: Option<String>,
-    /// The node that took it in.
+    /// The node that loaded the batch.
     pub(crate) node: String,
     pub(crate) from_number: Option<String>,
     pub(crate) from_pool: Option<String>,
-    /// Numbers without the duplicates.
+    /// The count of distinct numbers.
     pub(crate) total: i32,
     pub(crate) duplicates: i32,
-    /// Rows of `batch_number`.
+    /// The count of rows in `batch_number`.
     pub(crate) unqueued: i32,
-    /// Results that were added up already; the latest are rows of `batch_result`.
+    /// The following counters hold rolled-up results. Newer results are rows of `batch_result`.
     pub(crate) answered: i32,
     pub(crate) unanswered: i32,
     pub(crate) failed: i32,

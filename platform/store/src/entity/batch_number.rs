@@ -7,10 +7,10 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
-    /// Its place in the request.
+    /// The position in the request.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) n: i32,
-    /// As `attempt.to_number`; empty for what is no number.
+    /// In the form of `attempt.to_number`; empty for an invalid entry.
     pub(crate) to_number: String,
     #[sea_orm(column_type = "Text")]
     pub(crate) to_shown: String,

@@ -1,4 +1,4 @@
-//! The latest results of batches.
+//! Batch results that have not been rolled up yet.
 use sea_orm::entity::prelude::*;
 
 /// One row of `batch_result`.

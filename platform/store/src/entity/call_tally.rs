@@ -1,4 +1,4 @@
-//! Calls that are to be added to their quarter's count.
+//! Call counts that have not been rolled up into `call_count` yet.
 use sea_orm::entity::prelude::*;
 
 /// One row of `call_tally`.
@@ -8,7 +8,7 @@ pub(crate) struct Model {
     #[sea_orm(primary_key)]
     pub(crate) id: i64,
     pub(crate) account: String,
-    /// When the quarter of an hour began in which the calls did.
+    /// The start of the 15-minute bucket in which the calls started.
     pub(crate) at: i64,
     pub(crate) calls: i64,
     pub(crate) answered: i64,

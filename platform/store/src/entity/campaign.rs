@@ -1,4 +1,4 @@
-//! Campaigns, their rules and how far they are.
+//! Campaigns, their rules and their progress.
 use sea_orm::entity::prelude::*;
 
 /// One row of `campaign`.
@@ -13,26 +13,26 @@ pub(crate) struct Model {
     pub(crate) name: String,
     pub(crate) state: String,
     pub(crate) pause_reason: Option<String>,
-    /// The node that takes a list in.
+    /// The node that is loading a list.
     pub(crate) node: String,
-    /// Of a run: the recurring campaign.
+    /// The recurring campaign that this run belongs to.
     pub(crate) parent: Option<String>,
-    /// Of a run: its time.
+    /// The occurrence that this run is for.
     pub(crate) fires_at: Option<i64>,
-    /// Of a recurring campaign, whose numbers only its runs call.
+    /// Set on a recurring campaign, whose numbers are called only by its runs.
     pub(crate) cron: Option<String>,
     pub(crate) next_fire_at: Option<i64>,
-    /// Its last time that was left out, because the run before still went on.
+    /// The last occurrence that was skipped because the previous run had not finished.
     pub(crate) skipped_at: Option<i64>,
     pub(crate) rules: Json,
-    /// Its numbers.
+    /// The count of numbers.
     pub(crate) total: i32,
     pub(crate) rejected: i32,
     pub(crate) duplicates: i32,
-    /// Calls that were dialled and are over.
+    /// The count of dialled calls that have ended.
     pub(crate) calls: i32,
     pub(crate) talk_s: i64,
-    /// What numbers came to in the end.
+    /// This and the following counters hold the numbers' final results.
     pub(crate) confirmed: i32,
     pub(crate) answered: i32,
     pub(crate) busy: i32,

@@ -1,4 +1,4 @@
-//! The calls of campaigns: which number each is for, and what it came to.
+//! Campaign calls, each with its list position and result.
 use sea_orm::entity::prelude::*;
 
 /// One row of `campaign_call`.
@@ -12,13 +12,13 @@ pub(crate) struct Model {
     pub(crate) n: i32,
     pub(crate) to_number: String,
     pub(crate) from_number: Option<String>,
-    /// When it was queued; once it is over, when dialling began.
+    /// When the call was queued or, once it has ended, when dialling started.
     pub(crate) at: i64,
     pub(crate) answered_at: Option<i64>,
     pub(crate) ended_at: Option<i64>,
     pub(crate) talk_s: i64,
     pub(crate) result: Option<i16>,
-    /// 0 is out, 1 is over, 2 has been counted.
+    /// 0 is dispatched, 1 is ended, 2 is counted.
     pub(crate) state: i16,
 }
 

@@ -1,4 +1,4 @@
-//! How often campaigns have shown their caller IDs.
+//! Usage counters for campaigns' caller IDs.
 use sea_orm::entity::prelude::*;
 
 /// One row of `campaign_line`.

@@ -1,4 +1,4 @@
-//! The numbers of campaigns and how far each is.
+//! The numbers of campaigns and their progress.
 use sea_orm::entity::prelude::*;
 
 /// One row of `campaign_number`.
@@ -7,30 +7,30 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
-    /// Its place in the list.
+    /// The position in the list.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) n: i32,
-    /// As `attempt.to_number`.
+    /// In the form of `attempt.to_number`.
     pub(crate) to_number: String,
     pub(crate) to_shown: String,
     pub(crate) variables: Json,
     #[sea_orm(column_type = "Text", nullable)]
     pub(crate) userdata: Option<String>,
     pub(crate) area: Option<String>,
-    /// 0 waits, 1 is out, 2 is done.
+    /// 0 is waiting, 1 is dispatched, 2 is done.
     pub(crate) state: i16,
     pub(crate) due_at: i64,
-    /// What it waits for, or what ended it.
+    /// The rule that deferred or closed the number.
     pub(crate) rule: Option<String>,
     pub(crate) result: Option<i16>,
-    /// Its calls by what they came to.
+    /// This and the next three fields count the number's calls by result.
     pub(crate) busy: i16,
     pub(crate) no_answer: i16,
     pub(crate) failed: i16,
     pub(crate) unconfirmed: i16,
-    /// Its calls that were dialled.
+    /// The number of calls dialled.
     pub(crate) calls: i16,
-    /// The caller ID that the next call shall not show.
+    /// The caller ID that the next call must not use.
     pub(crate) avoid: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! Rows of campaigns' lists that were not taken, and the names of their columns.
+//! The rejected rows of campaign lists, and their column names.
 use sea_orm::entity::prelude::*;
 
 /// One row of `campaign_rejected`.
@@ -7,7 +7,7 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) request_id: String,
-    /// Of the file, from 1; 0 has the names of its columns, whatever line they stand in.
+    /// The line in the file, from 1. Line 0 holds the column names, wherever they were in the file.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) line: i32,
     #[sea_orm(column_type = "Text")]

@@ -1,4 +1,4 @@
-//! One row for each export of call records, which outlives its file.
+//! CDR exports. A row outlives its file.
 use sea_orm::entity::prelude::*;
 
 /// One row of `cdr_export`.

@@ -1,4 +1,4 @@
-//! One row for each export of call records that comes again.
+//! Schedules for recurring CDR exports.
 use sea_orm::entity::prelude::*;
 
 /// One row of `cdr_export_schedule`.

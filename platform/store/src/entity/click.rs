@@ -1,4 +1,4 @@
-//! One row for each click2call that was taken.
+//! The start of each multi-leg conversation.
 use sea_orm::entity::prelude::*;
 
 /// One row of `click`.

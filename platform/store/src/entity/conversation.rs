@@ -1,4 +1,4 @@
-//! One record for each conversation, with its whole story as one compressed blob.
+//! Ended conversations. The `story` column holds the compressed event log.
 use sea_orm::entity::prelude::*;
 
 /// One row of `conversation`.

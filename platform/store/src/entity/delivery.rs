@@ -17,7 +17,7 @@ pub(crate) struct Model {
     #[sea_orm(column_type = "Text")]
     pub(crate) url: String,
     pub(crate) url_source: Option<String>,
-    /// Kept as sent, so that every repeat has the same bytes.
+    /// Stored as sent, so that every retry has the same bytes.
     #[sea_orm(column_type = "Text")]
     pub(crate) body: String,
     pub(crate) state: i16,

@@ -1,4 +1,4 @@
-//! Numbers that an account does not call unless their owners ask for it.
+//! Accounts' do-not-call lists.
 use sea_orm::entity::prelude::*;
 
 /// One row of `do_not_call`.
@@ -7,7 +7,7 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) account: String,
-    /// As `attempt.to_number`.
+    /// In the form of `attempt.to_number`.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) number: String,
     #[sea_orm(column_type = "Text")]

@@ -1,4 +1,4 @@
-//! Addresses that callbacks go to, with their health.
+//! Callback endpoints and their health.
 use sea_orm::entity::prelude::*;
 
 /// One row of `endpoint`.
@@ -8,7 +8,7 @@ pub(crate) struct Model {
     #[sea_orm(primary_key)]
     pub(crate) id: i64,
     pub(crate) account: String,
-    /// Hexadecimal SHA-256 of `url`: an index on the address itself would have no bound.
+    /// The hex SHA-256 of `url`, indexed instead of the URL because its length is bounded.
     pub(crate) url_hash: String,
     #[sea_orm(column_type = "Text")]
     pub(crate) url: String,

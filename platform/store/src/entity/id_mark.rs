@@ -1,4 +1,4 @@
-//! The identifiers' high-water mark of each node.
+//! Each node's high-water mark for IDs.
 use sea_orm::entity::prelude::*;
 
 /// One row of `id_mark`.
@@ -7,11 +7,11 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) node: String,
-    /// No identifier was minted with a stamp at or after this instant.
+    /// Every ID generated so far has an earlier timestamp.
     pub(crate) micros: i64,
-    /// The zone in which the stamps are printed.
+    /// The time zone in which the timestamps are printed.
     pub(crate) zone: String,
-    /// How often the zone was changed.
+    /// The number of time zone changes.
     pub(crate) era: i32,
 }
 

@@ -1,4 +1,4 @@
-//! Answers that are replayed to a repeated `Idempotency-Key`.
+//! Responses that are replayed for a repeated `Idempotency-Key`.
 use sea_orm::entity::prelude::*;
 
 /// One row of `idempotency`.
@@ -12,7 +12,7 @@ pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) route: String,
     pub(crate) body_sha: String,
-    /// The HTTP status of the answer; absent while the first request is still under way.
+    /// The HTTP status; `None` while the first request is in progress.
     pub(crate) status: Option<i16>,
     #[sea_orm(column_type = "Text", nullable)]
     pub(crate) response: Option<String>,

@@ -1,4 +1,4 @@
-//! Links by which somebody becomes a user or sets another password; their tokens as keyed hashes.
+//! Invitation and password-reset links, with keyed hashes of their tokens.
 use sea_orm::entity::prelude::*;
 
 /// One row of `invitation`.

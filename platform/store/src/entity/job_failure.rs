@@ -1,4 +1,4 @@
-//! One row for each piece of background work that has failed since it last went well.
+//! Background jobs that have failed since their last success.
 use sea_orm::entity::prelude::*;
 
 /// One row of `job_failure`.

@@ -1,4 +1,4 @@
-//! What a queue of background work came to on one node: no two nodes write one row.
+//! Job statistics per queue and node, so that no two nodes write the same row.
 use sea_orm::entity::prelude::*;
 
 /// One row of `job_figure`.

@@ -1,4 +1,4 @@
-//! One row for each piece of background work that is under way.
+//! Background jobs in progress.
 use sea_orm::entity::prelude::*;
 
 /// One row of `job_run`.

@@ -1,4 +1,4 @@
-//! Letters that bring links and wait for the mail server, sealed.
+//! Sealed emails that carry links, queued for the mail server.
 use sea_orm::entity::prelude::*;
 
 /// One row of `letter`.

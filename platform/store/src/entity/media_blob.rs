@@ -1,20 +1,20 @@
-//! Prompts as uploaded and as ready-encoded G.711, by content.
+//! Content-addressed prompts, as uploaded and pre-encoded as G.711.
 use sea_orm::entity::prelude::*;
 
 /// One row of `media_blob`.
 #[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
 #[sea_orm(table_name = "media_blob")]
 pub(crate) struct Model {
-    /// Hexadecimal SHA-256 of `original` and of how it was taken in.
+    /// The hex SHA-256 of `original` and its import options.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) sha256: String,
     pub(crate) original: Vec<u8>,
     pub(crate) alaw: Vec<u8>,
     pub(crate) ulaw: Vec<u8>,
     pub(crate) ms: i64,
-    /// What was found in the file when it was taken in.
+    /// The import's report on the file.
     pub(crate) report: Option<Json>,
-    /// Since when no resource refers to it.
+    /// When the prompt was found to be unreferenced.
     pub(crate) unused_since: Option<i64>,
 }
 

@@ -1,5 +1,5 @@
-//! The tables, one file each. Private: rows leave the crate as the repositories' own types, so that
-//! no query is made without a tenant.
+//! One entity per table. Entities are private and rows leave the crate as each module's own types,
+//! so that no query can omit the tenant.
 pub(crate) mod api_request;
 pub(crate) mod attempt;
 pub(crate) mod audit;

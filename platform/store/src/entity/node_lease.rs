@@ -1,4 +1,4 @@
-//! Which process holds which node number.
+//! Processes' leases on node numbers.
 use sea_orm::entity::prelude::*;
 
 /// One row of `node_lease`.

@@ -1,4 +1,4 @@
-//! One row for each recording, which outlives its file.
+//! Recordings. A row outlives its file.
 use sea_orm::entity::prelude::*;
 
 /// One row of `recording`.

@@ -1,4 +1,4 @@
-//! Requests that were accepted on the published surface.
+//! Requests accepted through the published API.
 use sea_orm::entity::prelude::*;
 
 /// One row of `request`.

@@ -7,13 +7,13 @@ use sea_orm::entity::prelude::*;
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) kind: String,
-    /// Empty for a resource of the platform's own.
+    /// Empty for a platform-wide resource.
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) account_sid: String,
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) key: String,
     pub(crate) doc: Json,
-    /// What `apply` wrote last: the base of the three-way merge.
+    /// The document that `apply` last wrote, which is the base of the three-way merge.
     pub(crate) applied: Option<Json>,
     pub(crate) owner: String,
     pub(crate) version: i64,

@@ -1,4 +1,4 @@
-//! Signed-in users; their refresh tokens as keyed hashes only.
+//! User sessions, with keyed hashes of their refresh tokens.
 use sea_orm::entity::prelude::*;
 
 /// One row of `session`.

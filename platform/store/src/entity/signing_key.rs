@@ -1,4 +1,4 @@
-//! What access tokens are signed with, sealed.
+//! Sealed keys that sign access tokens.
 use sea_orm::entity::prelude::*;
 
 /// One row of `signing_key`.

@@ -1,4 +1,4 @@
-//! The SIP messages of a conversation, where they were kept.
+//! Stored SIP traces of conversations.
 use sea_orm::entity::prelude::*;
 
 /// One row of `sip_trace`.
@@ -10,7 +10,7 @@ pub(crate) struct Model {
     pub(crate) account: String,
     pub(crate) started_at: i64,
     pub(crate) messages: i32,
-    /// Before they were packed.
+    /// The size before compression.
     pub(crate) bytes: i64,
     pub(crate) packed: Vec<u8>,
 }

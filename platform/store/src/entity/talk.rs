@@ -1,4 +1,4 @@
-//! One row for each click-to-call conversation that is over: how it ended.
+//! How each multi-leg conversation ended.
 use sea_orm::entity::prelude::*;
 
 /// One row of `talk`.

@@ -1,4 +1,4 @@
-//! What an operator has said of trunks besides their documents.
+//! Trunks that an operator is draining.
 use sea_orm::entity::prelude::*;
 
 /// One row of `trunk_state`.

@@ -1,4 +1,4 @@
-//! What is known of users besides their documents.
+//! Users' sign-in times and second factors.
 use sea_orm::entity::prelude::*;
 
 /// One row of `user_fact`.

@@ -4,45 +4,43 @@ use sea_orm::{
 };
 use yunling_domain::Micros;
 
-use super::Work;
+use super::JobInfo;
 use crate::{
     Cursor, Page, PageRequest, StoreError,
     entity::job_failure::{ActiveModel, Column, Entity, Model},
 };
 
-/// Work that has failed since it last went well.
+/// A job that has failed since its last success.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Failing {
-    /// Its identifier as a dead letter.
+pub struct JobFailure {
+    /// The ID that it has as a dead letter.
     pub id: String,
-    /// What was to be done.
-    pub work: Work,
-    /// How often it was tried.
+    pub work: JobInfo,
     pub attempts: u32,
-    /// How often its process ended in the midst of it.
-    pub deaths: u32,
-    /// What went wrong last.
+    /// How many times the process died while running it.
+    pub crashes: u32,
+    /// The latest error.
     pub error: String,
-    /// Since when it fails.
+    /// The time of the first failure.
     pub since: Micros,
-    /// When it failed last.
+    /// The time of the latest failure.
     pub at: Micros,
-    /// Since when it is a dead letter, where it is one.
+    /// When it became a dead letter, if it has.
     pub given_up_at: Option<Micros>,
 }
 
-impl From<Model> for Failing {
+impl From<Model> for JobFailure {
     fn from(row: Model) -> Self {
         Self {
             id: row.id,
-            work: Work {
+            work: JobInfo {
                 queue: row.queue,
                 subject: row.subject,
                 payload: row.payload,
-                mark: row.mark,
+                checkpoint: row.mark,
             },
             attempts: row.attempts.unsigned_abs(),
-            deaths: row.deaths.unsigned_abs(),
+            crashes: row.deaths.unsigned_abs(),
             error: row.error,
             since: Micros(row.since),
             at: Micros(row.at),
@@ -51,39 +49,33 @@ impl From<Model> for Failing {
     }
 }
 
-/// What is known of the failures of this work; nothing where it went well the last time.
-///
-/// # Errors
-/// Those of a read.
+/// Returns the job's failure record, or `None` if its last run succeeded.
 pub async fn find(
     connection: &impl ConnectionTrait,
-    work: &Work,
-) -> Result<Option<Failing>, StoreError> {
+    work: &JobInfo,
+) -> Result<Option<JobFailure>, StoreError> {
     let row = Entity::find()
         .filter(Column::Queue.eq(work.queue.as_str()))
         .filter(Column::Subject.eq(work.subject.as_str()))
         .one(connection)
         .await?;
-    Ok(row.map(Failing::from))
+    Ok(row.map(JobFailure::from))
 }
 
-/// Stores what is known of the failures of a piece of work, in place of what was.
-///
-/// # Errors
-/// Those of a write.
-pub async fn put(tx: &impl ConnectionTrait, failing: &Failing) -> Result<(), StoreError> {
+/// Inserts or replaces a job's failure record.
+pub async fn put(tx: &impl ConnectionTrait, failure: &JobFailure) -> Result<(), StoreError> {
     let row = ActiveModel {
-        id: Set(failing.id.clone()),
-        queue: Set(failing.work.queue.clone()),
-        subject: Set(failing.work.subject.clone()),
-        payload: Set(failing.work.payload.clone()),
-        mark: Set(failing.work.mark.clone()),
-        attempts: Set(failing.attempts.cast_signed()),
-        deaths: Set(failing.deaths.cast_signed()),
-        error: Set(failing.error.clone()),
-        since: Set(failing.since.0),
-        at: Set(failing.at.0),
-        given_up_at: Set(failing.given_up_at.map(|at| at.0)),
+        id: Set(failure.id.clone()),
+        queue: Set(failure.work.queue.clone()),
+        subject: Set(failure.work.subject.clone()),
+        payload: Set(failure.work.payload.clone()),
+        mark: Set(failure.work.checkpoint.clone()),
+        attempts: Set(failure.attempts.cast_signed()),
+        deaths: Set(failure.crashes.cast_signed()),
+        error: Set(failure.error.clone()),
+        since: Set(failure.since.0),
+        at: Set(failure.at.0),
+        given_up_at: Set(failure.given_up_at.map(|at| at.0)),
     };
     let replace = OnConflict::columns([Column::Queue, Column::Subject])
         .update_columns([
@@ -101,11 +93,8 @@ pub async fn put(tx: &impl ConnectionTrait, failing: &Failing) -> Result<(), Sto
     Ok(())
 }
 
-/// Forgets the failures of a piece of work. False where there were none.
-///
-/// # Errors
-/// Those of a write.
-pub async fn forget(tx: &impl ConnectionTrait, work: &Work) -> Result<bool, StoreError> {
+/// Deletes a job's failure record. Returns false if there was none.
+pub async fn clear(tx: &impl ConnectionTrait, work: &JobInfo) -> Result<bool, StoreError> {
     let deleted = Entity::delete_many()
         .filter(Column::Queue.eq(work.queue.as_str()))
         .filter(Column::Subject.eq(work.subject.as_str()))
@@ -114,38 +103,28 @@ pub async fn forget(tx: &impl ConnectionTrait, work: &Work) -> Result<bool, Stor
     Ok(deleted.rows_affected > 0)
 }
 
-/// Work that was given up, the latest first.
-///
-/// # Errors
-/// Those of a read.
-pub async fn given_up(
+/// Lists dead letters, newest first.
+pub async fn list_dead_letters(
     connection: &impl ConnectionTrait,
     page: &PageRequest,
-) -> Result<Page<Failing>, StoreError> {
+) -> Result<Page<JobFailure>, StoreError> {
     let find = Entity::find().filter(Column::GivenUpAt.is_not_null());
     let rows = page.select(find, Column::GivenUpAt, Column::Id).all(connection).await?;
-    let rows = rows.into_iter().map(Failing::from).collect();
-    let key = |row: &Failing| Cursor { at: row.given_up_at.unwrap_or(row.at), id: row.id.clone() };
-    Ok(Page::cut(rows, page, key))
+    let rows = rows.into_iter().map(JobFailure::from).collect();
+    let key =
+        |row: &JobFailure| Cursor { at: row.given_up_at.unwrap_or(row.at), id: row.id.clone() };
+    Ok(Page::from_rows(rows, page, key))
 }
 
-/// One piece of work that was given up.
-///
-/// # Errors
-/// Those of a read.
-pub async fn given_up_one(
+pub async fn get_dead_letter(
     connection: &impl ConnectionTrait,
     id: &str,
-) -> Result<Option<Failing>, StoreError> {
+) -> Result<Option<JobFailure>, StoreError> {
     let row =
         Entity::find_by_id(id).filter(Column::GivenUpAt.is_not_null()).one(connection).await?;
-    Ok(row.map(Failing::from))
+    Ok(row.map(JobFailure::from))
 }
 
-/// How much was given up.
-///
-/// # Errors
-/// Those of a read.
-pub async fn count_given_up(connection: &impl ConnectionTrait) -> Result<u64, StoreError> {
+pub async fn count_dead_letters(connection: &impl ConnectionTrait) -> Result<u64, StoreError> {
     Ok(Entity::find().filter(Column::GivenUpAt.is_not_null()).count(connection).await?)
 }

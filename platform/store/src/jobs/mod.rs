@@ -1,31 +1,32 @@
-//! Background work, as the platform's operator sees it: what is under way, what failed how often and
-//! was given up, what each queue came to, and what comes again by a cron schedule. The platform's
-//! own rows: there is no account to ask for.
+//! The operator's view of background jobs: running jobs, failures, queue statistics and cron
+//! schedules. These rows belong to the platform, so there is no account parameter.
 //!
-//! The job library only wakes whoever works. How often a piece of work was tried, and whether its
-//! process died of it, stands here.
+//! The job library only wakes workers. These tables record how often a job was tried, and whether
+//! it crashed its process.
 
 mod failures;
-mod figures;
 mod runs;
 mod schedules;
+mod stats;
 
 use serde_json::Value;
 
-pub use failures::{Failing, count_given_up, find, forget, given_up, given_up_one, put};
-pub use figures::{Figures, Outcome, count, figures};
-pub use runs::{Run, begin, end, of_dead_nodes, of_node, running};
+pub use failures::{
+    JobFailure, clear, count_dead_letters, find, get_dead_letter, list_dead_letters, put,
+};
+pub use runs::{Run, begin, count_running, end, for_dead_nodes, for_node};
 pub use schedules::{CronKind, CronSchedule, cron_schedules};
+pub use stats::{JobOutcome, JobStats, queue_stats, record_outcome};
 
-/// A piece of background work. It is the same work where queue and subject are the same.
+/// A background job, identified by its queue and subject.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Work {
-    /// The queue's name.
+pub struct JobInfo {
     pub queue: String,
-    /// What it is about, by its identifier; empty for work that comes again and is always the same.
+    /// The ID of the object that the job works on; empty for a recurring job that is always the
+    /// same.
     pub subject: String,
-    /// The identifiers that it carries.
+    /// The IDs that the job carries.
     pub payload: Value,
-    /// How far it had come when this attempt began, where it goes on from where it was.
-    pub mark: String,
+    /// The progress of a resumable job when this attempt started.
+    pub checkpoint: String,
 }

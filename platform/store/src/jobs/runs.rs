@@ -3,22 +3,18 @@ use std::collections::BTreeMap;
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::Micros;
 
-use super::Work;
+use super::JobInfo;
 use crate::{
     StoreError, backend,
     entity::job_run::{ActiveModel, Column, Entity, Model},
 };
 
-/// Work that is under way.
+/// A job run in progress.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Run {
-    /// Its own identifier.
     pub id: String,
-    /// What is done.
-    pub work: Work,
-    /// By which node.
+    pub work: JobInfo,
     pub node: String,
-    /// Since when.
     pub started_at: Micros,
 }
 
@@ -26,11 +22,11 @@ impl From<Model> for Run {
     fn from(row: Model) -> Self {
         Self {
             id: row.id,
-            work: Work {
+            work: JobInfo {
                 queue: row.queue,
                 subject: row.subject,
                 payload: row.payload,
-                mark: row.mark,
+                checkpoint: row.mark,
             },
             node: row.node,
             started_at: Micros(row.started_at),
@@ -38,17 +34,14 @@ impl From<Model> for Run {
     }
 }
 
-/// Notes that work begins.
-///
-/// # Errors
-/// Those of a write.
+/// Records the start of a run.
 pub async fn begin(tx: &impl ConnectionTrait, run: &Run) -> Result<(), StoreError> {
     let row = ActiveModel {
         id: Set(run.id.clone()),
         queue: Set(run.work.queue.clone()),
         subject: Set(run.work.subject.clone()),
         payload: Set(run.work.payload.clone()),
-        mark: Set(run.work.mark.clone()),
+        mark: Set(run.work.checkpoint.clone()),
         node: Set(run.node.clone()),
         started_at: Set(run.started_at.0),
     };
@@ -56,19 +49,13 @@ pub async fn begin(tx: &impl ConnectionTrait, run: &Run) -> Result<(), StoreErro
     Ok(())
 }
 
-/// Notes that work is over, however it ended. False where somebody else has noted it.
-///
-/// # Errors
-/// Those of a write.
+/// Records the end of a run, whatever its result. Returns false if it was already recorded.
 pub async fn end(tx: &impl ConnectionTrait, id: &str) -> Result<bool, StoreError> {
     Ok(Entity::delete_by_id(id).exec(tx).await?.rows_affected == 1)
 }
 
-/// What a node has begun and not ended.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_node(
+/// Returns a node's unfinished runs.
+pub async fn for_node(
     connection: &impl ConnectionTrait,
     node: &str,
 ) -> Result<Vec<Run>, StoreError> {
@@ -76,11 +63,8 @@ pub async fn of_node(
     Ok(rows.into_iter().map(Run::from).collect())
 }
 
-/// What nodes have begun whose numbers nobody holds any more.
-///
-/// # Errors
-/// Those of a read.
-pub async fn of_dead_nodes(
+/// Returns the unfinished runs of nodes that hold no lease.
+pub async fn for_dead_nodes(
     connection: &impl ConnectionTrait,
     now: Micros,
 ) -> Result<Vec<Run>, StoreError> {
@@ -93,15 +77,12 @@ pub async fn of_dead_nodes(
     Ok(rows.into_iter().map(Run::from).collect())
 }
 
-/// How much is under way, by queue.
-///
-/// # Errors
-/// Those of a read.
-pub async fn running(
+/// Counts the runs in progress, by queue.
+pub async fn count_running(
     connection: &impl ConnectionTrait,
 ) -> Result<BTreeMap<String, u64>, StoreError> {
     let mut running = BTreeMap::new();
-    // There are a few a node.
+    // There are only a few per node.
     for row in Entity::find().all(connection).await? {
         *running.entry(row.queue).or_default() += 1;
     }

@@ -3,27 +3,21 @@ use yunling_domain::{AccountId, Micros};
 
 use crate::{StoreError, backend};
 
-/// What comes again.
+/// The kind of recurring work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CronKind {
-    /// A campaign.
     Campaign,
-    /// An export of call records.
     CdrExport,
 }
 
-/// Something that an account has come again by a cron schedule.
+/// An account's recurring campaign or export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CronSchedule {
-    /// What it is.
     pub kind: CronKind,
-    /// Its identifier.
     pub id: String,
-    /// Whose it is.
     pub account: AccountId,
-    /// When: five fields.
+    /// A five-field cron expression.
     pub cron: String,
-    /// The next time.
     pub next_at: Micros,
 }
 
@@ -36,10 +30,7 @@ struct Row {
     next_at: i64,
 }
 
-/// The schedules of all accounts, the next one first; those behind `after`, at most `limit`.
-///
-/// # Errors
-/// Those of a read.
+/// Returns up to `limit` schedules of all accounts that follow `after`, soonest first.
 pub async fn cron_schedules(
     connection: &impl ConnectionTrait,
     after: Option<(Micros, &str)>,

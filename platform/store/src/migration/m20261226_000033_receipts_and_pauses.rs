@@ -2,7 +2,7 @@ use sea_orm_migration::prelude::*;
 
 use super::table::NewTable;
 
-/// Proofs of commits, and the reason for which the platform paused a batch or campaign.
+/// Adds commit receipts, and the reason why the platform paused a batch or campaign.
 #[derive(DeriveMigrationName)]
 pub(super) struct Migration;
 

@@ -2,7 +2,7 @@ use sea_orm_migration::prelude::*;
 
 use super::table::{NewTable, index};
 
-/// Each leg's estimated MOS, and each agent's own time and disposition in a call.
+/// Adds each leg's estimated MOS, and each agent's own time and disposition in a call.
 #[derive(DeriveMigrationName)]
 pub(super) struct Migration;
 
@@ -30,7 +30,7 @@ impl MigrationTrait for Migration {
         ] {
             manager.create_table(table.statement()).await?;
         }
-        // Earlier releases kept one agent per visit, who gets all of it.
+        // Existing visits have one agent, who is credited with all of the time.
         for sql in [
             "INSERT INTO visit_share (account, conversation_id, visit, agent, entered_at, handled, \
              talk_ms, hold_ms, wrap_up_ms) \

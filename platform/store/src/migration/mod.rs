@@ -1,4 +1,4 @@
-//! The schema's history. A released migration is never edited; the next one is appended.
+//! Schema migrations. A released migration is never edited; append a new one.
 use sea_orm::{
     ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, TransactionTrait,
 };
@@ -40,8 +40,8 @@ mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
 const ADVISORY_LOCK: i64 = 0x0079_756E_6C69_6E67;
-/// Where the applied migrations are noted.
-const HISTORY: &str = "seaql_migrations";
+/// The table that lists the applied migrations.
+const HISTORY_TABLE: &str = "seaql_migrations";
 
 struct Migrator;
 
@@ -81,25 +81,26 @@ impl MigratorTrait for Migrator {
     }
 }
 
-/// How a database stands to this release, by the names of migrations, oldest first.
+/// A database's migrations compared with this release's, by name, oldest first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct SchemaState {
-    /// What was applied.
     pub applied: Vec<String>,
-    /// What this release would apply.
+    /// Migrations that this release would apply.
     pub pending: Vec<String>,
 }
 
 impl SchemaState {
-    /// Of a database that is not there yet.
+    /// The state of a database that does not exist yet.
     pub(crate) fn absent() -> Self {
-        Self { applied: Vec::new(), pending: known() }
+        Self { applied: Vec::new(), pending: known_migrations() }
     }
 
+    /// Builds the state from the applied migrations.
+    ///
     /// # Errors
-    /// [`StoreError::Schema`] where a migration was applied that this release does not know.
-    pub fn of_history(applied: Vec<String>) -> Result<Self, StoreError> {
-        let known = known();
+    /// [`StoreError::Schema`] if one of them is unknown to this release.
+    pub fn from_history(applied: Vec<String>) -> Result<Self, StoreError> {
+        let known = known_migrations();
         if let Some(newer) = applied.iter().find(|name| !known.contains(name)) {
             let newest = known.last().map_or("none", String::as_str);
             return Err(StoreError::Schema(format!(
@@ -114,35 +115,35 @@ impl SchemaState {
     }
 }
 
-fn known() -> Vec<String> {
+fn known_migrations() -> Vec<String> {
     Migrator::migrations().iter().map(|migration| migration.name().to_owned()).collect()
 }
 
-/// Looks, and changes nothing.
+/// Reads the schema state without changing anything.
 ///
 /// # Errors
-/// [`StoreError::Schema`] where a newer release has migrated the database.
+/// [`StoreError::Schema`] if a newer release has migrated the database.
 pub(crate) async fn state(connection: &DatabaseConnection) -> Result<SchemaState, StoreError> {
-    if !SchemaManager::new(connection).has_table(HISTORY).await? {
+    if !SchemaManager::new(connection).has_table(HISTORY_TABLE).await? {
         return Ok(SchemaState::absent());
     }
     // The migrator's own query first creates the table, which a restricted role may not do.
-    let sql = format!("SELECT version FROM {HISTORY} ORDER BY version");
+    let sql = format!("SELECT version FROM {HISTORY_TABLE} ORDER BY version");
     let applied: Vec<(String,)> = backend::query(connection, &sql, Vec::new()).await?;
-    SchemaState::of_history(applied.into_iter().map(|(version,)| version).collect())
+    SchemaState::from_history(applied.into_iter().map(|(version,)| version).collect())
 }
 
-/// Brings the schema up to date, in one transaction that also is the lock: of several processes
-/// that start at once, one migrates and the others find nothing left to do.
+/// Applies pending migrations in one transaction, which also acts as a lock: if several processes
+/// start at once, only one migrates.
 ///
 /// # Errors
-/// [`StoreError::Schema`] where the database was migrated by a newer release.
+/// [`StoreError::Schema`] if a newer release has migrated the database.
 pub(crate) async fn run(connection: &DatabaseConnection) -> Result<(), StoreError> {
     let tx = connection.begin_with_options(backend::write_transaction()).await?;
     lock(&tx).await?;
     Migrator::install(&tx).await?;
     let applied = Migrator::get_migration_models(&tx).await?;
-    let before = SchemaState::of_history(applied.into_iter().map(|row| row.version).collect())?;
+    let before = SchemaState::from_history(applied.into_iter().map(|row| row.version).collect())?;
     Migrator::up(&tx, None).await?;
     if !before.pending.is_empty() && tx.get_database_backend() == DbBackend::Postgres {
         let comment = |table| format!("COMMENT ON TABLE \"{table}\" IS '{TABLE_COMMENT}';");

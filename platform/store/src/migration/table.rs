@@ -3,7 +3,7 @@ use sea_orm_migration::sea_query::{
     IndexCreateStatement, Table, TableCreateStatement,
 };
 
-/// A table in the making, in words that keep a migration readable as a list of columns.
+/// A table builder that lets a migration read as a list of columns.
 pub(super) struct NewTable(TableCreateStatement);
 
 impl NewTable {
@@ -16,7 +16,7 @@ impl NewTable {
         self
     }
 
-    /// A counting key.
+    /// An auto-incrementing primary key.
     pub(super) fn serial(self, name: &'static str) -> Self {
         self.column(
             ColumnDef::new(Alias::new(name))
@@ -86,13 +86,13 @@ impl NewTable {
         self
     }
 
-    /// `column` names a row of `table` by its `id`.
+    /// Adds a foreign key from `column` to the `id` of `table`.
     pub(super) fn refers_to(mut self, column: &'static str, table: &'static str) -> Self {
         self.0.foreign_key(&mut reference(column, table));
         self
     }
 
-    /// As [`refers_to`](Self::refers_to), and the row goes with that one.
+    /// Like [`refers_to`](Self::refers_to), with `ON DELETE CASCADE`.
     pub(super) fn part_of(mut self, column: &'static str, table: &'static str) -> Self {
         self.0.foreign_key(reference(column, table).on_delete(ForeignKeyAction::Cascade));
         self

@@ -1,4 +1,4 @@
-//! One transaction of the writer.
+//! Runs one transaction of the writer.
 use std::time::Duration;
 
 use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, TransactionTrait};
@@ -7,282 +7,287 @@ use tokio::time::Instant;
 use super::{
     Lane, Urgency,
     operation::{Done, Operation},
-    queue::{Job, Queue, Turn},
+    queue::{Job, Queue, Ticket},
     receipt::Receipt,
 };
 use crate::{StoreError, Unavailability, backend};
 
-/// How many operations one transaction takes at most.
-const OPERATIONS: usize = 256;
-/// After this time a transaction takes no further operation, so that the first one's answer does
-/// not wait for ever newer ones.
-const WINDOW: Duration = Duration::from_millis(2);
-/// With a distant server the window is this many round trips, which is what a transaction costs
-/// besides its operations.
+/// The most operations in one transaction.
+const MAX_OPERATIONS: usize = 256;
+/// A transaction accepts operations for this long, so that the first one's reply is not delayed
+/// indefinitely by newer ones.
+const MIN_WINDOW: Duration = Duration::from_millis(2);
+/// With a remote server the window is this many round trips, which is a transaction's fixed cost.
 const WINDOW_ROUND_TRIPS: u32 = 4;
-/// The window's upper limit.
-const LONGEST_WINDOW: Duration = Duration::from_millis(20);
-/// A bulk turn waits while others do, but not for more transactions than this.
-const BULK_PATIENCE: u32 = 8;
+const MAX_WINDOW: Duration = Duration::from_millis(20);
+/// A bulk operation yields to other writes for at most this many transactions.
+const MAX_BULK_SKIPS: u32 = 8;
 
-/// What is known of the connection after a transaction.
-pub(super) enum Connection {
-    /// It can be used again.
-    Sound,
-    /// Its state is not known: it must be thrown away.
-    Doubtful,
-    /// No transaction could be begun, or the database has become read-only.
+/// The state of the connection after a transaction.
+pub(super) enum ConnectionState {
+    Reusable,
+    /// The state is unknown, so the connection must be discarded.
+    Suspect,
+    /// No transaction could be started, or the database has become read-only.
     Refused(StoreError),
-    /// It was lost during the commit.
+    /// The connection was lost during the commit.
     Unsettled(Unsettled),
 }
 
-/// Operations of a transaction of which nobody knows whether it was committed.
+/// The operations of a transaction whose commit outcome is unknown.
 pub(super) struct Unsettled {
-    kept: Vec<Kept>,
+    applied: Vec<Applied>,
     pub(super) receipt: Receipt,
-    /// What was seen instead of the commit's answer.
+    /// The error received instead of the commit's response.
     pub(super) error: StoreError,
 }
 
 impl Unsettled {
-    /// Tells everybody what became of it.
+    /// Reports the commit's outcome to every caller.
     pub(super) fn settle(self, committed: &Result<(), StoreError>) {
-        for operation in self.kept {
-            operation.done.answer(committed.clone());
+        for operation in self.applied {
+            operation.done.respond(committed.clone());
         }
     }
 }
 
-/// Takes what is queued, one transaction after the other.
-pub(super) struct Batches<'q> {
+/// Runs queued operations, one transaction at a time.
+pub(super) struct BatchRunner<'q> {
     queue: &'q Queue,
-    /// How long a server may take to begin, undo or commit; none for a file of one's own.
-    step_limit: Option<Duration>,
-    /// Transactions that went by while a bulk operation waited.
-    bulk_waited: u32,
+    /// The timeout for beginning, rolling back or committing. `None` for a local file.
+    step_timeout: Option<Duration>,
+    /// Transactions that have skipped a waiting bulk operation.
+    bulk_skips: u32,
     /// The receipt of the last commit, which the next one deletes.
     receipt: Option<Receipt>,
 }
 
-/// An operation that waits for the commit, with its place in the queue.
-struct Kept {
+/// An operation that has run and awaits the commit, with its queue ticket.
+struct Applied {
     done: Done,
-    turn: Turn,
+    ticket: Ticket,
 }
 
-/// The savepoint that an operation is undone to. One that is missing where it should be tells that
-/// the transaction was lost unnoticed.
+/// The savepoint that a failed operation rolls back to. If it is unexpectedly missing, the
+/// transaction was silently lost.
 enum Savepoint {
     /// Not set yet.
     None,
-    /// Set, and nothing was written since.
+    /// Set, with nothing written since.
     Fresh,
-    /// Set before the last operation that was kept.
+    /// Set before the last applied operation.
     Used,
 }
 
-/// What became of one operation.
+/// The result of one operation.
 enum Step {
-    Kept(Kept),
-    /// It failed, was undone and was answered.
-    Undone,
-    /// It failed, and took with it what the transaction held before (SQLite rolls back everything
-    /// on some failures, a full disk among them). It was answered.
+    Applied(Applied),
+    /// It failed and was rolled back. Its caller has been notified.
+    RolledBack,
+    /// It failed and aborted the whole transaction (SQLite does so on some failures, such as a full
+    /// disk). Its caller has been notified.
     TransactionLost(StoreError),
 }
 
-impl<'q> Batches<'q> {
-    pub(super) fn new(queue: &'q Queue, step_limit: Option<Duration>) -> Self {
-        Self { queue, step_limit, bulk_waited: 0, receipt: None }
+impl<'q> BatchRunner<'q> {
+    pub(super) fn new(queue: &'q Queue, step_timeout: Option<Duration>) -> Self {
+        Self { queue, step_timeout, bulk_skips: 0, receipt: None }
     }
 
-    /// One transaction: carries out what is queued, up to the bounds above, commits and answers.
-    pub(super) async fn run_one(&mut self, connection: &DatabaseConnection) -> Connection {
-        let began = Instant::now();
-        let limit = self.step_limit;
+    /// Runs queued operations in one transaction, within the limits above, then commits and
+    /// replies.
+    pub(super) async fn run_one(&mut self, connection: &DatabaseConnection) -> ConnectionState {
+        let started = Instant::now();
+        let limit = self.step_timeout;
         let begin = connection.begin_with_options(backend::write_transaction());
-        let tx = match within(limit, begin).await {
+        let tx = match with_timeout(limit, begin).await {
             Ok(tx) => tx,
-            Err(error) => return Connection::Refused(error),
+            Err(error) => return ConnectionState::Refused(error),
         };
-        let round_trip = began.elapsed();
-        let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(WINDOW, LONGEST_WINDOW);
-        let closes_at = began + round_trip + window;
-        let mut first = self.queue.pop_urgent(|_| true).or_else(|| self.bulk_turn(true));
+        let round_trip = started.elapsed();
+        let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(MIN_WINDOW, MAX_WINDOW);
+        let closes_at = started + round_trip + window;
+        let mut first = self.queue.pop_urgent(|_| true).or_else(|| self.next_bulk_job(true));
         if let Some(job) = first.take_if(|_| self.queue.is_empty()) {
-            return self.carry_out_alone(tx, job).await;
+            return self.execute_alone(tx, job).await;
         }
         let (mut taken, mut is_awaited) = (0, false);
-        let mut kept = Vec::new();
+        let mut applied = Vec::new();
         let mut savepoint = Savepoint::None;
-        while let Some(job) = first.take().or_else(|| self.next(taken, closes_at, is_awaited)) {
+        while let Some(job) = first.take().or_else(|| self.next_job(taken, closes_at, is_awaited)) {
             taken += 1;
-            is_awaited |= job.turn.urgency == Urgency::Now;
-            match carry_out(self.queue, &tx, &mut savepoint, job, limit).await {
-                Step::Kept(operation) => kept.push(operation),
-                Step::Undone => {}
-                Step::TransactionLost(error) => return lost(kept, &error),
+            is_awaited |= job.ticket.urgency == Urgency::Now;
+            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, limit).await {
+                Step::Applied(operation) => applied.push(operation),
+                Step::RolledBack => {}
+                Step::TransactionLost(error) => return fail_all(applied, &error),
             }
         }
-        if let Some(job) = self.bulk_turn(!is_awaited) {
-            match carry_out(self.queue, &tx, &mut savepoint, job, limit).await {
-                Step::Kept(operation) => kept.push(operation),
-                Step::Undone => {}
-                Step::TransactionLost(error) => return lost(kept, &error),
+        if let Some(job) = self.next_bulk_job(!is_awaited) {
+            match execute_with_savepoint(self.queue, &tx, &mut savepoint, job, limit).await {
+                Step::Applied(operation) => applied.push(operation),
+                Step::RolledBack => {}
+                Step::TransactionLost(error) => return fail_all(applied, &error),
             }
         }
-        self.commit(tx, kept).await
+        self.commit(tx, applied).await
     }
 
     /// An operation that is alone in its transaction needs no savepoint.
-    async fn carry_out_alone(&mut self, tx: DatabaseTransaction, job: Job) -> Connection {
-        let Job { operation, turn } = job;
-        let done = run(operation, &turn, &tx).await;
+    async fn execute_alone(&mut self, tx: DatabaseTransaction, job: Job) -> ConnectionState {
+        let Job { operation, ticket } = job;
+        let done = run(operation, &ticket, &tx).await;
         let Some(failure) = done.failure.clone() else {
-            return self.commit(tx, vec![Kept { done, turn }]).await;
+            return self.commit(tx, vec![Applied { done, ticket }]).await;
         };
-        let undone = within(self.step_limit, tx.rollback()).await;
-        fail(self.queue, done, turn);
-        if undone.is_ok() && !is_read_only(&failure) {
-            Connection::Sound
+        let rolled_back = with_timeout(self.step_timeout, tx.rollback()).await;
+        fail(self.queue, done, ticket);
+        if rolled_back.is_ok() && !is_read_only(&failure) {
+            ConnectionState::Reusable
         } else {
-            lost(Vec::new(), &failure)
+            fail_all(Vec::new(), &failure)
         }
     }
 
-    async fn commit(&mut self, tx: DatabaseTransaction, kept: Vec<Kept>) -> Connection {
-        let limit = self.step_limit;
-        if kept.is_empty() {
-            // Everybody was refused and told so.
-            let ended = within(limit, tx.rollback()).await;
-            return if ended.is_ok() { Connection::Sound } else { Connection::Doubtful };
+    async fn commit(&mut self, tx: DatabaseTransaction, applied: Vec<Applied>) -> ConnectionState {
+        let limit = self.step_timeout;
+        if applied.is_empty() {
+            // Every operation failed and has been replied to.
+            let ended = with_timeout(limit, tx.rollback()).await;
+            return if ended.is_ok() {
+                ConnectionState::Reusable
+            } else {
+                ConnectionState::Suspect
+            };
         }
-        let began = Instant::now();
-        let receipt = match within(limit, Receipt::write(&tx, self.receipt.as_ref())).await {
+        let started = Instant::now();
+        let receipt = match with_timeout(limit, Receipt::write(&tx, self.receipt.as_ref())).await {
             Ok(receipt) => receipt,
-            Err(error) => return lost(kept, &error),
+            Err(error) => return fail_all(applied, &error),
         };
-        let committed = within(limit, tx.commit()).await;
-        let took = began.elapsed();
+        let committed = with_timeout(limit, tx.commit()).await;
+        let took = started.elapsed();
         metrics::histogram!("yunling_store_commit_seconds").record(took);
         metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
-        let writes: usize = kept.iter().map(|operation| operation.turn.writes()).sum();
+        let writes: usize = applied.iter().map(|operation| operation.ticket.writes()).sum();
         metrics::histogram!("yunling_store_commit_size").record(writes as f64);
         metrics::histogram!("yunling_store_commit_operations").record(writes as f64);
         match (committed, receipt) {
             (Ok(()), receipt) => {
                 self.receipt = receipt;
-                for operation in kept {
-                    operation.done.answer(Ok(()));
+                for operation in applied {
+                    operation.done.respond(Ok(()));
                 }
-                Connection::Sound
+                ConnectionState::Reusable
             }
-            (Err(error), Some(receipt)) if leaves_open(&error) => {
-                Connection::Unsettled(Unsettled { kept, receipt, error })
+            (Err(error), Some(receipt)) if may_have_committed(&error) => {
+                ConnectionState::Unsettled(Unsettled { applied, receipt, error })
             }
-            (Err(error), _) => lost(kept, &error),
+            (Err(error), _) => fail_all(applied, &error),
         }
     }
 
-    /// The next operation that this transaction takes, but for a bulk turn. The groups of one tick
-    /// share a transaction however long they take, unless that would delay an urgent write.
-    fn next(&self, taken: usize, closes_at: Instant, is_awaited: bool) -> Option<Job> {
-        if taken >= OPERATIONS {
+    /// Returns the next non-bulk operation for this transaction. The groups of one tick share a
+    /// transaction however long they take, unless that would delay an urgent write.
+    fn next_job(&self, taken: usize, closes_at: Instant, is_awaited: bool) -> Option<Job> {
+        if taken >= MAX_OPERATIONS {
             return None;
         }
         let is_open = Instant::now() < closes_at;
-        let has_time = !is_awaited && !self.queue.is_anyone_waiting();
-        self.queue.pop_urgent(|turn| match turn.urgency {
+        let has_time = !is_awaited && !self.queue.has_immediate_live_write();
+        self.queue.pop_urgent(|ticket| match ticket.urgency {
             Urgency::Now => is_open,
             Urgency::NextTick => is_open || has_time,
         })
     }
 
     /// `has_time` is false if an urgent write waits for this transaction's commit.
-    fn bulk_turn(&mut self, has_time: bool) -> Option<Job> {
+    fn next_bulk_job(&mut self, has_time: bool) -> Option<Job> {
         if self.queue.waiting(Lane::Bulk) == 0 {
-            self.bulk_waited = 0;
+            self.bulk_skips = 0;
             return None;
         }
-        self.bulk_waited += 1;
-        if !(has_time && self.queue.is_nothing_urgent()) && self.bulk_waited <= BULK_PATIENCE {
+        self.bulk_skips += 1;
+        if !(has_time && self.queue.has_only_bulk()) && self.bulk_skips <= MAX_BULK_SKIPS {
             return None;
         }
-        self.bulk_waited = 0;
+        self.bulk_skips = 0;
         self.queue.pop_bulk()
     }
 }
 
-/// Carries an operation out, and counts whose it was and how long the writer was busy with it.
-async fn run(operation: Box<dyn Operation>, turn: &Turn, tx: &DatabaseTransaction) -> Done {
-    let (name, began) = (operation.name(), Instant::now());
+/// Runs an operation, and records its count and duration in the metrics.
+async fn run(operation: Box<dyn Operation>, ticket: &Ticket, tx: &DatabaseTransaction) -> Done {
+    let (name, started) = (operation.name(), Instant::now());
     let done = operation.run(tx).await;
-    let busy_us = u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX);
+    let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
     metrics::counter!("yunling_store_operations_total", "operation" => name)
-        .increment(turn.writes() as u64);
+        .increment(ticket.writes() as u64);
     metrics::counter!("yunling_store_operations_microseconds_total", "operation" => name)
         .increment(busy_us);
     done
 }
 
-/// Answers an operation that failed. A group's writes are queued again, each alone.
-fn fail(queue: &Queue, mut done: Done, turn: Turn) {
-    queue.put_back(turn, std::mem::take(&mut done.retries));
-    done.answer(Ok(()));
+/// Replies to a failed operation. A group's writes are queued again individually.
+fn fail(queue: &Queue, mut done: Done, ticket: Ticket) {
+    queue.put_back(ticket, std::mem::take(&mut done.retries));
+    done.respond(Ok(()));
 }
 
-/// Carries out one of several operations behind a savepoint. The last one's savepoint is let go in
-/// the same step that sets the new one, and the commit lets go the very last: a step costs more
-/// than the statement does, because SQLite runs on a thread of its own.
-async fn carry_out(
+/// Runs one of several operations inside a savepoint.
+///
+/// The previous savepoint is released in the same round trip that sets the new one, and the commit
+/// releases the last. A round trip costs more than the statement, because SQLite runs on its own
+/// thread.
+async fn execute_with_savepoint(
     queue: &Queue,
     tx: &DatabaseTransaction,
     savepoint: &mut Savepoint,
     job: Job,
     limit: Option<Duration>,
 ) -> Step {
-    let Job { operation, turn } = job;
+    let Job { operation, ticket } = job;
     let set = match savepoint {
         Savepoint::None => "SAVEPOINT operation",
         Savepoint::Used => "RELEASE SAVEPOINT operation; SAVEPOINT operation",
         Savepoint::Fresh => "",
     };
     if !set.is_empty()
-        && let Err(error) = within(limit, tx.execute_unprepared(set)).await
+        && let Err(error) = with_timeout(limit, tx.execute_unprepared(set)).await
     {
         operation.refuse(error.clone());
         return Step::TransactionLost(error);
     }
-    let done = run(operation, &turn, tx).await;
+    let done = run(operation, &ticket, tx).await;
     let Some(failure) = done.failure.clone() else {
         *savepoint = Savepoint::Used;
-        return Step::Kept(Kept { done, turn });
+        return Step::Applied(Applied { done, ticket });
     };
-    let undo = tx.execute_unprepared("ROLLBACK TO SAVEPOINT operation");
-    let undone = within(limit, undo).await;
-    fail(queue, done, turn);
-    match undone {
+    let rollback = tx.execute_unprepared("ROLLBACK TO SAVEPOINT operation");
+    let rolled_back = with_timeout(limit, rollback).await;
+    fail(queue, done, ticket);
+    match rolled_back {
         Ok(_) if !is_read_only(&failure) => {
             *savepoint = Savepoint::Fresh;
-            Step::Undone
+            Step::RolledBack
         }
         _ => Step::TransactionLost(failure),
     }
 }
 
-/// Whether a server may have committed all the same: its answer did not come.
-fn leaves_open(error: &StoreError) -> bool {
+/// Whether the commit may have succeeded although its response was lost.
+fn may_have_committed(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable { reason: Unavailability::NoConnection, .. })
 }
 
-/// Such a session stays useless, while the database's address may already lead to a new primary.
+/// A read-only session never recovers, although the database's address may already point to a new
+/// primary.
 fn is_read_only(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable { reason: Unavailability::ReadOnly, .. })
 }
 
-/// A server that stands still must not hold up whoever waits.
-async fn within<T, E: Into<StoreError>>(
+/// Applies `limit` to a step, so that a stalled server cannot block callers.
+async fn with_timeout<T, E: Into<StoreError>>(
     limit: Option<Duration>,
     step: impl Future<Output = Result<T, E>>,
 ) -> Result<T, StoreError> {
@@ -296,10 +301,14 @@ async fn within<T, E: Into<StoreError>>(
     }
 }
 
-/// Nothing of the transaction is kept: whoever believed to be part of it learns why.
-fn lost(kept: Vec<Kept>, error: &StoreError) -> Connection {
-    for operation in kept {
-        operation.done.answer(Err(error.clone()));
+/// Fails every applied operation of a lost transaction.
+fn fail_all(applied: Vec<Applied>, error: &StoreError) -> ConnectionState {
+    for operation in applied {
+        operation.done.respond(Err(error.clone()));
     }
-    if is_read_only(error) { Connection::Refused(error.clone()) } else { Connection::Doubtful }
+    if is_read_only(error) {
+        ConnectionState::Refused(error.clone())
+    } else {
+        ConnectionState::Suspect
+    }
 }

@@ -5,29 +5,27 @@ use tokio::time::Instant;
 use super::{Lane, Writer};
 use crate::StoreError;
 
-/// Rows of one bulk turn at most: a live operation behind it then waits some 20 ms and not the
-/// 600 ms that were measured behind turns of 10,000.
+/// The most rows in one bulk operation. A live write then waits about 20 ms behind it, against 600
+/// ms measured with 10,000 rows.
 pub const BULK_ROWS: usize = 500;
 
-/// A bulk write that came to a stop: the turns before are kept.
+/// A bulk write that failed partway. Earlier chunks remain committed.
 #[derive(Debug, Clone, thiserror::Error)]
 #[error("stopped after {written} rows: {error}")]
 pub struct BulkStopped {
-    /// Rows that are committed, from the first on: the rest may be written again from here.
+    /// The number of leading rows that were committed. Writing can resume from here.
     pub written: usize,
-    /// Why it stopped.
     #[source]
     pub error: StoreError,
 }
 
 impl Writer {
-    /// Writes any number of rows, in their order, in bulk turns of at most [`BULK_ROWS`]; each turn
-    /// is committed for itself. Waits for room where the lane is full, and rests between turns while
-    /// others come.
+    /// Writes any number of rows in order, in separately committed chunks of at most [`BULK_ROWS`].
+    /// Waits if the lane is full, and pauses between chunks while other writes arrive.
     ///
     /// # Errors
-    /// [`BulkStopped`] at the first turn that fails.
-    pub async fn write_rows<R, F>(&self, rows: Vec<R>, turn: F) -> Result<(), BulkStopped>
+    /// [`BulkStopped`] at the first chunk that fails.
+    pub async fn write_rows<R, F>(&self, rows: Vec<R>, write_chunk: F) -> Result<(), BulkStopped>
     where
         R: Send + 'static,
         F: for<'t> Fn(&'t DatabaseTransaction, Vec<R>) -> BoxFuture<'t, Result<(), StoreError>>
@@ -38,23 +36,23 @@ impl Writer {
         let mut written = 0;
         let mut rest = rows.into_iter();
         loop {
-            let some: Vec<R> = rest.by_ref().take(BULK_ROWS).collect();
-            if some.is_empty() {
+            let chunk: Vec<R> = rest.by_ref().take(BULK_ROWS).collect();
+            if chunk.is_empty() {
                 return Ok(());
             }
-            let count = some.len();
-            let turn = turn.clone();
-            let others = self.queue.urgent_so_far();
-            let took_turn = self.write_patiently(Lane::Bulk, move |tx| {
-                let (began, turn) = (Instant::now(), turn(tx, some));
-                Box::pin(async move { turn.await.map(|()| began) })
+            let count = chunk.len();
+            let write_chunk = write_chunk.clone();
+            let urgent_before = self.queue.urgent_total();
+            let writing = self.write_with_backpressure(Lane::Bulk, move |tx| {
+                let (started, write_chunk) = (Instant::now(), write_chunk(tx, chunk));
+                Box::pin(async move { write_chunk.await.map(|()| started) })
             });
-            let began = took_turn.await.map_err(|error| BulkStopped { written, error })?;
+            let started = writing.await.map_err(|error| BulkStopped { written, error })?;
             written += count;
-            if self.queue.urgent_so_far() > others {
-                // Others want the database too: they have it, and the processor, for as long as the turn
-                // took. While it waited they had it anyway.
-                tokio::time::sleep(began.elapsed()).await;
+            if self.queue.urgent_total() > urgent_before {
+                // Leave the database and CPU to other writes for as long as the chunk ran. Its time
+                // in the queue does not count.
+                tokio::time::sleep(started.elapsed()).await;
             }
         }
     }

@@ -3,13 +3,13 @@ use sea_orm::DatabaseConnection;
 
 use crate::StoreError;
 
-/// Makes the writer's connection, at the start and again after one had to be thrown away.
-pub(crate) struct Connector(Box<dyn Fn() -> Attempt + Send + Sync>);
+/// Opens the writer's connection, at start-up and after one is discarded.
+pub(crate) struct Connector(Box<dyn Fn() -> ConnectFuture + Send + Sync>);
 
-type Attempt = BoxFuture<'static, Result<DatabaseConnection, StoreError>>;
+type ConnectFuture = BoxFuture<'static, Result<DatabaseConnection, StoreError>>;
 
 impl Connector {
-    pub(crate) fn new(connect: impl Fn() -> Attempt + Send + Sync + 'static) -> Self {
+    pub(crate) fn new(connect: impl Fn() -> ConnectFuture + Send + Sync + 'static) -> Self {
         Self(Box::new(connect))
     }
 

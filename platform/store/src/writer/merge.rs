@@ -1,4 +1,4 @@
-//! Writes of one kind that wait together share their statements.
+//! Merges waiting writes of one type, so that they share their statements.
 use std::{any::type_name, time::Duration};
 
 use futures_util::future::BoxFuture;
@@ -7,20 +7,20 @@ use tokio::sync::oneshot;
 
 use super::{
     Lane, Writer,
-    operation::{Done, Operation, function_of, guarded},
+    operation::{Done, Operation, enclosing_function, run_guarded},
 };
 use crate::StoreError;
 
 /// The most writes in one group.
-pub(super) const GROUP_SIZE: usize = 256;
+pub(super) const MAX_GROUP_SIZE: usize = 256;
 
-/// A kind of write of which many cost as many statements as one.
+/// A write of which many can run with as few statements as one.
 pub trait Merge: Sized + Send + Sync + 'static {
-    /// The outcome of one write. Refusals that are expected belong here, not in the error.
+    /// The outcome of one write. Expected refusals belong here, not in the error.
     type Output: Send + 'static;
 
-    /// Writes all, and returns one outcome for each, in order. After an error nothing is kept, and
-    /// it is called again for each write alone.
+    /// Performs all writes and returns one outcome for each, in order. After an error, everything
+    /// is rolled back and this is called again for each write alone.
     fn write_all(
         tx: &DatabaseTransaction,
         writes: &[Self],
@@ -37,7 +37,7 @@ pub enum Urgency {
 }
 
 impl Lane {
-    /// The longer is a multiple of the shorter, so that both lanes share a transaction.
+    /// The longer tick is a multiple of the shorter, so that both lanes share a transaction.
     pub(super) fn tick(self) -> Duration {
         match self {
             // A callee's ACK waits for one of these.
@@ -48,21 +48,22 @@ impl Lane {
 }
 
 impl Writer {
-    /// As [`write_patiently`](Self::write_patiently), together with other writes of its type.
+    /// Like [`write_with_backpressure`](Self::write_with_backpressure), but merged with other
+    /// writes of its type.
     ///
     /// # Errors
-    /// As [`write_patiently`](Self::write_patiently). One write's failure fails no other.
+    /// The same as that method's. One write's failure fails no other.
     pub async fn merge<W: Merge>(
         &self,
         lane: Lane,
         urgency: Urgency,
         write: W,
     ) -> Result<W::Output, StoreError> {
-        let (reply, answer) = oneshot::channel();
+        let (reply, response) = oneshot::channel();
         let limit_ms = self.operation_limit_ms;
         let group = Group { writes: vec![write], replies: vec![reply], limit_ms, is_open: true };
         self.queue.merge(lane, urgency, group).await?;
-        answer.await.unwrap_or(Err(StoreError::Closed))
+        response.await.unwrap_or(Err(StoreError::Closed))
     }
 }
 
@@ -76,14 +77,14 @@ pub(super) struct Group<W: Merge> {
 }
 
 impl<W: Merge> Group<W> {
-    /// Moves the writes of `other` into this group. Returns false if it has no room.
+    /// Moves the writes of `other` into this group. Returns false if this group is full or closed.
     pub(super) fn absorb(&mut self, other: &mut Self) -> bool {
-        let has_room = self.is_open && self.writes.len() < GROUP_SIZE;
-        if has_room {
+        let has_capacity = self.is_open && self.writes.len() < MAX_GROUP_SIZE;
+        if has_capacity {
             self.writes.append(&mut other.writes);
             self.replies.append(&mut other.replies);
         }
-        has_room
+        has_capacity
     }
 
     fn split(self) -> Vec<Box<dyn Operation>> {
@@ -94,8 +95,8 @@ impl<W: Merge> Group<W> {
         self.writes.into_iter().zip(self.replies).map(alone).collect()
     }
 
-    fn answer(self, outcomes: Result<Vec<W::Output>, StoreError>) {
-        // A caller that stopped waiting needs no answer.
+    fn respond(self, outcomes: Result<Vec<W::Output>, StoreError>) {
+        // A caller may have stopped waiting.
         match outcomes {
             Ok(outcomes) => {
                 for (reply, outcome) in self.replies.into_iter().zip(outcomes) {
@@ -113,7 +114,7 @@ impl<W: Merge> Group<W> {
 
 impl<W: Merge> Operation for Group<W> {
     fn name(&self) -> &'static str {
-        function_of(type_name::<W>())
+        enclosing_function(type_name::<W>())
     }
 
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done> {
@@ -123,16 +124,16 @@ impl<W: Merge> Operation for Group<W> {
                 assert_eq!(outcomes.len(), self.writes.len(), "each write has one outcome");
                 Ok(outcomes)
             });
-            match guarded(self.limit_ms, writing).await {
+            match run_guarded(self.limit_ms, writing).await {
                 Err(error) if self.writes.len() > 1 => Done::retry(error, self.split()),
                 outcomes => Done::new(outcomes.as_ref().err().cloned(), move |committed| {
-                    self.answer(committed.and(outcomes));
+                    self.respond(committed.and(outcomes));
                 }),
             }
         })
     }
 
     fn refuse(self: Box<Self>, error: StoreError) {
-        self.answer(Err(error));
+        self.respond(Err(error));
     }
 }

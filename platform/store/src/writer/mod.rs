@@ -1,5 +1,5 @@
-//! The one writer: operations from everywhere are queued, carried out many to a transaction, and
-//! answered after its commit. One sync of the disk then serves up to 256 operations.
+//! The single writer. It queues operations, runs many in one transaction and replies after the
+//! commit, so one disk sync serves up to 256 operations.
 
 mod batch;
 mod bulk;
@@ -19,28 +19,28 @@ use tokio::sync::oneshot;
 pub use bulk::{BULK_ROWS, BulkStopped};
 pub(crate) use connector::Connector;
 pub use merge::{Merge, Urgency};
-use operation::Typed;
+use operation::TypedOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;
-pub(crate) use task::Tasks;
+pub(crate) use task::WriterTasks;
 
 use crate::StoreError;
 
-/// Which queue an operation waits in, the first to be carried out first.
+/// The queue in which an operation waits, highest priority first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Lane {
-    /// What somebody waits for: a request for its answer, a call for leave to go on.
+    /// Writes that an API request or a live call is waiting for.
     Live,
-    /// What is over and must be on record: the end of a call, an answered callback. Hundreds of calls
-    /// may end at once, and nobody who asks for the next one is to wait for that. It is never held up for
-    /// long, and never goes before what was live when it came.
+    /// Records of finished work, such as call endings and acknowledged callbacks. Hundreds of calls
+    /// may end at once, and new requests must not wait behind them. These are never delayed for
+    /// long, and never overtake earlier live writes.
     Record,
-    /// What may take its time: one operation a turn, of at most [`BULK_ROWS`] rows.
+    /// Background work: one operation per transaction, of at most [`BULK_ROWS`] rows.
     Bulk,
 }
 
 impl Lane {
-    /// Its name, as the metrics have it.
+    /// The lane's metric label.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Live => "live",
@@ -56,7 +56,7 @@ impl fmt::Display for Lane {
     }
 }
 
-/// Puts operations in line for the database. Cheap to clone.
+/// A handle that queues write operations. Cheap to clone.
 #[derive(Clone)]
 pub struct Writer {
     queue: Arc<Queue>,
@@ -68,18 +68,17 @@ impl Writer {
         Self { queue, operation_limit_ms }
     }
 
-    /// Carries out `operation` in a transaction and answers once it is committed, which on SQLite
-    /// means: synced to the disk.
+    /// Runs `operation` in a transaction and returns once it is committed (on SQLite, synced to
+    /// disk).
     ///
-    /// An operation that fails is undone alone; others of the same transaction are kept. Once
-    /// queued it is carried out even if the caller stops waiting. It may await the database only.
+    /// A failed operation is rolled back without affecting the rest of its transaction. Once
+    /// queued, it runs even if the caller stops waiting. It may await only the database.
     ///
     /// # Errors
-    /// The operation's own, or [`StoreError::Overloaded`] at once where the lane is full, or
-    /// [`StoreError::Full`] or [`StoreError::Unavailable`] where the commit failed. A commit on
-    /// PostgreSQL whose answer was lost is looked up before anybody is told, for a minute; only
-    /// after that [`Unavailability::Unsettled`](crate::Unavailability::Unsettled) says that it is
-    /// not known.
+    /// The operation's own error; [`StoreError::Overloaded`] at once if the lane is full; or
+    /// [`StoreError::Full`] or [`StoreError::Unavailable`] if the commit failed. If the response to
+    /// a PostgreSQL commit is lost, its outcome is checked for up to a minute before
+    /// [`Unavailability::Unsettled`](crate::Unavailability::Unsettled) reports it as unknown.
     pub async fn write<T, F>(&self, lane: Lane, operation: F) -> Result<T, StoreError>
     where
         T: Send + 'static,
@@ -87,31 +86,39 @@ impl Writer {
             + Send
             + 'static,
     {
-        let (reply, answer) = oneshot::channel();
-        self.queue.push(lane, Box::new(Typed::new(operation, reply, self.operation_limit_ms)))?;
-        answer.await.unwrap_or(Err(StoreError::Closed))
+        let (reply, response) = oneshot::channel();
+        self.queue
+            .push(lane, Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)))?;
+        response.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// As [`write`](Self::write), for facts that must not be dropped: where the lane is full, waits
-    /// for room.
+    /// Like [`write`](Self::write), but waits if the lane is full. For writes that must not be
+    /// dropped.
     ///
     /// # Errors
     /// As [`write`](Self::write), but never [`StoreError::Overloaded`].
-    pub async fn write_patiently<T, F>(&self, lane: Lane, operation: F) -> Result<T, StoreError>
+    pub async fn write_with_backpressure<T, F>(
+        &self,
+        lane: Lane,
+        operation: F,
+    ) -> Result<T, StoreError>
     where
         T: Send + 'static,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
             + Send
             + 'static,
     {
-        let (reply, answer) = oneshot::channel();
+        let (reply, response) = oneshot::channel();
         self.queue
-            .push_patiently(lane, Box::new(Typed::new(operation, reply, self.operation_limit_ms)))
+            .push_with_backpressure(
+                lane,
+                Box::new(TypedOperation::new(operation, reply, self.operation_limit_ms)),
+            )
             .await?;
-        answer.await.unwrap_or(Err(StoreError::Closed))
+        response.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Writes that wait in a lane for the writer, not for their tick.
+    /// Counts the writes queued in a lane, excluding those that wait for their tick.
     pub fn waiting(&self, lane: Lane) -> usize {
         self.queue.waiting(lane)
     }

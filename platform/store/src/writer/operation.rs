@@ -6,33 +6,33 @@ use tokio::sync::oneshot;
 
 use crate::StoreError;
 
-/// An operation in the queue, whatever it gives back.
+/// A type-erased queued operation.
 pub(super) trait Operation: Any + Send {
-    /// The function that asked for it, for the metrics.
+    /// The function that queued it, for the metrics.
     fn name(&self) -> &'static str;
 
-    /// Carries it out. It never panics: a panic inside becomes a failure.
+    /// Runs the operation. Never panics: a panic inside it becomes a failure.
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done>;
 
-    /// Answers without carrying it out.
+    /// Fails the operation without running it.
     fn refuse(self: Box<Self>, error: StoreError);
 }
 
-/// An operation that was carried out and waits for the commit.
+/// An operation that has run and awaits the commit.
 pub(super) struct Done {
-    /// Its own failure: what it did must be undone.
+    /// The operation's own error. If set, it must be rolled back.
     pub(super) failure: Option<StoreError>,
     /// The writes of a group that failed, each to be tried alone.
     pub(super) retries: Vec<Box<dyn Operation>>,
-    answer: Box<dyn FnOnce(Result<(), StoreError>) + Send>,
+    respond: Box<dyn FnOnce(Result<(), StoreError>) + Send>,
 }
 
 impl Done {
     pub(super) fn new(
         failure: Option<StoreError>,
-        answer: impl FnOnce(Result<(), StoreError>) + Send + 'static,
+        respond: impl FnOnce(Result<(), StoreError>) + Send + 'static,
     ) -> Self {
-        Self { failure, retries: Vec::new(), answer: Box::new(answer) }
+        Self { failure, retries: Vec::new(), respond: Box::new(respond) }
     }
 
     /// A failure that is reported to no caller.
@@ -40,20 +40,21 @@ impl Done {
         Self { retries, ..Self::new(Some(failure), drop) }
     }
 
-    /// Tells the caller: its own outcome where the transaction was committed (`Ok`).
-    pub(super) fn answer(self, committed: Result<(), StoreError>) {
-        (self.answer)(committed);
+    /// Sends the caller the operation's outcome if `committed` is `Ok`, and the commit's error
+    /// otherwise.
+    pub(super) fn respond(self, committed: Result<(), StoreError>) {
+        (self.respond)(committed);
     }
 }
 
-/// An operation with the type of its result, and who waits for it.
-pub(super) struct Typed<T, F> {
+/// An operation with its result type and reply channel.
+pub(super) struct TypedOperation<T, F> {
     operation: F,
     reply: oneshot::Sender<Result<T, StoreError>>,
     limit_ms: u64,
 }
 
-impl<T, F> Typed<T, F> {
+impl<T, F> TypedOperation<T, F> {
     pub(super) fn new(
         operation: F,
         reply: oneshot::Sender<Result<T, StoreError>>,
@@ -63,7 +64,7 @@ impl<T, F> Typed<T, F> {
     }
 }
 
-impl<T, F> Operation for Typed<T, F>
+impl<T, F> Operation for TypedOperation<T, F>
 where
     T: Send + 'static,
     F: for<'t> FnOnce(&'t DatabaseTransaction) -> BoxFuture<'t, Result<T, StoreError>>
@@ -71,15 +72,15 @@ where
         + 'static,
 {
     fn name(&self) -> &'static str {
-        function_of(std::any::type_name::<F>())
+        enclosing_function(std::any::type_name::<F>())
     }
 
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done> {
         Box::pin(async move {
             let Self { operation, reply, limit_ms } = *self;
-            let outcome = guarded(limit_ms, async move { operation(tx).await }).await;
+            let outcome = run_guarded(limit_ms, async move { operation(tx).await }).await;
             Done::new(outcome.as_ref().err().cloned(), move |committed| {
-                // Who no longer waits needs no answer.
+                // The caller may have stopped waiting.
                 let _ = reply.send(committed.and(outcome));
             })
         })
@@ -91,27 +92,28 @@ where
 }
 
 /// Turns a panic, or running for longer than the limit, into a failure.
-pub(super) async fn guarded<T>(
+pub(super) async fn run_guarded<T>(
     limit_ms: u64,
     work: impl Future<Output = Result<T, StoreError>>,
 ) -> Result<T, StoreError> {
-    // The state that a panic could leave half-changed is the transaction's, and that is undone.
+    // A panic can only corrupt the transaction's state, and that is rolled back.
     let work = AssertUnwindSafe(work).catch_unwind();
     match tokio::time::timeout(Duration::from_millis(limit_ms), work).await {
         Ok(Ok(outcome)) => outcome,
-        Ok(Err(panic)) => Err(StoreError::Panicked(words_of(panic.as_ref()))),
+        Ok(Err(panic)) => Err(StoreError::Panicked(panic_message(panic.as_ref()))),
         Err(_) => Err(StoreError::TooSlow { limit_ms }),
     }
 }
 
-/// The function in which a closure is written, from the name of its type:
-/// `yunling_app::requests::store_call<T>::{{closure}}::{{closure}}` is of `yunling_app::requests::store_call`.
-pub(super) fn function_of(closure: &'static str) -> &'static str {
+/// Returns the function that defines a closure, given its type name:
+/// `yunling_app::requests::store_call<T>::{{closure}}::{{closure}}` gives
+/// `yunling_app::requests::store_call`.
+pub(super) fn enclosing_function(closure: &'static str) -> &'static str {
     let end = closure.find(['<', '{']).unwrap_or(closure.len());
     closure[..end].trim_end_matches(':')
 }
 
-fn words_of(panic: &(dyn Any + Send)) -> String {
+fn panic_message(panic: &(dyn Any + Send)) -> String {
     panic
         .downcast_ref::<&str>()
         .map(|text| (*text).to_owned())
@@ -121,7 +123,7 @@ fn words_of(panic: &(dyn Any + Send)) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::function_of;
+    use super::enclosing_function;
 
     #[test]
     fn an_operation_has_the_name_of_its_function() {
@@ -130,7 +132,7 @@ mod tests {
             ("a::b::run<c::D>::{{closure}}", "a::b::run"),
             ("a::Desk::write", "a::Desk::write"),
         ] {
-            assert_eq!(function_of(closure), function);
+            assert_eq!(enclosing_function(closure), function);
         }
     }
 }

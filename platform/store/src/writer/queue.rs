@@ -8,30 +8,30 @@ use tokio::{
 
 use super::{
     Lane, Merge, Urgency,
-    merge::{GROUP_SIZE, Group},
+    merge::{Group, MAX_GROUP_SIZE},
     operation::Operation,
 };
 use crate::StoreError;
 
-/// Live operations that are let pass between two for the record, while both wait. The end of a call takes
-/// the writer as long as five requests do: so it has a quarter of its time at least.
-const LET_PASS: u32 = 16;
+/// Live operations that run between two record operations while both lanes wait. A call's ending
+/// costs as much as five requests, so the record lane gets at least a quarter of the writer's time.
+const LIVE_PER_RECORD: u32 = 16;
 
-/// From so many operations for the record on, more than calls that end at once leave, they come up as fast
-/// as requests do: calls that are over must not pile up under a flood of new ones.
-const BACKLOG: usize = 256;
-/// What [`LET_PASS`] is then.
-const LET_PASS_BACKLOG: u32 = 4;
+/// With this many record writes waiting, more than a normal burst of endings, they run as fast as
+/// requests do, so that endings cannot pile up under a flood of new calls.
+const RECORD_BACKLOG: usize = 256;
+/// Replaces [`LIVE_PER_RECORD`] during such a backlog.
+const LIVE_PER_RECORD_IN_BACKLOG: u32 = 4;
 
-/// The lanes: bounded, and shared by as many writer tasks as the database takes.
+/// The bounded lanes, shared by all writer tasks.
 pub(crate) struct Queue {
     lanes: Mutex<Lanes>,
     arrived: Notify,
     /// Ticks are counted from here.
     epoch: Instant,
-    live: Room,
-    record: Room,
-    bulk: Room,
+    live: LaneCapacity,
+    record: LaneCapacity,
+    bulk: LaneCapacity,
 }
 
 #[derive(Default)]
@@ -41,17 +41,17 @@ struct Lanes {
     bulk: VecDeque<Job>,
     /// Groups that wait for their tick, and when that is.
     gathering: Vec<(Instant, Job)>,
-    /// Live operations that went by since the last one for the record.
-    passed: u32,
-    /// Operations that ever came.
-    so_far: u64,
-    /// Those of them that were no bulk turns.
-    urgent_so_far: u64,
+    /// Live operations since the last record operation.
+    live_streak: u32,
+    /// Operations queued so far.
+    total: u64,
+    /// Non-bulk operations queued so far.
+    urgent_total: u64,
     closed: bool,
 }
 
 impl Lanes {
-    fn of(&mut self, lane: Lane) -> &mut VecDeque<Job> {
+    fn lane_mut(&mut self, lane: Lane) -> &mut VecDeque<Job> {
         match lane {
             Lane::Live => &mut self.live,
             Lane::Record => &mut self.record,
@@ -65,13 +65,13 @@ impl Lanes {
 
     fn append(&mut self, mut job: Job) {
         // Outcomes are recorded in the order in which they happened.
-        if job.turn.lane == Lane::Record && job.turn.urgency == Urgency::Now {
-            self.release(|_, waiting| waiting.turn.lane == Lane::Record);
+        if job.ticket.lane == Lane::Record && job.ticket.urgency == Urgency::Now {
+            self.release(|_, waiting| waiting.ticket.lane == Lane::Record);
         }
-        self.so_far += 1;
-        self.urgent_so_far += u64::from(job.turn.lane != Lane::Bulk);
-        (job.turn.n, job.turn.queued_at) = (self.so_far, Instant::now());
-        self.of(job.turn.lane).push_back(job);
+        self.total += 1;
+        self.urgent_total += u64::from(job.ticket.lane != Lane::Bulk);
+        (job.ticket.seq, job.ticket.queued_at) = (self.total, Instant::now());
+        self.lane_mut(job.ticket.lane).push_back(job);
     }
 
     /// Moves gathering groups into their lanes.
@@ -84,19 +84,23 @@ impl Lanes {
 
     fn release_due(&mut self) {
         let (now, closed) = (Instant::now(), self.closed);
-        self.release(|at, job| closed || at <= now || job.turn.writes() >= GROUP_SIZE);
+        self.release(|at, job| closed || at <= now || job.ticket.writes() >= MAX_GROUP_SIZE);
     }
 
-    /// Whose turn it is, of those that go before bulk.
-    fn urgent(&self) -> Option<Lane> {
-        let backlog: usize = self.record.iter().take(BACKLOG).map(|job| job.turn.writes()).sum();
-        let let_pass = if backlog < BACKLOG { LET_PASS } else { LET_PASS_BACKLOG };
+    /// Chooses between the live and record lanes.
+    fn next_urgent_lane(&self) -> Option<Lane> {
+        let backlog: usize =
+            self.record.iter().take(RECORD_BACKLOG).map(|job| job.ticket.writes()).sum();
+        let live_per_record =
+            if backlog < RECORD_BACKLOG { LIVE_PER_RECORD } else { LIVE_PER_RECORD_IN_BACKLOG };
         Some(match (self.live.front(), self.record.front()) {
             (None, None) => return None,
             (Some(_), None) => Lane::Live,
             (None, Some(_)) => Lane::Record,
-            // What was live before it came may be what it builds on.
-            (Some(live), Some(record)) if self.passed < let_pass || live.turn.n < record.turn.n => {
+            // A record write may depend on an earlier live write.
+            (Some(live), Some(record))
+                if self.live_streak < live_per_record || live.ticket.seq < record.ticket.seq =>
+            {
                 Lane::Live
             }
             (Some(_), Some(_)) => Lane::Record,
@@ -104,48 +108,47 @@ impl Lanes {
     }
 }
 
-struct Room {
+struct LaneCapacity {
     permits: Arc<Semaphore>,
     capacity: usize,
 }
 
-/// An operation in the queue.
 pub(super) struct Job {
     pub(super) operation: Box<dyn Operation>,
-    pub(super) turn: Turn,
+    pub(super) ticket: Ticket,
 }
 
-/// An operation's position, and the places that it takes in its lane until it is answered.
-pub(super) struct Turn {
+/// An operation's position, and the lane permits that it holds until it is replied to.
+pub(super) struct Ticket {
     lane: Lane,
     pub(super) urgency: Urgency,
-    places: OwnedSemaphorePermit,
+    permits: OwnedSemaphorePermit,
     queued_at: Instant,
-    /// Its place among all that ever came, whatever their lane.
-    n: u64,
+    /// The arrival order across all lanes.
+    seq: u64,
 }
 
-impl Turn {
-    fn new(lane: Lane, urgency: Urgency, places: OwnedSemaphorePermit) -> Self {
-        Self { lane, urgency, places, queued_at: Instant::now(), n: 0 }
+impl Ticket {
+    fn new(lane: Lane, urgency: Urgency, permits: OwnedSemaphorePermit) -> Self {
+        Self { lane, urgency, permits, queued_at: Instant::now(), seq: 0 }
     }
 
     /// How many callers the operation has.
     pub(super) fn writes(&self) -> usize {
-        self.places.num_permits()
+        self.permits.num_permits()
     }
 }
 
 impl Job {
-    /// Takes the writes of `group`, if this is a group of the same kind with room.
+    /// Takes the writes of `group`, if this is a group of the same type with spare capacity.
     fn absorb<W: Merge>(&mut self, group: &mut Group<W>) -> bool {
         let operation: &mut dyn Any = &mut *self.operation;
         operation.downcast_mut::<Group<W>>().is_some_and(|own| own.absorb(group))
     }
 }
 
-impl Room {
-    fn of(capacity: usize) -> Self {
+impl LaneCapacity {
+    fn new(capacity: usize) -> Self {
         Self { permits: Arc::new(Semaphore::new(capacity)), capacity }
     }
 }
@@ -156,13 +159,13 @@ impl Queue {
             lanes: Mutex::default(),
             arrived: Notify::new(),
             epoch: Instant::now(),
-            live: Room::of(live_capacity),
-            record: Room::of(live_capacity),
-            bulk: Room::of(bulk_capacity),
+            live: LaneCapacity::new(live_capacity),
+            record: LaneCapacity::new(live_capacity),
+            bulk: LaneCapacity::new(bulk_capacity),
         }
     }
 
-    fn room(&self, lane: Lane) -> &Room {
+    fn capacity(&self, lane: Lane) -> &LaneCapacity {
         match lane {
             Lane::Live => &self.live,
             Lane::Record => &self.record,
@@ -170,80 +173,82 @@ impl Queue {
         }
     }
 
-    /// Full: the operation is refused at once.
+    /// Queues an operation, or fails at once if the lane is full.
     pub(super) fn push(&self, lane: Lane, operation: Box<dyn Operation>) -> Result<(), StoreError> {
-        let room = self.room(lane);
-        match Arc::clone(&room.permits).try_acquire_owned() {
-            Ok(place) => self.enter(lane, operation, place),
+        let limit = self.capacity(lane);
+        match Arc::clone(&limit.permits).try_acquire_owned() {
+            Ok(permit) => self.enqueue(lane, operation, permit),
             Err(TryAcquireError::NoPermits) => {
                 metrics::counter!("yunling_store_overloaded_total", "lane" => lane.as_str())
                     .increment(1);
-                Err(StoreError::Overloaded { lane, capacity: room.capacity })
+                Err(StoreError::Overloaded { lane, capacity: limit.capacity })
             }
             Err(TryAcquireError::Closed) => Err(StoreError::Closed),
         }
     }
 
-    /// Full: waits for room.
-    pub(super) async fn push_patiently(
+    /// Queues an operation, waiting if the lane is full.
+    pub(super) async fn push_with_backpressure(
         &self,
         lane: Lane,
         operation: Box<dyn Operation>,
     ) -> Result<(), StoreError> {
-        let place = Arc::clone(&self.room(lane).permits).acquire_owned().await;
-        self.enter(lane, operation, place.map_err(|_| StoreError::Closed)?)
+        let permit = Arc::clone(&self.capacity(lane).permits).acquire_owned().await;
+        self.enqueue(lane, operation, permit.map_err(|_| StoreError::Closed)?)
     }
 
-    fn enter(
+    fn enqueue(
         &self,
         lane: Lane,
         operation: Box<dyn Operation>,
-        place: OwnedSemaphorePermit,
+        permit: OwnedSemaphorePermit,
     ) -> Result<(), StoreError> {
         {
             let mut lanes = self.lanes.lock();
             if lanes.closed {
                 return Err(StoreError::Closed);
             }
-            lanes.append(Job { operation, turn: Turn::new(lane, Urgency::Now, place) });
+            lanes.append(Job { operation, ticket: Ticket::new(lane, Urgency::Now, permit) });
         }
         self.arrived.notify_one();
         Ok(())
     }
 
-    /// Adds a write to a waiting group of its kind, or queues it as a new group. Full: waits for room.
+    /// Adds a write to a waiting group of its type, or queues it as a new group. Waits if the lane
+    /// is full.
     pub(super) async fn merge<W: Merge>(
         &self,
         lane: Lane,
         urgency: Urgency,
         mut group: Group<W>,
     ) -> Result<(), StoreError> {
-        let place = Arc::clone(&self.room(lane).permits).acquire_owned().await;
-        let place = place.map_err(|_| StoreError::Closed)?;
+        let permit = Arc::clone(&self.capacity(lane).permits).acquire_owned().await;
+        let permit = permit.map_err(|_| StoreError::Closed)?;
         let mut guard = self.lanes.lock();
         let lanes = &mut *guard;
         if lanes.closed {
             return Err(StoreError::Closed);
         }
-        lanes.so_far += 1;
-        let n = lanes.so_far;
+        lanes.total += 1;
+        let seq = lanes.total;
         let joined = match urgency {
-            // Only the last, so that it passes nothing.
-            Urgency::Now => lanes.of(lane).back_mut().and_then(|job| {
-                (job.turn.urgency == urgency && job.absorb(&mut group)).then_some(job)
+            // Join only the last job, so that the write overtakes nothing.
+            Urgency::Now => lanes.lane_mut(lane).back_mut().and_then(|job| {
+                (job.ticket.urgency == urgency && job.absorb(&mut group)).then_some(job)
             }),
             Urgency::NextTick => lanes.gathering.iter_mut().find_map(|(_, job)| {
-                (job.turn.lane == lane && job.absorb(&mut group)).then_some(job)
+                (job.ticket.lane == lane && job.absorb(&mut group)).then_some(job)
             }),
         };
         if let Some(job) = joined {
-            job.turn.places.merge(place);
-            job.turn.n = n;
-            if job.turn.writes() < GROUP_SIZE {
+            job.ticket.permits.merge(permit);
+            job.ticket.seq = seq;
+            if job.ticket.writes() < MAX_GROUP_SIZE {
                 return Ok(());
             }
         } else {
-            let job = Job { operation: Box::new(group), turn: Turn::new(lane, urgency, place) };
+            let job =
+                Job { operation: Box::new(group), ticket: Ticket::new(lane, urgency, permit) };
             match urgency {
                 Urgency::Now => lanes.append(job),
                 Urgency::NextTick => lanes.gathering.push((self.next_tick(lane), job)),
@@ -261,58 +266,61 @@ impl Queue {
     }
 
     /// Puts the writes of a failed group at the front of its lane.
-    pub(super) fn put_back(&self, mut turn: Turn, retries: Vec<Box<dyn Operation>>) {
+    pub(super) fn put_back(&self, mut ticket: Ticket, retries: Vec<Box<dyn Operation>>) {
         let mut lanes = self.lanes.lock();
         for operation in retries.into_iter().rev() {
-            let places = turn.places.split(1).expect("each write of a group has a place");
-            lanes.of(turn.lane).push_front(Job { operation, turn: Turn { places, ..turn } });
+            let permits = ticket.permits.split(1).expect("each write of a group has a place");
+            lanes
+                .lane_mut(ticket.lane)
+                .push_front(Job { operation, ticket: Ticket { permits, ..ticket } });
         }
     }
 
-    /// The next operation of those that go before bulk, if it is wanted.
-    pub(super) fn pop_urgent(&self, is_wanted: impl Fn(&Turn) -> bool) -> Option<Job> {
+    /// Removes the next non-bulk operation, if `is_wanted` accepts it.
+    pub(super) fn pop_urgent(&self, is_wanted: impl Fn(&Ticket) -> bool) -> Option<Job> {
         let job = {
             let mut lanes = self.lanes.lock();
             lanes.release_due();
-            let lane = lanes.urgent()?;
-            lanes.of(lane).front().filter(|job| is_wanted(&job.turn))?;
-            lanes.passed = if lane == Lane::Live { lanes.passed.saturating_add(1) } else { 0 };
-            lanes.of(lane).pop_front()?
+            let lane = lanes.next_urgent_lane()?;
+            lanes.lane_mut(lane).front().filter(|job| is_wanted(&job.ticket))?;
+            lanes.live_streak =
+                if lane == Lane::Live { lanes.live_streak.saturating_add(1) } else { 0 };
+            lanes.lane_mut(lane).pop_front()?
         };
-        Some(taken(job))
+        Some(record_wait(job))
     }
 
     pub(super) fn pop_bulk(&self) -> Option<Job> {
         let job = self.lanes.lock().bulk.pop_front()?;
-        Some(taken(job))
+        Some(record_wait(job))
     }
 
     pub(super) fn waiting(&self, lane: Lane) -> usize {
-        self.lanes.lock().of(lane).iter().map(|job| job.turn.writes()).sum()
+        self.lanes.lock().lane_mut(lane).iter().map(|job| job.ticket.writes()).sum()
     }
 
-    /// Whether a live operation waits that no tick has delayed.
-    pub(super) fn is_anyone_waiting(&self) -> bool {
-        self.lanes.lock().live.iter().any(|job| job.turn.urgency == Urgency::Now)
+    /// Whether a live operation with [`Urgency::Now`] is waiting.
+    pub(super) fn has_immediate_live_write(&self) -> bool {
+        self.lanes.lock().live.iter().any(|job| job.ticket.urgency == Urgency::Now)
     }
 
-    /// Whether nothing waits but bulk turns.
-    pub(super) fn is_nothing_urgent(&self) -> bool {
+    /// Whether the live and record lanes are empty.
+    pub(super) fn has_only_bulk(&self) -> bool {
         let lanes = self.lanes.lock();
         lanes.live.is_empty() && lanes.record.is_empty()
     }
 
-    /// How many operations but bulk turns have ever come: more than before tells that somebody is
-    /// waiting, or was.
-    pub(super) fn urgent_so_far(&self) -> u64 {
-        self.lanes.lock().urgent_so_far
+    /// Counts the non-bulk operations ever queued. An increase shows that other writes are
+    /// arriving.
+    pub(super) fn urgent_total(&self) -> u64 {
+        self.lanes.lock().urgent_total
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.lanes.lock().is_empty()
     }
 
-    /// Waits until something is queued; false once the queue is closed and empty.
+    /// Waits until something is queued. Returns false once the queue is closed and empty.
     pub(super) async fn ready(&self) -> bool {
         loop {
             let next_tick = {
@@ -322,14 +330,14 @@ impl Queue {
                     return true;
                 }
                 if lanes.closed {
-                    // The next of several tasks must see it too.
+                    // Wake the next writer task too.
                     self.arrived.notify_one();
                     return false;
                 }
                 lanes.gathering.iter().map(|(at, _)| *at).min()
             };
-            // `notify_one` stores a permit where nobody waits, so that nothing queued between the
-            // look and this line is missed.
+            // `notify_one` stores a permit if no task is waiting, so nothing queued since the check
+            // above is missed.
             match next_tick {
                 Some(at) => {
                     tokio::time::timeout_at(at, self.arrived.notified()).await.unwrap_or(())
@@ -339,8 +347,8 @@ impl Queue {
         }
     }
 
-    /// Everything queued, because the database takes nothing: who waits learns it now and not one
-    /// lock time-out after the other.
+    /// Removes every queued job, so that all can fail at once when the database is unavailable
+    /// instead of timing out one by one.
     pub(super) fn drain(&self) -> Vec<Job> {
         let mut lanes = self.lanes.lock();
         lanes.release(|_, _| true);
@@ -348,7 +356,7 @@ impl Queue {
         live.drain(..).chain(record.drain(..)).chain(bulk.drain(..)).collect()
     }
 
-    /// Takes no more; what is queued is still carried out.
+    /// Stops accepting operations. Queued ones still run.
     pub(super) fn close(&self) {
         self.lanes.lock().closed = true;
         self.live.permits.close();
@@ -358,9 +366,9 @@ impl Queue {
     }
 }
 
-/// Notes how long an operation has waited.
-fn taken(job: Job) -> Job {
-    let (lane, waited) = (job.turn.lane, job.turn.queued_at.elapsed());
+/// Records an operation's waiting time in the metrics.
+fn record_wait(job: Job) -> Job {
+    let (lane, waited) = (job.ticket.lane, job.ticket.queued_at.elapsed());
     metrics::histogram!("yunling_store_wait_seconds", "lane" => lane.as_str()).record(waited);
     metrics::histogram!("yunling_store_wait_duration_seconds", "lane" => lane.as_str())
         .record(waited);

@@ -28,7 +28,7 @@ impl Receipt {
         if tx.get_database_backend() != DbBackend::Postgres {
             return Ok(None);
         }
-        // A new key each time: a row that is only updated gets slow beside a long backup.
+        // Use a new key each time: repeatedly updating one row gets slow during a long backup.
         let sql = format!(
             "WITH previous AS (DELETE FROM commit_receipt WHERE token = ?) \
              INSERT INTO commit_receipt (token, committed, written_at) \

@@ -8,45 +8,45 @@ use tokio::{
 
 use super::{
     Connector,
-    batch::{Batches, Connection, Unsettled},
+    batch::{BatchRunner, ConnectionState, Unsettled},
     queue::Queue,
     receipt::Receipt,
 };
 use crate::{StoreError, Unavailability};
 
-/// After a refusal, before the database is tried again: long enough not to spin, short enough that
-/// nobody notices once the trouble is over. Doubled with each refusal in a row, up to the second.
-const PAUSE: Duration = Duration::from_millis(50);
-const LONGEST_PAUSE: Duration = Duration::from_millis(800);
-/// How long a server is asked what became of a commit. Whoever waits for it waits so long at most.
-const SETTLE_LIMIT: Duration = Duration::from_secs(60);
-/// How long one check of a commit may take.
-const CHECK_LIMIT: Duration = Duration::from_secs(3);
-/// How long a connection may take to be closed in order.
-const CLOSE_LIMIT: Duration = Duration::from_secs(2);
+/// The pause after a refusal: long enough not to spin, and short enough for a quick recovery.
+/// Doubles with each consecutive refusal, up to [`MAX_BACKOFF`].
+const MIN_BACKOFF: Duration = Duration::from_millis(50);
+const MAX_BACKOFF: Duration = Duration::from_millis(800);
+/// How long to retry checking a commit's outcome, and so the longest that its callers wait.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(60);
+/// The timeout for one check of a commit.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
+/// The timeout for closing a connection cleanly.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The running writer tasks: one on SQLite, a few on PostgreSQL.
-pub(crate) struct Tasks {
+pub(crate) struct WriterTasks {
     queue: Arc<Queue>,
     handles: Vec<JoinHandle<()>>,
 }
 
-impl Tasks {
-    /// Starts a task for each connector. They live until [`close`](Self::close). `step_limit` is
-    /// how long a server may take to begin, undo or commit.
+impl WriterTasks {
+    /// Starts a task for each connector. They run until [`close`](Self::close). `step_timeout`
+    /// limits each begin, rollback and commit.
     pub(crate) fn start(
         queue: &Arc<Queue>,
         connectors: Vec<Connector>,
-        step_limit: Option<Duration>,
+        step_timeout: Option<Duration>,
     ) -> Self {
         let handles = connectors
             .into_iter()
-            .map(|connector| tokio::spawn(serve(Arc::clone(queue), connector, step_limit)))
+            .map(|connector| tokio::spawn(serve(Arc::clone(queue), connector, step_timeout)))
             .collect();
         Self { queue: Arc::clone(queue), handles }
     }
 
-    /// Takes no more operations, carries out those queued, and ends.
+    /// Stops accepting operations, runs the queued ones and waits for the tasks to end.
     pub(crate) async fn close(&mut self) {
         self.queue.close();
         for handle in self.handles.drain(..) {
@@ -57,59 +57,59 @@ impl Tasks {
     }
 }
 
-impl Drop for Tasks {
+impl Drop for WriterTasks {
     fn drop(&mut self) {
-        // The tasks then end by themselves, after what is queued.
+        // The tasks then end after draining the queue.
         self.queue.close();
     }
 }
 
-/// A connection, and whether a transaction was ever begun on it.
-struct Open {
+/// A connection, and whether a transaction has completed on it.
+struct OpenConnection {
     connection: DatabaseConnection,
     is_proven: bool,
 }
 
-/// Serves the queue until it is closed and empty. No failure of the database ends it: it throws
-/// the connection away, tells who waits, and begins anew.
-async fn serve(queue: Arc<Queue>, connector: Connector, step_limit: Option<Duration>) {
-    let mut batches = Batches::new(&queue, step_limit);
-    let mut open: Option<Open> = None;
-    let mut pause = PAUSE;
+/// Serves the queue until it is closed and empty. After a database failure it discards the
+/// connection, fails the waiting callers and reconnects.
+async fn serve(queue: Arc<Queue>, connector: Connector, step_timeout: Option<Duration>) {
+    let mut batches = BatchRunner::new(&queue, step_timeout);
+    let mut open: Option<OpenConnection> = None;
+    let mut backoff = MIN_BACKOFF;
     while queue.ready().await {
-        let Open { connection, is_proven } = match open.take() {
+        let OpenConnection { connection, is_proven } = match open.take() {
             Some(open) => open,
             None => match connector.connect().await {
-                Ok(connection) => Open { connection, is_proven: false },
+                Ok(connection) => OpenConnection { connection, is_proven: false },
                 Err(error) => {
                     refuse_all(&queue, &error);
-                    rest(&mut pause).await;
+                    back_off(&mut backoff).await;
                     continue;
                 }
             },
         };
         match batches.run_one(&connection).await {
-            Connection::Sound => {
-                pause = PAUSE;
-                open = Some(Open { connection, is_proven: true });
+            ConnectionState::Reusable => {
+                backoff = MIN_BACKOFF;
+                open = Some(OpenConnection { connection, is_proven: true });
             }
-            Connection::Doubtful => discard(connection).await,
-            Connection::Unsettled(unsettled) => {
+            ConnectionState::Suspect => discard(connection).await,
+            ConnectionState::Unsettled(unsettled) => {
                 discard(connection).await;
                 settle(&queue, &connector, unsettled).await;
             }
-            Connection::Refused(error) => {
+            ConnectionState::Refused(error) => {
                 discard(connection).await;
-                // One that worked before may have been lost while nobody wrote: nobody needs to
-                // hear of it if the next one works.
+                // A connection that worked before may have been lost while idle. Reconnect without
+                // failing any caller.
                 if !(is_proven && is_lost(&error)) {
                     refuse_all(&queue, &error);
-                    rest(&mut pause).await;
+                    back_off(&mut backoff).await;
                 }
             }
         }
     }
-    if let Some(Open { connection, .. }) = open {
+    if let Some(OpenConnection { connection, .. }) = open {
         discard(connection).await;
     }
 }
@@ -118,36 +118,36 @@ fn is_lost(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable { reason: Unavailability::NoConnection, .. })
 }
 
-async fn rest(pause: &mut Duration) {
-    sleep(*pause).await;
-    *pause = (*pause * 2).min(LONGEST_PAUSE);
+async fn back_off(backoff: &mut Duration) {
+    sleep(*backoff).await;
+    *backoff = (*backoff * 2).min(MAX_BACKOFF);
 }
 
-/// Finds out what became of a commit whose answer did not come, and tells. Meanwhile everybody else
-/// is refused as long as the server is away.
+/// Determines the outcome of a commit whose response was lost, and reports it. Other writes are
+/// refused while the server is unreachable.
 async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
-    let (receipt, seen) = (unsettled.receipt.clone(), unsettled.error.clone());
-    tracing::warn!(error = %seen, "a commit got no response; checking its outcome");
-    let (give_up_at, mut pause) = (Instant::now() + SETTLE_LIMIT, PAUSE);
+    let (receipt, commit_error) = (unsettled.receipt.clone(), unsettled.error.clone());
+    tracing::warn!(error = %commit_error, "a commit got no response; checking its outcome");
+    let (give_up_at, mut backoff) = (Instant::now() + SETTLE_TIMEOUT, MIN_BACKOFF);
     while Instant::now() < give_up_at {
         match is_committed(connector, &receipt).await {
             Ok(true) => return unsettled.settle(&Ok(())),
-            Ok(false) => return unsettled.settle(&Err(seen)),
+            Ok(false) => return unsettled.settle(&Err(commit_error)),
             Err(error) => refuse_all(queue, &error),
         }
-        rest(&mut pause).await;
+        back_off(&mut backoff).await;
     }
     tracing::error!("failed to determine the outcome of a commit");
     metrics::counter!("yunling_store_unsettled_commits_total").increment(1);
-    let error = StoreError::unavailable(Unavailability::Unsettled, seen);
+    let error = StoreError::unavailable(Unavailability::CommitUnknown, commit_error);
     unsettled.settle(&Err(error));
 }
 
 async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, StoreError> {
     let connection = connector.connect().await?;
-    let asked = timeout(CHECK_LIMIT, receipt.is_committed(&connection)).await;
+    let result = timeout(CHECK_TIMEOUT, receipt.is_committed(&connection)).await;
     discard(connection).await;
-    asked.unwrap_or_else(|_| {
+    result.unwrap_or_else(|_| {
         Err(StoreError::unavailable(Unavailability::NoConnection, "no answer from the server"))
     })
 }
@@ -162,7 +162,7 @@ fn refuse_all(queue: &Queue, error: &StoreError) {
 }
 
 async fn discard(connection: DatabaseConnection) {
-    match timeout(CLOSE_LIMIT, connection.close()).await {
+    match timeout(CLOSE_TIMEOUT, connection.close()).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "failed to close a database connection"),
         Err(_) => tracing::warn!("dropped a database connection that did not close"),

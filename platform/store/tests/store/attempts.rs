@@ -1,4 +1,4 @@
-//! An attempt's way from the queue to its end, and what a crash leaves of it.
+//! An attempt's lifecycle from the queue to its end, and recovery after a crash.
 use serde_json::json;
 use yunling_domain::{Micros, RequestId};
 use yunling_store::{
@@ -6,15 +6,15 @@ use yunling_store::{
     attempts::{
         self, AttemptState, Invite,
         platform_side::{
-            GoneNode, Orphaned, gone_nodes, inherit, orphans, purge_ended, release, renew_leases,
-            unfinished,
+            LostNode, OrphanScope, lost_nodes, orphans, purge_ended, release, renew_leases,
+            take_over, unfinished,
         },
     },
     calls, conversations, requests,
 };
 
 use crate::{
-    database::{TestDatabase, execute, number, write},
+    database::{TestDatabase, execute, query_i64, write},
     rows::{NOON, account, attempt, claim, claimed, ending, node, queue, request},
 };
 
@@ -30,12 +30,12 @@ fn invite(number: u32) -> Invite {
 }
 
 #[tokio::test]
-async fn the_whole_way() {
+async fn stores_invite_ringing_and_answer() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let id = claimed(store, "a", "1").await.id;
     let dialog = json!({"call_id": "x", "local_cseq": 1});
-    let kept = dialog.clone();
+    let expected_dialog = dialog.clone();
     write!(store, |tx| async {
         let a = account("a");
         attempts::mark_invited(tx, &a, id, &invite(10_000)).await?;
@@ -46,24 +46,24 @@ async fn the_whole_way() {
     })
     .unwrap();
     let request = RequestId::new("RQ1");
-    let stored = attempts::of_request(store.reader(), &account("a"), &request).await.unwrap();
+    let stored = attempts::for_request(store.reader(), &account("a"), &request).await.unwrap();
     let stored = &stored[0];
     assert_eq!(stored.state, AttemptState::Answered);
     assert_eq!(stored.invited_at, Some(NOON.plus_ms(10)));
     assert_eq!(stored.ring_at, Some(NOON.plus_ms(900)));
     assert_eq!(stored.answered_at, Some(NOON.plus_ms(5_000)));
-    assert_eq!(stored.dialog, Some(kept));
+    assert_eq!(stored.dialog, Some(expected_dialog));
     assert_eq!(stored.trunk.as_deref(), Some("carrier-a"));
     assert_eq!(stored.try_no, 1);
     assert_eq!(stored.queued.from_number.as_deref(), Some("01080001001"));
     let call = stored.queued.call_id.clone();
-    let found = attempts::of_call(store.reader(), &account("a"), &call).await.unwrap();
+    let found = attempts::for_call(store.reader(), &account("a"), &call).await.unwrap();
     assert_eq!(found.as_ref(), Some(stored));
-    assert_eq!(attempts::of_call(store.reader(), &account("b"), &call).await.unwrap(), None);
+    assert_eq!(attempts::for_call(store.reader(), &account("b"), &call).await.unwrap(), None);
 }
 
 #[tokio::test]
-async fn who_does_not_hold_a_row_cannot_dial() {
+async fn only_the_claiming_node_can_dial() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let id = claimed(store, "a", "1").await.id;
@@ -76,19 +76,19 @@ async fn who_does_not_hold_a_row_cannot_dial() {
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000))).unwrap();
     let twice = write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000)));
     assert!(matches!(&twice, Err(StoreError::Conflict(_))), "one dialler a try: {twice:?}");
-    // The next trunk is the same attempt still.
+    // Failover to the next trunk uses the same attempt.
     let second = Invite { try_no: 2, trunk: "carrier-b".to_owned(), ..invite(10_000) };
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &second)).unwrap();
     write!(store, |tx| attempts::mark_answered(tx, &account("a"), id, None, NOON, json!({})))
         .unwrap();
-    // Answered: nothing more may be dialled.
+    // An answered attempt cannot be dialled again.
     let refused =
         write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite(10_000)));
     assert!(matches!(&refused, Err(StoreError::Conflict(_))), "{refused:?}");
 }
 
 #[tokio::test]
-async fn it_ends_exactly_once_and_leaves_everything() {
+async fn ends_once_and_writes_every_row() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let attempt = claimed(store, "a", "1").await;
@@ -108,44 +108,44 @@ async fn it_ends_exactly_once_and_leaves_everything() {
     }
     assert_eq!(ended, 1);
     for (table, rows) in [("\"call\"", 1), ("conversation", 1), ("delivery", 1)] {
-        assert_eq!(number(store, &format!("SELECT COUNT(*) FROM {table}")).await, rows);
+        assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, rows);
     }
     let a = account("a");
     let record = &end.calls[0];
     let call = calls::get(store.reader(), &a, &record.call_id).await.unwrap();
     assert_eq!(call.as_ref(), Some(record));
-    let told = end.conversation.unwrap();
-    let conversation = conversations::get(store.reader(), &a, &told.id).await.unwrap().unwrap();
-    assert_eq!(conversation, told);
-    let story: Vec<String> = conversation.story.unpack().unwrap();
-    assert_eq!(story, ["accepted", "answered"]);
+    let expected = end.conversation.unwrap();
+    let conversation = conversations::get(store.reader(), &a, &expected.id).await.unwrap().unwrap();
+    assert_eq!(conversation, expected);
+    let events: Vec<String> = conversation.event_log.unpack().unwrap();
+    assert_eq!(events, ["accepted", "answered"]);
     for other in ["b", ""] {
         let other = account(other);
         assert_eq!(calls::get(store.reader(), &other, &record.call_id).await.unwrap(), None);
-        assert_eq!(conversations::get(store.reader(), &other, &told.id).await.unwrap(), None);
+        assert_eq!(conversations::get(store.reader(), &other, &expected.id).await.unwrap(), None);
     }
 }
 
 #[tokio::test]
-async fn an_end_that_cannot_be_written_whole_is_not_written() {
+async fn ending_is_atomic() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut end = ending(&claimed(store, "a", "1").await);
-    // The second event has the first one's identifier.
+    // The second callback repeats the first one's ID.
     end.deliveries.push(end.deliveries[0].clone());
     let failed = write!(store, |tx| attempts::finish_attempt(tx, &account("a"), &end));
     assert!(matches!(&failed, Err(StoreError::Conflict(_))), "{failed:?}");
     for table in ["\"call\"", "conversation", "delivery"] {
-        assert_eq!(number(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
+        assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }
-    assert_eq!(number(store, "SELECT COUNT(*) FROM attempt WHERE state = 4").await, 0);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt WHERE state = 4").await, 0);
     let foreign = ending(&claimed(store, "a", "2").await);
     let refused = write!(store, |tx| attempts::finish_attempt(tx, &account("b"), &foreign));
     assert!(matches!(&refused, Err(StoreError::NotFound("attempt"))), "{refused:?}");
 }
 
 #[tokio::test]
-async fn a_crash_leaves_orphans_and_only_the_uninvited_go_back() {
+async fn only_uninvited_orphans_are_requeued() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for name in ["1", "2", "3"] {
@@ -164,21 +164,21 @@ async fn a_crash_leaves_orphans_and_only_the_uninvited_go_back() {
     let held = |attempts: Vec<attempts::Attempt>| -> Vec<i64> {
         attempts.iter().map(|attempt| attempt.id).collect()
     };
-    let mine = orphans(reader, Orphaned::By(node(10_000)), 10).await.unwrap();
+    let mine = orphans(reader, OrphanScope::Node(node(10_000)), 10).await.unwrap();
     assert_eq!(held(mine), ids[..2]);
     assert_eq!(held(unfinished(reader, node(10_000)).await.unwrap()), ids[..2]);
-    assert!(orphans(reader, Orphaned::By(node(10_001)), 10).await.unwrap().is_empty());
-    // By lease: it runs out, unless it is renewed.
-    let over = Orphaned::LeaseOver(NOON.plus_ms(15_000));
-    assert_eq!(held(orphans(reader, over, 10).await.unwrap()), ids[..2]);
+    assert!(orphans(reader, OrphanScope::Node(node(10_001)), 10).await.unwrap().is_empty());
+    // A lease expires unless it is renewed.
+    let expired = OrphanScope::LeaseExpired(NOON.plus_ms(15_000));
+    assert_eq!(held(orphans(reader, expired, 10).await.unwrap()), ids[..2]);
     let renewed = write!(store, |tx| renew_leases(tx, node(10_000), NOON.plus_ms(20_000))).unwrap();
     assert_eq!(renewed, 2);
-    assert!(orphans(reader, over, 10).await.unwrap().is_empty());
-    // Back to the queue goes what was never invited.
-    let back = ids.clone();
+    assert!(orphans(reader, expired, 10).await.unwrap().is_empty());
+    // Only attempts that were never invited return to the queue.
+    let to_release = ids.clone();
     let release_as = async |number: u32| {
-        let back = back.clone();
-        write!(store, |tx| release(tx, node(number), &back, NOON.plus_ms(500))).unwrap()
+        let to_release = to_release.clone();
+        write!(store, |tx| release(tx, node(number), &to_release, NOON.plus_ms(500))).unwrap()
     };
     assert_eq!(release_as(10_001).await, 0, "another node's are not given back");
     assert_eq!(release_as(10_000).await, 1);
@@ -188,24 +188,25 @@ async fn a_crash_leaves_orphans_and_only_the_uninvited_go_back() {
     let again = claim(NOON.plus_ms(500), 10);
     let again = write!(store, |tx| attempts::platform_side::claim_due(tx, &again)).unwrap();
     assert_eq!(held(again.due), ids[..1]);
-    let old = attempts::platform_side::ended(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
+    let old =
+        attempts::platform_side::ended_ids(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
     assert_eq!(old.len(), 1);
     assert!(
-        attempts::platform_side::ended(reader, NOON.plus_ms(20_001), old[0], 10)
+        attempts::platform_side::ended_ids(reader, NOON.plus_ms(20_001), old[0], 10)
             .await
             .unwrap()
             .is_empty()
     );
-    // One that has not ended is not deleted, whoever asks for it.
-    let named = [old, ids.clone()].concat();
-    let purged = write!(store, |tx| purge_ended(tx, &named)).unwrap();
+    // An attempt that has not ended is not deleted, even if it is listed.
+    let to_purge = [old, ids.clone()].concat();
+    let purged = write!(store, |tx| purge_ended(tx, &to_purge)).unwrap();
     assert_eq!(purged, 1);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM attempt").await, 2);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM \"call\"").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, 2);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM \"call\"").await, 1);
 }
 
 #[tokio::test]
-async fn an_heir_gets_what_nobody_renews_and_gets_it_alone() {
+async fn exactly_one_node_inherits_expired_attempts() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let ids = [claimed(store, "a", "1").await.id, claimed(store, "a", "2").await.id];
@@ -213,11 +214,11 @@ async fn an_heir_gets_what_nobody_renews_and_gets_it_alone() {
     write!(store, |tx| attempts::mark_invited(tx, &account("a"), invited, &invite(10_000)))
         .unwrap();
     let (early, late) = (NOON.plus_ms(14_999), NOON.plus_ms(15_000));
-    let gone = async |own: u32, now: Micros| -> Vec<GoneNode> {
-        gone_nodes(store.reader(), node(own), now).await.unwrap()
+    let gone = async |own: u32, now: Micros| -> Vec<LostNode> {
+        lost_nodes(store.reader(), node(own), now).await.unwrap()
     };
     let dead =
-        |held_until: i64| GoneNode { node: "10000".to_owned(), held_until: Micros(held_until) };
+        |held_until: i64| LostNode { node: "10000".to_owned(), lease_until: Micros(held_until) };
     assert!(gone(10_001, early).await.is_empty(), "its leases hold");
     assert!(gone(10_000, late).await.is_empty(), "nobody is the own heir");
     assert_eq!(gone(10_001, late).await, [dead(0)]);
@@ -225,18 +226,18 @@ async fn an_heir_gets_what_nobody_renews_and_gets_it_alone() {
     execute(store, &format!("{lease}{})", late.0 + 1)).await.unwrap();
     assert!(gone(10_001, late).await.is_empty(), "its process lives");
 
-    let inherited = async |heir: u32, now: Micros| {
+    let inherited = async |successor: u32, now: Micros| {
         let dead = dead(0);
-        write!(store, |tx| inherit(tx, &dead, node(heir), now)).unwrap()
+        write!(store, |tx| take_over(tx, &dead, node(successor), now)).unwrap()
     };
     assert!(inherited(10_001, late).await.is_empty(), "nor has it an heir");
-    // By a clock that is far ahead its lease has run out, and yet it renews it.
+    // To a clock that is far ahead the lease has expired, but the node is still renewing it.
     let ahead = late.plus_ms(3_600_000);
     assert_eq!(gone(10_001, ahead).await, [dead(late.0 + 1)]);
     execute(store, "UPDATE node_lease SET until = until + 1").await.unwrap();
     assert_eq!(gone(10_001, ahead).await, [dead(late.0 + 2)]);
     let seen = dead(late.0 + 1);
-    let none = write!(store, |tx| inherit(tx, &seen, node(10_001), ahead)).unwrap();
+    let none = write!(store, |tx| take_over(tx, &seen, node(10_001), ahead)).unwrap();
     assert!(none.is_empty(), "it has moved on");
     execute(store, "UPDATE node_lease SET roles = 'api,workers'").await.unwrap();
     assert_eq!(gone(10_001, late).await, [dead(0)], "who makes no calls ends none either");
@@ -244,8 +245,8 @@ async fn an_heir_gets_what_nobody_renews_and_gets_it_alone() {
     assert!(inherited(10_001, early).await.is_empty());
     let left = inherited(10_001, late).await;
     assert_eq!(left.iter().map(|row| row.id).collect::<Vec<_>>(), ids);
-    let is_as_it_was = |row: &attempts::Attempt| row.lease_until == Some(late);
-    assert!(left.iter().all(|row| row.node.as_deref() == Some("10001") && is_as_it_was(row)));
+    let has_same_lease = |row: &attempts::Attempt| row.lease_until == Some(late);
+    assert!(left.iter().all(|row| row.node.as_deref() == Some("10001") && has_same_lease(row)));
     assert!(inherited(10_002, late).await.is_empty(), "they have an heir");
 }
 

@@ -1,19 +1,22 @@
-//! Batches: nothing until the last turn, every number taken out once, counts that add up.
+//! Batches: visibility while loading, taking numbers, state changes and result counts.
 use yunling_domain::batch::{BatchOutcome, CANCELLED_RULE};
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::{
     PageRequest, RequestKind, Store, StoreError,
     attempts::{self, AttemptLane, NewAttempt},
     batches::{
-        self, BatchNumber, BatchState, Changed, NewBatch, Progress,
-        platform_side::{LiveBatch, PARKED, add_up, finish, live, park, take, tally, unready_of},
+        self, BatchNumber, BatchProgress, BatchState, BatchTransition, NewBatch,
+        platform_side::{
+            LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
+            take_numbers,
+        },
     },
-    leftovers,
+    deleted_accounts,
     requests::{self, NewRequest, RequestState},
 };
 
 use crate::{
-    database::{TestDatabase, number, write},
+    database::{TestDatabase, query_i64, write},
     rows::{NOON, account, attempt, node, request},
 };
 
@@ -21,8 +24,8 @@ fn id(name: &str) -> RequestId {
     RequestId::new(format!("RQ{name}"))
 }
 
-/// Stores a batch of so many numbers that still loads.
-async fn begin(store: &Store, tenant: &str, name: &str, total: u32) {
+/// Stores a batch of `total` numbers and leaves it in the loading state.
+async fn insert_loading(store: &Store, tenant: &str, name: &str, total: u32) {
     let request = NewRequest { kind: RequestKind::Batch, ..request(tenant, name) };
     let new = NewBatch {
         from_pool: None,
@@ -50,19 +53,19 @@ async fn begin(store: &Store, tenant: &str, name: &str, total: u32) {
     .unwrap();
 }
 
-async fn ready(store: &Store, tenant: &str, name: &str, total: u32) {
-    begin(store, tenant, name, total).await;
+async fn insert_ready(store: &Store, tenant: &str, name: &str, total: u32) {
+    insert_loading(store, tenant, name, total).await;
     let (tenant, id) = (account(tenant), id(name));
     write!(store, |tx| batches::make_ready(tx, &tenant, &id)).unwrap();
 }
 
-async fn take_some(store: &Store, of: &LiveBatch, limit: u32) -> Vec<u32> {
-    let batch = of.batch.clone();
-    let taken = write!(store, |tx| take(tx, &batch, limit)).unwrap();
+async fn take_some(store: &Store, live_batch: &LiveBatch, limit: u32) -> Vec<u32> {
+    let batch = live_batch.batch.clone();
+    let taken = write!(store, |tx| take_numbers(tx, &batch, limit)).unwrap();
     taken.into_iter().map(|number| number.n).collect()
 }
 
-async fn read(store: &Store, tenant: &str, name: &str) -> Option<Progress> {
+async fn read(store: &Store, tenant: &str, name: &str) -> Option<BatchProgress> {
     batches::get(store.reader(), &account(tenant), &id(name), NOON).await.unwrap()
 }
 
@@ -78,30 +81,30 @@ fn queued(tenant: &str, name: &str, call: &str) -> NewAttempt {
 }
 
 #[tokio::test]
-async fn a_batch_that_loads_is_nothing_to_anybody() {
+async fn loading_batch_is_invisible() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    begin(store, "a", "half", 3).await;
+    insert_loading(store, "a", "half", 3).await;
     let page = PageRequest { after: None, limit: 10 };
     let listed = batches::list(store.reader(), &account("a"), NOON, &page).await.unwrap();
     assert_eq!((read(store, "a", "half").await, listed.rows), (None, vec![]));
-    assert_eq!(live(store.reader(), None).await.unwrap(), []);
+    assert_eq!(list_live(store.reader(), None).await.unwrap(), []);
     let (tenant, half) = (account("a"), id("half"));
     let paused = write!(store, |tx| batches::pause(tx, &tenant, &half)).unwrap();
     assert_eq!(paused, None);
 
-    let left = unready_of(store.reader(), node(10_000)).await.unwrap();
+    let left = loading_on_node(store.reader(), node(10_000)).await.unwrap();
     assert_eq!(left, [(account("a"), id("half"))]);
-    assert_eq!(unready_of(store.reader(), node(10_001)).await.unwrap(), []);
+    assert_eq!(loading_on_node(store.reader(), node(10_001)).await.unwrap(), []);
     for dropped in [2, 1, 0] {
         let (tenant, half) = (account("a"), id("half"));
-        let gone = write!(store, |tx| batches::drop_numbers(tx, &tenant, &half, 2)).unwrap();
-        assert_eq!(gone, dropped);
+        let deleted = write!(store, |tx| batches::drop_numbers(tx, &tenant, &half, 2)).unwrap();
+        assert_eq!(deleted, dropped);
     }
     let (tenant, half) = (account("a"), id("half"));
-    write!(store, |tx| batches::drop_unready(tx, &tenant, &half)).unwrap();
+    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &half)).unwrap();
     for table in ["batch", "batch_number", "request"] {
-        assert_eq!(number(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
+        assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }
 }
 
@@ -109,12 +112,12 @@ async fn a_batch_that_loads_is_nothing_to_anybody() {
 async fn a_batch_that_is_ready_is_not_dropped() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 3).await;
-    assert_eq!(unready_of(store.reader(), node(10_000)).await.unwrap(), []);
+    insert_ready(store, "a", "1", 3).await;
+    assert_eq!(loading_on_node(store.reader(), node(10_000)).await.unwrap(), []);
     let (tenant, one) = (account("a"), id("1"));
     assert_eq!(write!(store, |tx| batches::drop_numbers(tx, &tenant, &one, 10)).unwrap(), 0);
     let (tenant, one) = (account("a"), id("1"));
-    write!(store, |tx| batches::drop_unready(tx, &tenant, &one)).unwrap();
+    write!(store, |tx| batches::drop_unfinished_load(tx, &tenant, &one)).unwrap();
     let (tenant, one) = (account("a"), id("1"));
     let again = write!(store, |tx| batches::make_ready(tx, &tenant, &one));
     assert!(matches!(again, Err(StoreError::NotFound(_))), "{again:?}");
@@ -127,16 +130,16 @@ async fn a_batch_that_is_ready_is_not_dropped() {
 async fn numbers_are_taken_out_in_order_and_once() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 5).await;
-    let found = live(store.reader(), None).await.unwrap();
+    insert_ready(store, "a", "1", 5).await;
+    let found = list_live(store.reader(), None).await.unwrap();
     assert_eq!(take_some(store, &found[0], 2).await, [0, 1]);
     assert_eq!(take_some(store, &found[0], 9).await, [2, 3, 4]);
     assert_eq!(take_some(store, &found[0], 9).await, [] as [u32; 0]);
-    assert_eq!(live(store.reader(), None).await.unwrap()[0].batch.unqueued, 0);
+    assert_eq!(list_live(store.reader(), None).await.unwrap()[0].batch.unqueued, 0);
 
-    // What was paused in the meantime gives none.
-    ready(store, "a", "2", 5).await;
-    let found = live(store.reader(), None).await.unwrap().pop().unwrap();
+    // A batch that was paused after it was read yields no numbers.
+    insert_ready(store, "a", "2", 5).await;
+    let found = list_live(store.reader(), None).await.unwrap().pop().unwrap();
     let (tenant, two) = (account("a"), id("2"));
     write!(store, |tx| batches::pause(tx, &tenant, &two)).unwrap();
     assert_eq!(take_some(store, &found, 9).await, [] as [u32; 0]);
@@ -146,13 +149,13 @@ async fn numbers_are_taken_out_in_order_and_once() {
 async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 5).await;
+    insert_ready(store, "a", "1", 5).await;
     let row = queued("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
-    assert_eq!(live(store.reader(), None).await.unwrap()[0].queued, 1);
+    assert_eq!(list_live(store.reader(), None).await.unwrap()[0].queued, 1);
     let later = NOON.plus_ms(5_000);
     let state = async || {
-        let row = attempts::of_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
+        let row = attempts::for_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
         let row = row.unwrap().unwrap().queued;
         (row.due_at, row.deadline_at, row.rule.unwrap_or_default())
     };
@@ -168,43 +171,44 @@ async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts()
         let (tenant, one) = (account(tenant), id("1"));
         write!(store, |tx| batches::cancel(tx, &tenant, &one, later)).unwrap()
     };
-    assert_eq!(resume().await, Some(Changed::AlreadySo));
-    assert_eq!(pause().await, Some(Changed::Yes));
+    assert_eq!(resume().await, Some(BatchTransition::Unchanged));
+    assert_eq!(pause().await, Some(BatchTransition::Applied));
     assert_eq!(state().await, (PARKED, PARKED, "allowed".to_owned()));
-    assert_eq!(pause().await, Some(Changed::AlreadySo));
-    assert_eq!(resume().await, Some(Changed::Yes));
+    assert_eq!(pause().await, Some(BatchTransition::Unchanged));
+    assert_eq!(resume().await, Some(BatchTransition::Applied));
     assert_eq!(state().await, (later, PARKED, "allowed".to_owned()));
     assert_eq!(cancel("b").await, None, "another account's");
-    assert_eq!(cancel("a").await, Some(Changed::Yes));
+    assert_eq!(cancel("a").await, Some(BatchTransition::Applied));
     assert_eq!(state().await, (later, later, CANCELLED_RULE.to_owned()));
-    assert_eq!(cancel("a").await, Some(Changed::AlreadySo));
-    assert_eq!(pause().await, Some(Changed::NotIn(BatchState::Cancelled)));
+    assert_eq!(cancel("a").await, Some(BatchTransition::Unchanged));
+    assert_eq!(pause().await, Some(BatchTransition::NotAllowedIn(BatchState::Cancelled)));
     let stored = requests::get(store.reader(), &account("a"), &id("1")).await.unwrap().unwrap();
     assert_eq!(stored.state, RequestState::Cancelled);
 }
 
 #[tokio::test]
-async fn a_batch_is_cancelled_whose_account_is_gone() {
+async fn batch_of_deleted_account_is_cancelled() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    begin(store, "a", "1", 1).await;
-    ready(store, "a", "2", 1).await;
+    insert_loading(store, "a", "1", 1).await;
+    insert_ready(store, "a", "2", 1).await;
     for expected in [1, 0] {
-        let cancelled = write!(store, |tx| leftovers::platform_side::cancel(tx, NOON, 10));
+        let cancelled =
+            write!(store, |tx| deleted_accounts::platform_side::cancel_unfinished(tx, NOON, 10));
         assert_eq!(cancelled.unwrap(), expected);
     }
     assert_eq!(read(store, "a", "2").await.unwrap().batch.state, BatchState::Cancelled);
 }
 
 #[tokio::test]
-async fn a_later_batch_takes_turns_with_the_queued_rows_of_its_account() {
+async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let later = NOON.plus_ms(5_000);
     for (tenant, name, due_at) in
         [("a", "1", NOON), ("b", "2", NOON), ("a", "3", PARKED), ("a", "4", later)]
     {
-        ready(store, tenant, name, 3).await;
+        insert_ready(store, tenant, name, 3).await;
         let rows =
             [1, 2, 3].map(|n| NewAttempt { due_at, ..queued(tenant, name, &format!("{name}{n}")) });
         write!(store, |tx| attempts::insert(tx, &rows)).unwrap();
@@ -225,7 +229,7 @@ async fn a_later_batch_takes_turns_with_the_queued_rows_of_its_account() {
 async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 5).await;
+    insert_ready(store, "a", "1", 5).await;
     let row = queued("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
     let later = NOON.plus_ms(5_000);
@@ -238,7 +242,7 @@ async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
             write!(store, |tx| batches::pause(tx, &tenant, &one)).unwrap();
         }
         write!(store, |tx| park(tx, node(10_000), &ids, later)).unwrap();
-        let row = attempts::of_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
+        let row = attempts::for_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
         assert_eq!(row.unwrap().unwrap().queued.due_at, due_at, "{paused}");
         if paused {
             let (tenant, one) = (account("a"), id("1"));
@@ -248,28 +252,28 @@ async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
 }
 
 #[tokio::test]
-async fn counts_stay_the_same_while_results_are_added_up_and_the_last_one_finishes() {
+async fn aggregation_preserves_counts_and_last_result_finishes_batch() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 6).await;
-    ready(store, "a", "2", 1).await;
-    let found = live(store.reader(), None).await.unwrap();
+    insert_ready(store, "a", "1", 6).await;
+    insert_ready(store, "a", "2", 1).await;
+    let found = list_live(store.reader(), None).await.unwrap();
     take_some(store, &found[0], 6).await;
     for (n, outcome) in BatchOutcome::ALL.into_iter().enumerate() {
         let at = NOON.plus_ms(i64::try_from(n).unwrap() - 3);
-        write!(store, |tx| batches::note_result(tx, &id("1"), at, outcome)).unwrap();
+        write!(store, |tx| batches::record_result(tx, &id("1"), at, outcome)).unwrap();
     }
     let expected = [1; 6];
     let before = read(store, "a", "1").await.unwrap();
     assert_eq!((before.results, before.recent, before.waiting()), (expected, 3, 0));
     for before in [Micros(i64::MIN), NOON, Micros(i64::MAX)] {
-        let found = tally(store.reader(), &id("1"), before).await.unwrap();
+        let found = roll_up_status(store.reader(), &id("1"), before).await.unwrap();
         assert!(found.is_complete);
         assert_eq!(found.has_older, before > Micros(i64::MIN));
-        write!(store, |tx| add_up(tx, &id("1"), before, 100)).unwrap();
+        write!(store, |tx| roll_up(tx, &id("1"), before, 100)).unwrap();
         assert_eq!(read(store, "a", "1").await.unwrap().results, expected, "{before:?}");
     }
-    assert_eq!(number(store, "SELECT COUNT(*) FROM batch_result").await, 0);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch_result").await, 0);
     let done = NOON.plus_ms(9_000);
     assert!(!write!(store, |tx| finish(tx, &id("2"), done)).unwrap(), "it has a number left");
     assert!(write!(store, |tx| finish(tx, &id("1"), done)).unwrap());
@@ -284,16 +288,16 @@ async fn counts_stay_the_same_while_results_are_added_up_and_the_last_one_finish
     let page = PageRequest { after: first.next, limit: 1 };
     let second = batches::list(store.reader(), &account("a"), NOON, &page).await.unwrap();
     assert_eq!((second.rows[0].results, second.next), (expected, None));
-    assert_eq!(batches::waiting_of(store.reader(), &account("a")).await.unwrap(), 1);
+    assert_eq!(batches::count_unqueued(store.reader(), &account("a")).await.unwrap(), 1);
 }
 
 #[tokio::test]
-async fn a_batch_with_numbers_left_is_live_to_its_application() {
+async fn batch_with_numbers_left_counts_as_live_request() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    ready(store, "a", "1", 2).await;
+    insert_ready(store, "a", "1", 2).await;
     let app = ApplicationId::new("app");
     let window = requests::LiveWindow::default();
-    let found = requests::live(store.reader(), &account("a"), &app, &window, 9).await.unwrap();
+    let found = requests::list_live(store.reader(), &account("a"), &app, &window, 9).await.unwrap();
     assert_eq!(found.len(), 1);
 }

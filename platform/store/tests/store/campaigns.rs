@@ -1,35 +1,38 @@
-//! Campaigns and do-not-call lists: half a list is nothing, a number is out once and comes back once,
-//! counts add up, a run is made once, and nothing crosses accounts.
+//! Campaigns and do-not-call lists: list loading, dialling, results, recurring runs and account
+//! isolation.
 //!
-//! Long because it is one table of a campaign's life.
+//! Long because it covers the whole campaign lifecycle.
 use chrono_tz::Tz;
 use serde_json::json;
 use yunling_domain::campaign::{
-    CallResult, Caps, Lines, NumberResult, Rule, Rules, Schedule, Tries, Window, Workdays, Zones,
+    CallResult, CallerIdRules, Caps, NumberResult, RetryCounts, Rule, Rules, Schedule, Window,
+    Workdays, Zones,
 };
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::{
     PageRequest, RequestKind, Store, StoreError,
     attempts::{self, AttemptLane, NewAttempt},
     campaigns::{
-        self, Campaign, CampaignState, Changed, Ended, ListCounts, ListKind, NewCampaign, NewEntry,
+        self, Campaign, CampaignCallEnd, CampaignState, CampaignTransition, ListCounts, ListMode,
+        NewCampaign, NewEntry,
         platform_side::{
-            Back, Counts, NewCall, NewRun, add_counts, begin_run, briefing, close, close_waiting,
-            copy_entries, count_shown, defer, due, end_recurring, finish, finish_copy,
-            finished_before, has_due, has_ended, has_unfinished_run, hold, insert_calls,
-            line_calls, lines, lists_of, live, past_calls, purge, purge_rows, send_out, take_ended,
+            CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts,
+            begin_run, caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer,
+            dial_details, due, end_recurring, finish, finish_copy, finished_before, has_due,
+            has_unfinished_run, has_unsettled, insert_calls, list_live, loading_on_node,
+            lock_running, mark_dispatched, past_calls, purge, purge_rows, take_ended,
         },
     },
-    do_not_call::{self, Listed},
+    do_not_call::{self, DoNotCallEntry},
     requests::{self, NewRequest},
 };
 
 use crate::{
-    database::{TestDatabase, number, write},
+    database::{TestDatabase, query_i64, write},
     rows::{NOON, account, attempt, node, request},
 };
 
-const LINE: &str = "+861080001001";
+const CALLER_ID: &str = "+861080001001";
 
 fn id(name: &str) -> RequestId {
     RequestId::new(format!("RQ{name}"))
@@ -48,8 +51,8 @@ fn rules() -> Rules {
         zones: Zones::with_default(Tz::Asia__Shanghai),
         retries: Vec::new(),
         caps: Caps::default(),
-        lines: Lines {
-            numbers: vec![LINE.to_owned()],
+        caller_ids: CallerIdRules {
+            numbers: vec![CALLER_ID.to_owned()],
             rotate: true,
             sticky: false,
             local_presence: false,
@@ -61,7 +64,7 @@ fn rules() -> Rules {
     }
 }
 
-async fn draft(store: &Store, tenant: &str, name: &str, cron: Option<&str>) {
+async fn insert_draft(store: &Store, tenant: &str, name: &str, cron: Option<&str>) {
     let request = NewRequest { kind: RequestKind::Campaign, ..request(tenant, name) };
     let new = NewCampaign {
         id: id(name),
@@ -93,26 +96,26 @@ fn entries(count: u32) -> Vec<NewEntry> {
 
 async fn open_list(store: &Store, tenant: &str, name: &str) -> bool {
     let (tenant, id) = (account(tenant), id(name));
-    write!(store, |tx| campaigns::open_list(tx, &tenant, &id, ListKind::Whole, node(10_000)))
+    write!(store, |tx| campaigns::begin_list(tx, &tenant, &id, ListMode::Replace, node(10_000)))
         .unwrap()
 }
 
-/// A campaign that runs, with so many numbers.
-async fn running(store: &Store, tenant: &str, name: &str, count: u32, cron: Option<&str>) {
-    draft(store, tenant, name, cron).await;
+/// Stores a running campaign with `count` numbers.
+async fn insert_running(store: &Store, tenant: &str, name: &str, count: u32, cron: Option<&str>) {
+    insert_draft(store, tenant, name, cron).await;
     assert!(open_list(store, tenant, name).await);
     let (tenant, id, entries) = (account(tenant), id(name), entries(count));
     let next = cron.map(|_| NOON.plus_ms(1_000));
     write!(store, |tx| async {
         campaigns::add_entries(tx, &id, &entries).await?;
         let counts = ListCounts { total: count, rejected: 1, duplicates: 2 };
-        campaigns::list_done(tx, &tenant, &id, counts).await?;
+        campaigns::complete_list(tx, &tenant, &id, counts).await?;
         campaigns::start(tx, &tenant, &id, next, NOON).await
     })
     .unwrap();
 }
 
-async fn read(store: &Store, tenant: &str, name: &str) -> Option<campaigns::Progress> {
+async fn read(store: &Store, tenant: &str, name: &str) -> Option<campaigns::CampaignProgress> {
     campaigns::get(store.reader(), &account(tenant), &id(name)).await.unwrap()
 }
 
@@ -120,8 +123,8 @@ async fn state(store: &Store, name: &str) -> CampaignState {
     read(store, "a", name).await.unwrap().campaign.state
 }
 
-/// Sends numbers out, each with its attempt and its call.
-async fn sent_out(store: &Store, name: &'static str, numbers: &[u32]) {
+/// Queues an attempt and records a campaign call for each number.
+async fn queue_calls(store: &Store, name: &'static str, numbers: &[u32]) {
     for n in numbers.iter().copied() {
         let attempt = NewAttempt {
             call_id: CallId::new(format!("CA{name}{n}")),
@@ -131,29 +134,29 @@ async fn sent_out(store: &Store, name: &'static str, numbers: &[u32]) {
             to_number: format!("+86138{n:08}"),
             ..attempt("a", name)
         };
-        let call = NewCall {
+        let call = NewCampaignCall {
             call_id: attempt.call_id.clone(),
             account: account("a"),
             request_id: id(name),
             n,
             to_number: attempt.to_number.clone(),
-            from_number: Some(LINE.to_owned()),
+            from_number: Some(CALLER_ID.to_owned()),
             at: NOON,
         };
         let out = write!(store, |tx| async {
-            let out = send_out(tx, &id(name), n).await?;
+            let out = mark_dispatched(tx, &id(name), n).await?;
             attempts::insert(tx, &[attempt]).await?;
             insert_calls(tx, &[call]).await?;
-            count_shown(tx, &id(name), LINE, 1).await?;
+            add_caller_id_usage(tx, &id(name), CALLER_ID, 1).await?;
             Ok::<_, StoreError>(out)
         });
         assert!(out.unwrap(), "number {n}");
     }
 }
 
-async fn ended(store: &Store, call: &str, result: CallResult) {
+async fn end_call(store: &Store, call: &str, result: CallResult) {
     let call = CallId::new(format!("CA{call}"));
-    let ended = Ended {
+    let ended = CampaignCallEnd {
         at: NOON.plus_ms(1_000),
         answered_at: result.is_answered().then(|| NOON.plus_ms(5_000)),
         ended_at: NOON.plus_ms(20_000),
@@ -161,87 +164,93 @@ async fn ended(store: &Store, call: &str, result: CallResult) {
         result,
         from_number: None,
     };
-    write!(store, |tx| campaigns::note_result(tx, &call, &ended)).unwrap();
+    write!(store, |tx| campaigns::record_result(tx, &call, &ended)).unwrap();
 }
 
 #[tokio::test]
-async fn half_a_list_is_nothing_and_a_new_one_replaces_the_one_before() {
+async fn partial_list_is_ignored_and_replaced_by_the_next() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    draft(store, "a", "1", None).await;
+    insert_draft(store, "a", "1", None).await;
     assert!(!open_list(store, "b", "1").await, "another account's");
     assert!(open_list(store, "a", "1").await);
     assert!(!open_list(store, "a", "1").await, "somebody else loads");
     write!(store, |tx| campaigns::add_entries(tx, &id("1"), &entries(5))).unwrap();
     let rejected = [(7, "no number".to_owned(), "x,1".to_owned())];
     write!(store, |tx| campaigns::add_rejected(tx, &id("1"), &rejected)).unwrap();
-    let change = async |tenant: &str| {
+    let start = async |tenant: &str| {
         let tenant = account(tenant);
         write!(store, |tx| campaigns::start(tx, &tenant, &id("1"), None, NOON)).unwrap()
     };
-    assert_eq!(change("a").await, Some(Changed::NotIn(CampaignState::Loading)));
+    assert_eq!(start("a").await, Some(CampaignTransition::NotAllowedIn(CampaignState::Loading)));
 
-    // The node dies and starts again.
-    let lists = async |number| lists_of(store.reader(), node(number)).await.unwrap();
+    // The node crashes and restarts.
+    let lists = async |number| loading_on_node(store.reader(), node(number)).await.unwrap();
     assert!(lists(10_001).await.is_empty(), "another node's");
     assert_eq!(lists(10_000).await, [(account("a"), id("1"))]);
     let tenant = account("a");
-    write!(store, |tx| campaigns::list_failed(tx, &tenant, &id("1"))).unwrap();
+    write!(store, |tx| campaigns::abort_list(tx, &tenant, &id("1"))).unwrap();
     assert!(lists(10_000).await.is_empty());
-    assert_eq!(change("a").await, Some(Changed::Empty));
+    assert_eq!(start("a").await, Some(CampaignTransition::Empty));
     assert!(open_list(store, "a", "1").await);
-    for gone in [3, 2, 1, 0] {
-        assert_eq!(write!(store, |tx| campaigns::drop_entries(tx, &id("1"), 3)).unwrap(), gone);
+    for deleted in [3, 2, 1, 0] {
+        assert_eq!(write!(store, |tx| campaigns::drop_entries(tx, &id("1"), 3)).unwrap(), deleted);
     }
     write!(store, |tx| campaigns::add_entries(tx, &id("1"), &entries(2))).unwrap();
     let counts = ListCounts { total: 2, rejected: 0, duplicates: 4 };
     let (tenant, other) = (account("a"), account("b"));
-    let foreign = write!(store, |tx| campaigns::list_done(tx, &other, &id("1"), counts));
+    let foreign = write!(store, |tx| campaigns::complete_list(tx, &other, &id("1"), counts));
     assert!(matches!(foreign, Err(StoreError::NotFound(_))), "{foreign:?}");
-    write!(store, |tx| campaigns::list_done(tx, &tenant, &id("1"), counts)).unwrap();
+    write!(store, |tx| campaigns::complete_list(tx, &tenant, &id("1"), counts)).unwrap();
     let found = read(store, "a", "1").await.unwrap();
     assert_eq!((found.campaign.total, found.campaign.duplicates, found.waiting()), (2, 4, 2));
     assert_eq!(read(store, "b", "1").await, None);
-    assert_eq!(change("b").await, None);
-    assert_eq!(live(store.reader(), None).await.unwrap(), [] as [Campaign; 0], "it is a draft");
-    assert_eq!(change("a").await, Some(Changed::Yes));
-    assert_eq!(live(store.reader(), None).await.unwrap().len(), 1);
+    assert_eq!(start("b").await, None);
+    assert_eq!(
+        list_live(store.reader(), None).await.unwrap(),
+        [] as [Campaign; 0],
+        "it is a draft"
+    );
+    assert_eq!(start("a").await, Some(CampaignTransition::Applied));
+    assert_eq!(list_live(store.reader(), None).await.unwrap().len(), 1);
     assert!(!open_list(store, "a", "1").await, "it is none any more");
 }
 
 #[tokio::test]
-async fn a_number_is_asked_about_when_it_is_due_and_out_once() {
+async fn number_is_selected_when_due_and_queued_once() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "1", 4, None).await;
-    let asked = async |limit| -> Vec<u32> {
+    insert_running(store, "a", "1", 4, None).await;
+    let due_numbers = async |limit| -> Vec<u32> {
         let found = write!(store, |tx| async {
-            assert!(hold(tx, &id("1")).await?.is_some());
+            assert!(lock_running(tx, &id("1")).await?.is_some());
             due(tx, &id("1"), NOON, limit).await
         });
         found.unwrap().into_iter().map(|number| number.n).collect()
     };
-    assert_eq!(asked(2).await, [0, 1]);
+    assert_eq!(due_numbers(2).await, [0, 1]);
     let later = NOON.plus_ms(5_000);
     write!(store, |tx| defer(tx, &id("1"), 0, later, Rule::CallingWindow)).unwrap();
-    assert_eq!(asked(9).await, [1, 2, 3]);
-    sent_out(store, "1", &[1, 2]).await;
-    assert!(!write!(store, |tx| send_out(tx, &id("1"), 1)).unwrap(), "it is out");
+    assert_eq!(due_numbers(9).await, [1, 2, 3]);
+    queue_calls(store, "1", &[1, 2]).await;
+    assert!(!write!(store, |tx| mark_dispatched(tx, &id("1"), 1)).unwrap(), "it is out");
     let refused = NumberResult::Refused;
-    let closing =
+    let close_number =
         async |n| write!(store, |tx| close(tx, &id("1"), n, refused, "do_not_call")).unwrap();
-    assert!(closing(3).await && !closing(3).await && !closing(1).await);
-    assert_eq!(asked(9).await, [] as [u32; 0]);
+    assert!(close_number(3).await && !close_number(3).await && !close_number(1).await);
+    assert_eq!(due_numbers(9).await, [] as [u32; 0]);
     assert!(!has_due(store.reader(), &id("1"), NOON).await.unwrap());
     assert!(has_due(store.reader(), &id("1"), later).await.unwrap());
     let progress = read(store, "a", "1").await.unwrap();
-    assert_eq!(progress.out, 2);
+    assert_eq!(progress.dispatched, 2);
     let rows =
         campaigns::numbers(store.reader(), &account("a"), &id("1"), &Default::default(), None, 9)
             .await
             .unwrap();
-    let shown: Vec<_> =
-        rows.iter().map(|row| (row.is_out, row.due_at, row.rule.as_deref(), row.result)).collect();
+    let shown: Vec<_> = rows
+        .iter()
+        .map(|row| (row.is_dispatched, row.due_at, row.rule.as_deref(), row.result))
+        .collect();
     assert_eq!(
         shown,
         [
@@ -255,40 +264,41 @@ async fn a_number_is_asked_about_when_it_is_due_and_out_once() {
         campaigns::numbers(store.reader(), &account("b"), &id("1"), &Default::default(), None, 9)
             .await;
     assert!(matches!(foreign, Err(StoreError::NotFound(_))), "{foreign:?}");
-    assert_eq!(lines(store.reader(), &id("1")).await.unwrap()[LINE], 2);
+    assert_eq!(caller_id_usage(store.reader(), &id("1")).await.unwrap()[CALLER_ID], 2);
 
-    let briefed = briefing(store.reader(), &CallId::new("CA11")).await.unwrap().unwrap();
-    assert_eq!((briefed.state, briefed.is_listed), (CampaignState::Running, false));
-    assert_eq!((briefed.variables, briefed.userdata), (json!({ "amount": "1" }), None));
-    assert_eq!(briefing(store.reader(), &CallId::new("CAx")).await.unwrap(), None);
+    let details = dial_details(store.reader(), &CallId::new("CA11")).await.unwrap().unwrap();
+    assert_eq!((details.state, details.is_do_not_call), (CampaignState::Running, false));
+    assert_eq!((details.variables, details.userdata), (json!({ "amount": "1" }), None));
+    assert_eq!(dial_details(store.reader(), &CallId::new("CAx")).await.unwrap(), None);
 
-    // What callees and caller IDs have seen, of this account alone.
+    // The call history of callees and caller IDs is per account.
     for (tenant, since, count) in [("a", NOON, 1), ("a", NOON.plus_ms(1), 0), ("b", NOON, 0)] {
         let numbers = ["+8613800000001"];
         let past = past_calls(store.reader(), &account(tenant), &numbers, since).await.unwrap();
         assert_eq!(past.values().map(Vec::len).sum::<usize>(), count, "{tenant}");
     }
-    let seen = line_calls(store.reader(), &account("a"), LINE, 9).await.unwrap();
-    assert_eq!(seen, [], "none is over");
-    // One that waited for a line in vain counts for nobody, before it is taken and afterwards.
-    ended(store, "11", CallResult::PutBack).await;
+    let recent = caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap();
+    assert_eq!(recent, [], "none is over");
+    // A call that never got a line counts for neither the callee nor the caller ID, even before its
+    // result is taken.
+    end_call(store, "11", CallResult::PutBack).await;
     let past = past_calls(store.reader(), &account("a"), &["+8613800000001"], NOON).await.unwrap();
     assert!(past.is_empty(), "{past:?}");
-    assert_eq!(line_calls(store.reader(), &account("a"), LINE, 9).await.unwrap(), []);
+    assert_eq!(caller_id_calls(store.reader(), &account("a"), CALLER_ID, 9).await.unwrap(), []);
 }
 
 #[tokio::test]
-async fn a_call_comes_back_once_and_the_last_one_finishes() {
+async fn result_is_taken_once_and_last_result_finishes_campaign() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "1", 3, None).await;
-    sent_out(store, "1", &[0, 1, 2]).await;
-    assert!(!has_ended(store.reader(), &id("1")).await.unwrap());
-    ended(store, "10", CallResult::Confirmed).await;
-    ended(store, "11", CallResult::Busy).await;
-    ended(store, "12", CallResult::PutBack).await;
-    ended(store, "10", CallResult::Failed).await; // too late: it has its result
-    assert!(has_ended(store.reader(), &id("1")).await.unwrap());
+    insert_running(store, "a", "1", 3, None).await;
+    queue_calls(store, "1", &[0, 1, 2]).await;
+    assert!(!has_unsettled(store.reader(), &id("1")).await.unwrap());
+    end_call(store, "10", CallResult::Confirmed).await;
+    end_call(store, "11", CallResult::Busy).await;
+    end_call(store, "12", CallResult::PutBack).await;
+    end_call(store, "10", CallResult::Failed).await; // ignored: the call already has a result
+    assert!(has_unsettled(store.reader(), &id("1")).await.unwrap());
     let mut taken = write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap();
     assert_eq!(taken.len(), 2);
     taken.extend(write!(store, |tx| take_ended(tx, &id("1"), 2)).unwrap());
@@ -296,64 +306,69 @@ async fn a_call_comes_back_once_and_the_last_one_finishes() {
     taken.sort_by_key(|call| call.n);
     let results: Vec<CallResult> = taken.iter().map(|call| call.result).collect();
     assert_eq!(results, [CallResult::Confirmed, CallResult::Busy, CallResult::PutBack]);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "it was no call");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM campaign_call").await, 2, "it was no call");
 
     let due_at = NOON.plus_ms(60_000);
-    let mut busy = Tries::default();
+    let mut busy = RetryCounts::default();
     busy.by_kind[0] = 1;
-    let avoid = Some(LINE.to_owned());
-    let waits = Back::Waits { due_at, rule: "retry_pause", avoid, last: NumberResult::Busy };
-    let done = Back::Done { result: NumberResult::Confirmed, rule: None };
-    for (n, back, tries, dialled) in [
-        (0, done, Tries::default(), true),
+    let avoid = Some(CALLER_ID.to_owned());
+    let waits = NumberUpdate::Retry {
+        due_at,
+        rule: "retry_pause",
+        avoid_caller_id: avoid,
+        last_result: NumberResult::Busy,
+    };
+    let done = NumberUpdate::Done { result: NumberResult::Confirmed, rule: None };
+    for (n, update, tries, dialled) in [
+        (0, done, RetryCounts::default(), true),
         (1, waits, busy, true),
-        (2, Back::Undialled(due_at), Tries::default(), false),
+        (2, NumberUpdate::Undialled(due_at), RetryCounts::default(), false),
     ] {
-        write!(store, |tx| back.store(tx, &id("1"), n, tries, dialled)).unwrap();
+        write!(store, |tx| update.store(tx, &id("1"), n, tries, dialled)).unwrap();
     }
-    let mut counts = Counts { calls: 2, talk_s: 15, ..Counts::default() };
-    counts.done(NumberResult::Confirmed);
+    let mut counts = CountDelta { calls: 2, talk_s: 15, ..CountDelta::default() };
+    counts.add_result(NumberResult::Confirmed);
     write!(store, |tx| add_counts(tx, &id("1"), &counts)).unwrap();
     let progress = read(store, "a", "1").await.unwrap();
     let campaign = &progress.campaign;
     assert_eq!((campaign.calls, campaign.talk_s, campaign.done()), (2, 15, 1));
-    assert_eq!((progress.out, progress.waiting()), (0, 2));
+    assert_eq!((progress.dispatched, progress.waiting()), (0, 2));
     let again = write!(store, |tx| due(tx, &id("1"), due_at, 9)).unwrap();
-    let told: Vec<_> = again
+    let actual: Vec<_> = again
         .iter()
-        .map(|one| (one.n, one.tries.by_kind[0], one.avoid.as_deref(), one.last_result))
+        .map(|one| (one.n, one.tries.by_kind[0], one.avoid_caller_id.as_deref(), one.last_result))
         .collect();
-    assert_eq!(told, [(1, 1, Some(LINE), Some(NumberResult::Busy)), (2, 0, None, None)]);
+    assert_eq!(actual, [(1, 1, Some(CALLER_ID), Some(NumberResult::Busy)), (2, 0, None, None)]);
 
     assert!(!write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap(), "two are left");
-    let mut rest = Counts::default();
-    rest.done(NumberResult::Busy);
-    rest.done(NumberResult::Refused);
+    let mut rest = CountDelta::default();
+    rest.add_result(NumberResult::Busy);
+    rest.add_result(NumberResult::Refused);
     write!(store, |tx| add_counts(tx, &id("1"), &rest)).unwrap();
     assert!(write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap());
     assert!(!write!(store, |tx| finish(tx, &id("1"), due_at)).unwrap());
     assert_eq!(state(store, "1").await, CampaignState::Finished);
 
-    let of = (account("a"), id("1"));
-    let outcomes = campaigns::outcomes(store.reader(), &of.0, &of.1).await.unwrap();
+    let key = (account("a"), id("1"));
+    let outcomes = campaigns::outcomes(store.reader(), &key.0, &key.1).await.unwrap();
     assert_eq!((outcomes[CallResult::Confirmed as usize], outcomes.iter().sum::<u32>()), (1, 2));
-    let hours = campaigns::hours(store.reader(), &of.0, &of.1).await.unwrap();
+    let hours = campaigns::hourly_stats(store.reader(), &key.0, &key.1).await.unwrap();
     assert_eq!(
         (hours.len(), hours[0].calls, hours[0].answered, hours[0].confirmed, hours[0].talk_s),
         (1, 2, 1, 1, 15)
     );
-    assert_eq!(campaigns::hours(store.reader(), &account("b"), &of.1).await.unwrap(), []);
-    let seen = line_calls(store.reader(), &of.0, LINE, 9).await.unwrap();
-    assert_eq!(seen.iter().filter(|call| call.answered).count(), 1);
-    assert_eq!(seen.len(), 2);
+    assert_eq!(campaigns::hourly_stats(store.reader(), &account("b"), &key.1).await.unwrap(), []);
+    let recent = caller_id_calls(store.reader(), &key.0, CALLER_ID, 9).await.unwrap();
+    assert_eq!(recent.iter().filter(|call| call.answered).count(), 1);
+    assert_eq!(recent.len(), 2);
 }
 
 #[tokio::test]
-async fn a_campaign_is_changed_as_its_state_allows_and_its_queue_goes_back() {
+async fn state_changes_are_checked_and_expire_queued_attempts() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "1", 3, None).await;
-    sent_out(store, "1", &[0]).await;
+    insert_running(store, "a", "1", 3, None).await;
+    queue_calls(store, "1", &[0]).await;
     let now = NOON.plus_ms(2_000);
     let (pause, resume, cancel) = (
         async || {
@@ -369,40 +384,40 @@ async fn a_campaign_is_changed_as_its_state_allows_and_its_queue_goes_back() {
             write!(store, |tx| campaigns::cancel(tx, &tenant, &id("1"), now)).unwrap()
         },
     );
-    let held = async || write!(store, |tx| hold(tx, &id("1"))).unwrap().is_some();
-    assert_eq!(resume().await, Some(Changed::AlreadySo));
-    assert_eq!(pause().await, Some(Changed::Yes));
-    assert_eq!(pause().await, Some(Changed::AlreadySo));
-    assert!(!held().await, "a paused campaign is not fed");
-    let queued = attempts::of_call(store.reader(), &account("a"), &CallId::new("CA10")).await;
+    let is_running = async || write!(store, |tx| lock_running(tx, &id("1"))).unwrap().is_some();
+    assert_eq!(resume().await, Some(CampaignTransition::Unchanged));
+    assert_eq!(pause().await, Some(CampaignTransition::Applied));
+    assert_eq!(pause().await, Some(CampaignTransition::Unchanged));
+    assert!(!is_running().await, "a paused campaign is not fed");
+    let queued = attempts::for_call(store.reader(), &account("a"), &CallId::new("CA10")).await;
     let queued = queued.unwrap().unwrap().queued;
     assert_eq!((queued.deadline_at, queued.rule.as_deref()), (now, Some("campaign_paused")));
-    assert_eq!(resume().await, Some(Changed::Yes));
-    assert!(held().await);
-    assert_eq!(cancel().await, Some(Changed::Yes));
-    assert_eq!(cancel().await, Some(Changed::AlreadySo));
-    assert_eq!(resume().await, Some(Changed::NotIn(CampaignState::Cancelled)));
+    assert_eq!(resume().await, Some(CampaignTransition::Applied));
+    assert!(is_running().await);
+    assert_eq!(cancel().await, Some(CampaignTransition::Applied));
+    assert_eq!(cancel().await, Some(CampaignTransition::Unchanged));
+    assert_eq!(resume().await, Some(CampaignTransition::NotAllowedIn(CampaignState::Cancelled)));
     for closed in [1, 1, 0] {
         assert_eq!(write!(store, |tx| close_waiting(tx, &id("1"), 1)).unwrap(), closed);
     }
     let progress = read(store, "a", "1").await.unwrap();
-    assert_eq!((progress.out, progress.campaign.count(NumberResult::Cancelled)), (1, 2));
-    let waiting = campaigns::unfinished_of(store.reader(), &account("a")).await.unwrap();
+    assert_eq!((progress.dispatched, progress.campaign.count(NumberResult::Cancelled)), (1, 2));
+    let waiting = campaigns::count_unfinished(store.reader(), &account("a")).await.unwrap();
     assert_eq!(waiting, (1, 1));
-    assert_eq!(campaigns::unfinished_of(store.reader(), &account("b")).await.unwrap(), (0, 0));
+    assert_eq!(campaigns::count_unfinished(store.reader(), &account("b")).await.unwrap(), (0, 0));
 
-    draft(store, "a", "2", None).await;
+    insert_draft(store, "a", "2", None).await;
     let tenant = account("a");
     write!(store, |tx| campaigns::cancel(tx, &tenant, &id("2"), now)).unwrap();
-    let over = read(store, "a", "2").await.unwrap().campaign;
-    assert_eq!(over.finished_at, Some(now), "a draft is over at once");
+    let cancelled = read(store, "a", "2").await.unwrap().campaign;
+    assert_eq!(cancelled.finished_at, Some(now), "a draft is over at once");
 }
 
 #[tokio::test]
-async fn a_run_is_made_once_for_each_time_and_has_the_whole_list() {
+async fn recurring_run_is_created_once_with_the_whole_list() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "daily", 5, Some("* * * * *")).await;
+    insert_running(store, "a", "daily", 5, Some("* * * * *")).await;
     let parent = read(store, "a", "daily").await.unwrap().campaign;
     let due = parent.next_fire_at.unwrap();
     let begin = async |name: &str, next: Option<Micros>| {
@@ -436,35 +451,35 @@ async fn a_run_is_made_once_for_each_time_and_has_the_whole_list() {
 }
 
 #[tokio::test]
-async fn a_list_is_its_accounts_and_stops_what_is_queued() {
+async fn do_not_call_list_is_per_account_and_stops_queued_calls() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "1", 2, None).await;
-    sent_out(store, "1", &[0, 1]).await;
-    let listed = |n: u32, note: &str| Listed {
+    insert_running(store, "a", "1", 2, None).await;
+    queue_calls(store, "1", &[0, 1]).await;
+    let listed = |n: u32, note: &str| DoNotCallEntry {
         number: format!("+86138{n:08}"),
         note: note.to_owned(),
         added_by: "token".to_owned(),
         added_at: NOON.plus_ms(i64::from(n)),
     };
-    let add = async |tenant: &str, rows: Vec<Listed>| {
+    let add = async |tenant: &str, rows: Vec<DoNotCallEntry>| {
         let tenant = account(tenant);
         write!(store, |tx| do_not_call::add(tx, &tenant, &rows, NOON)).unwrap()
     };
     assert_eq!(add("b", vec![listed(0, "")]).await, 1);
     let deadline = async |call: &str| {
-        let row = attempts::of_call(store.reader(), &account("a"), &CallId::new(call)).await;
+        let row = attempts::for_call(store.reader(), &account("a"), &CallId::new(call)).await;
         row.unwrap().unwrap().queued.deadline_at
     };
     assert_eq!(deadline("CA10").await, NOON.plus_ms(30_000), "another account's list");
     assert_eq!(add("a", vec![listed(0, "first"), listed(7, "")]).await, 2);
     assert_eq!(add("a", vec![listed(0, "second"), listed(8, "")]).await, 1);
     assert_eq!((deadline("CA10").await, deadline("CA11").await), (NOON, NOON.plus_ms(30_000)));
-    let briefed = briefing(store.reader(), &CallId::new("CA10")).await.unwrap().unwrap();
-    assert!(briefed.is_listed);
+    let details = dial_details(store.reader(), &CallId::new("CA10")).await.unwrap().unwrap();
+    assert!(details.is_do_not_call);
 
     let numbers = ["+8613800000000", "+8613800000001"];
-    let among = do_not_call::among(store.reader(), &account("a"), &numbers).await.unwrap();
+    let among = do_not_call::find_listed(store.reader(), &account("a"), &numbers).await.unwrap();
     assert_eq!(among.into_iter().collect::<Vec<_>>(), [numbers[0]]);
     let page = |after, limit| PageRequest { after, limit };
     let reader = store.reader();
@@ -483,11 +498,11 @@ async fn a_list_is_its_accounts_and_stops_what_is_queued() {
 }
 
 #[tokio::test]
-async fn what_is_over_goes_when_nothing_refers_to_it() {
+async fn finished_campaign_is_purged_once_unreferenced() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    running(store, "a", "1", 3, None).await;
-    sent_out(store, "1", &[0]).await;
+    insert_running(store, "a", "1", 3, None).await;
+    queue_calls(store, "1", &[0]).await;
     let tenant = account("a");
     let purge_some = async |tenant: &AccountId| {
         let tenant = tenant.clone();
@@ -497,7 +512,7 @@ async fn what_is_over_goes_when_nothing_refers_to_it() {
     let (account_a, now) = (tenant.clone(), NOON.plus_ms(1_000));
     write!(store, |tx| async {
         campaigns::cancel(tx, &account_a, &id("1"), now).await?;
-        let mut counts = Counts::default();
+        let mut counts = CountDelta::default();
         counts.results[NumberResult::Cancelled as usize] = 3;
         add_counts(tx, &id("1"), &counts).await?;
         finish(tx, &id("1"), now).await
@@ -510,8 +525,8 @@ async fn what_is_over_goes_when_nothing_refers_to_it() {
     assert_eq!(finished_before(reader, &tenant, later, Some(&id("1")), 9).await.unwrap(), []);
     assert_eq!(finished_before(reader, &account("b"), later, None, 9).await.unwrap(), []);
     assert_eq!(purge_some(&account("b")).await, 0);
-    for gone in [2, 1, 1, 0] {
-        assert_eq!(purge_some(&tenant).await, gone);
+    for deleted in [2, 1, 1, 0] {
+        assert_eq!(purge_some(&tenant).await, deleted);
     }
     let last = async || {
         let tenant = account("a");
@@ -521,6 +536,6 @@ async fn what_is_over_goes_when_nothing_refers_to_it() {
     crate::database::execute(store, "DELETE FROM attempt").await.unwrap();
     assert!(last().await && !last().await);
     for table in ["campaign", "campaign_number", "campaign_call", "campaign_line", "request"] {
-        assert_eq!(number(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
+        assert_eq!(query_i64(store, &format!("SELECT COUNT(*) FROM {table}")).await, 0, "{table}");
     }
 }

@@ -1,9 +1,9 @@
-//! Which index answers a search: with the numbers of millions of rows, any other would be slow.
+//! Query plans of CDR searches. With millions of rows, any other index would be slow.
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{ApplicationId, RequestId};
 use yunling_store::{
     Cursor, JobPool, Store, TimeRange,
-    cdrs::{self, CdrFilter, Part},
+    cdrs::{self, CdrFilter, SearchWindow},
 };
 
 use crate::{
@@ -11,8 +11,8 @@ use crate::{
     rows::{NOON, account},
 };
 
-/// 20,000 calls of `a`, a second apart, to a thousand numbers, for two applications; half of them
-/// of ten agents in four queues.
+/// Inserts 20,000 calls for account `a`, a second apart, to 1,000 numbers, for two applications.
+/// Half of them belong to ten agents in four queues.
 const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
     application, kind, from_number, to_number, started_at, ended_at, duration_s, result, cause, leg, \
     agent, queue, mos) \
@@ -28,8 +28,8 @@ fn some(text: &str) -> Option<String> {
     Some(text.to_owned())
 }
 
-/// A search, and the name of the index, without its table, that has to answer it in its own order.
-fn indexed() -> Vec<(CdrFilter, &'static str)> {
+/// Returns each search with the index (less its table prefix) that must serve it without a sort.
+fn indexed_searches() -> Vec<(CdrFilter, &'static str)> {
     let any = CdrFilter::default;
     let late = TimeRange { from: Some(NOON.plus_ms(20_000_000)), to: None };
     let to_number = some("+86138500");
@@ -62,8 +62,9 @@ fn indexed() -> Vec<(CdrFilter, &'static str)> {
     ]
 }
 
-/// The same of searches that look at some hundred rows, which PostgreSQL may sort.
-fn scanned() -> Vec<(CdrFilter, &'static str)> {
+/// Returns the searches that scan a few hundred rows, which PostgreSQL may sort, each with its
+/// index.
+fn scanning_searches() -> Vec<(CdrFilter, &'static str)> {
     let any = CdrFilter::default;
     let application = Some(ApplicationId::new("app"));
     vec![
@@ -85,45 +86,54 @@ fn scanned() -> Vec<(CdrFilter, &'static str)> {
     ]
 }
 
-async fn check(store: &Store, when: &str) {
-    for (filter, index) in indexed() {
-        check_one(
+async fn check_plans(store: &Store, label: &str) {
+    for (filter, index) in indexed_searches() {
+        check_plan(
             store,
-            when,
+            label,
             &filter,
             index,
             &["TEMP B-TREE", "SCAN c", "Seq Scan on call", "Sort"],
         )
         .await;
     }
-    for (filter, index) in scanned() {
-        check_one(store, when, &filter, index, &["TEMP B-TREE", "SCAN c", "Seq Scan on call"])
+    for (filter, index) in scanning_searches() {
+        check_plan(store, label, &filter, index, &["TEMP B-TREE", "SCAN c", "Seq Scan on call"])
             .await;
     }
 }
 
-async fn check_one(store: &Store, when: &str, filter: &CdrFilter, index: &str, slow: &[&str]) {
-    let deep = Cursor { at: NOON.plus_ms(15_000_000), id: "CA15000".to_owned() };
-    for after in [None, Some(&deep)] {
-        let part = Part { after, limit: 100, skip: 0, scanned_rows: 500 };
-        let plan = cdrs::plan(store.reader(), &account("a"), filter, &part).await.unwrap();
+async fn check_plan(
+    store: &Store,
+    label: &str,
+    filter: &CdrFilter,
+    index: &str,
+    forbidden: &[&str],
+) {
+    let deep_cursor = Cursor { at: NOON.plus_ms(15_000_000), id: "CA15000".to_owned() };
+    for after in [None, Some(&deep_cursor)] {
+        let window = SearchWindow { after, limit: 100, skip: 0, max_scanned_rows: 500 };
+        let plan = cdrs::plan(store.reader(), &account("a"), filter, &window).await.unwrap();
         let text = plan.join("\n");
-        assert!(text.contains(&format!("call_{index}")), "{when}: {index} for {filter:?}:\n{text}");
-        for slow in slow {
-            assert!(!text.contains(slow), "{when}: {slow} for {filter:?}:\n{text}");
+        assert!(
+            text.contains(&format!("call_{index}")),
+            "{label}: {index} for {filter:?}:\n{text}"
+        );
+        for forbidden in forbidden {
+            assert!(!text.contains(forbidden), "{label}: {forbidden} for {filter:?}:\n{text}");
         }
     }
 }
 
 #[tokio::test]
-async fn every_search_is_answered_in_the_order_of_its_index() {
+async fn every_search_uses_its_index_order() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     execute(store, CALLS).await.unwrap();
     if matches!(store.job_pool(), JobPool::Sqlite(_)) {
-        // A database that has grown since its statistics were gathered.
-        check(store, "without statistics").await;
+        // Simulates a database that has grown since its statistics were gathered.
+        check_plans(store, "without statistics").await;
     }
     execute(store, "ANALYZE").await.unwrap();
-    check(store, "with statistics").await;
+    check_plans(store, "with statistics").await;
 }

@@ -1,11 +1,11 @@
-//! Call records by outcome and by user data.
+//! CDR search by outcome and by user data.
 use std::collections::BTreeMap;
 
 use yunling_domain::call_outcome::CallOutcome;
 use yunling_store::{
     PageRequest, Store,
     calls::{self, CallFilter},
-    cdrs::{self, CdrFilter, Part},
+    cdrs::{self, CdrFilter, SearchWindow},
 };
 
 use crate::{
@@ -13,15 +13,16 @@ use crate::{
     rows::account,
 };
 
-const PART: Part<'static> = Part { after: None, limit: 1_000, skip: 0, scanned_rows: 50_000 };
+const WINDOW: SearchWindow<'static> =
+    SearchWindow { after: None, limit: 1_000, skip: 0, max_scanned_rows: 50_000 };
 
 async fn conversations(
     store: &Store,
     tenant: &str,
     filter: &CdrFilter,
-    part: &Part<'_>,
+    window: &SearchWindow<'_>,
 ) -> Vec<String> {
-    let rows = cdrs::find(store.reader(), &account(tenant), filter, part).await.unwrap().rows;
+    let rows = cdrs::find(store.reader(), &account(tenant), filter, window).await.unwrap().rows;
     rows.iter().map(|row| row.conversation_id.to_string()).collect()
 }
 
@@ -73,12 +74,13 @@ async fn a_filter_finds_the_outcome_that_is_shown() {
         let same = cases.iter().enumerate().filter(|(_, (other, _))| other == outcome);
         let expected: Vec<String> = same.map(|(n, _)| format!("CV{n}")).collect();
         let filter = CdrFilter { outcome: Some(*outcome), ..CdrFilter::default() };
-        assert_eq!(conversations(store, "a", &filter, &PART).await, expected, "{outcome:?}");
+        assert_eq!(conversations(store, "a", &filter, &WINDOW).await, expected, "{outcome:?}");
     }
 }
 
-/// 5,000 requests of one call each: every tenth has the user data `common`, the others their own.
-/// The first two calls belong to a campaign, and the first one's row has its own user data.
+/// Inserts 5,000 requests of one call each. Every tenth has the user data `common`, and the others
+/// have unique values. The first two calls belong to a campaign, and the first one's list entry has
+/// its own user data.
 const ROWS: [&str; 5] = [
     "INSERT INTO request (id, account, application, kind, state, spec, to_raw, userdata, urls, \
      api_version, created_at) WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 \
@@ -113,8 +115,9 @@ async fn rare_user_data_is_found_by_index_and_common_by_scan() {
         .await
         .unwrap();
     execute(store, "ANALYZE").await.unwrap();
-    let with = |text: &str| CdrFilter { user_data: Some(text.to_owned()), ..CdrFilter::default() };
-    let short_scan = Part { scanned_rows: 10, ..PART };
+    let by_user_data =
+        |text: &str| CdrFilter { user_data: Some(text.to_owned()), ..CdrFilter::default() };
+    let short_scan = SearchWindow { max_scanned_rows: 10, ..WINDOW };
     let cases: [(&str, &[&str]); 6] = [
         ("order-42", &["CV42"]),
         ("order-", &[]),
@@ -124,11 +127,15 @@ async fn rare_user_data_is_found_by_index_and_common_by_scan() {
         (&long[3..], &[]),
     ];
     for (text, expected) in cases {
-        assert_eq!(conversations(store, "a", &with(text), &short_scan).await, expected, "{text}");
-        assert!(conversations(store, "b", &with(text), &PART).await.is_empty(), "{text}");
+        assert_eq!(
+            conversations(store, "a", &by_user_data(text), &short_scan).await,
+            expected,
+            "{text}"
+        );
+        assert!(conversations(store, "b", &by_user_data(text), &WINDOW).await.is_empty(), "{text}");
     }
-    assert_eq!(conversations(store, "a", &with("common"), &PART).await.len(), 500);
-    let plan = cdrs::plan(store.reader(), &account("a"), &with("order-42"), &PART).await;
+    assert_eq!(conversations(store, "a", &by_user_data("common"), &WINDOW).await.len(), 500);
+    let plan = cdrs::plan(store.reader(), &account("a"), &by_user_data("order-42"), &WINDOW).await;
     let plan = plan.unwrap().join("\n");
     assert!(plan.contains("request_userdata") && plan.contains("call_conversation_id"), "{plan}");
     assert!(!plan.contains("call_account_started_at_call_id"), "{plan}");

@@ -1,5 +1,5 @@
-//! The search of call records: one result a conversation, whatever the page and the budget; and
-//! their end.
+//! CDR search and retention. A search returns one row per conversation, for any page size and scan
+//! budget.
 use std::collections::BTreeSet;
 
 use yunling_domain::call_quality::Mos;
@@ -7,49 +7,49 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{ApplicationId, CallId, RequestId};
 use yunling_store::{
     Cursor, PageRequest, RequestKind, Store, TimeRange,
-    attempts::{self, Ending},
+    attempts::{self, AttemptEnding},
     calls::{self, CallFilter, Cdr},
-    cdrs::{self, CdrFilter, Found, Part, platform_side},
+    cdrs::{self, CdrFilter, SearchPage, SearchWindow, platform_side},
     deliveries::{self, NewDelivery},
 };
 
 use crate::{
-    database::{TestDatabase, execute, number, write},
+    database::{TestDatabase, execute, query_i64, write},
     rows::{NOON, account, claimed, delivery, ending},
 };
 
-/// A leg of the conversation of a claimed attempt.
-fn leg(like: &Cdr, seq: u8, to: &str, start_ms: i64) -> Cdr {
+/// Builds leg `seq` of the conversation that `template` belongs to.
+fn leg(template: &Cdr, seq: u8, to: &str, start_ms: i64) -> Cdr {
     let started_at = NOON.plus_ms(start_ms);
     Cdr {
         call_id: match seq {
-            0 => like.call_id.clone(),
-            _ => CallId::new(format!("{}-{seq}", like.call_id)),
+            0 => template.call_id.clone(),
+            _ => CallId::new(format!("{}-{seq}", template.call_id)),
         },
         to_number: to.to_owned(),
         started_at,
         ended_at: started_at.plus_ms(20_000),
         leg: seq.into(),
-        ..like.clone()
+        ..template.clone()
     }
 }
 
-/// Forty conversations of `a`: notices, and clicks of one to three legs whose parties are drawn from
-/// few numbers; and one of `b`.
-async fn forty(store: &Store) {
+/// Stores 40 conversations for account `a` and one for `b`. They are notices, and click-to-call
+/// conversations of one to three legs that share a few numbers.
+async fn insert_conversations(store: &Store) {
     for n in 0..41_u8 {
         let tenant = if n == 40 { "b" } else { "a" };
         let attempt = claimed(store, tenant, &n.to_string()).await;
-        let mut end: Ending = ending(&attempt);
+        let mut end: AttemptEnding = ending(&attempt);
         let start_ms = i64::from(n / 3) * 1_000;
         let numbers = ["+861", "+862", "+863"];
-        let like = Cdr {
+        let template = Cdr {
             application: ApplicationId::new(if n % 5 == 0 { "other" } else { "app" }),
             trunk: Some(if n == 3 { "rare" } else { "usual" }.to_owned()),
             ..end.calls[0].clone()
         };
         end.calls = if n % 2 == 0 {
-            let mut one = leg(&like, 0, numbers[usize::from(n % 3)], start_ms);
+            let mut one = leg(&template, 0, numbers[usize::from(n % 3)], start_ms);
             one.result = u8::from(n % 4 == 0);
             one.cause = if one.result == 0 { "completed" } else { "no-answer" }.to_owned();
             vec![one]
@@ -65,9 +65,9 @@ async fn forty(store: &Store) {
                     mos: [None, Some(400), Some(399), Some(100), Some(438)]
                         [usize::from((n + seq) % 5)]
                     .map(Mos),
-                    // A range of time may begin between a conversation's legs.
+                    // A time range may begin between a conversation's legs.
                     ..leg(
-                        &like,
+                        &template,
                         seq,
                         numbers[usize::from((n + seq) % 3)],
                         start_ms + i64::from(seq) * 700,
@@ -85,60 +85,60 @@ async fn all_legs(store: &Store) -> Vec<Cdr> {
     calls::list(store.reader(), &account("a"), &CallFilter::default(), &page).await.unwrap().rows
 }
 
-/// What a filter means, said in another way: the first leg of each conversation that fits, where it began
-/// in time.
+/// Evaluates a filter independently of the store: returns the first matching leg of each
+/// conversation, if that leg started within the time range.
 fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
-    let given = |want: &Option<String>, found: Option<&str>| {
+    let matches_if_set = |want: &Option<String>, found: Option<&str>| {
         want.as_deref().is_none_or(|want| found == Some(want))
     };
-    let picks_legs = filter.to_number.is_some()
+    let filters_legs = filter.to_number.is_some()
         || filter.from_number.is_some()
         || filter.agent.is_some()
         || filter.queue.is_some()
         || filter.poor_quality
         || filter.trunk.is_some()
         || filter.cause.is_some();
-    let is_dialled = |leg: &Cdr| {
-        given(&filter.to_number, Some(&leg.to_number))
-            && given(&filter.from_number, Some(&leg.from_number))
-            && given(&filter.trunk, leg.trunk.as_deref())
-            && given(&filter.cause, Some(&leg.cause))
+    let matches_dial_fields = |leg: &Cdr| {
+        matches_if_set(&filter.to_number, Some(&leg.to_number))
+            && matches_if_set(&filter.from_number, Some(&leg.from_number))
+            && matches_if_set(&filter.trunk, leg.trunk.as_deref())
+            && matches_if_set(&filter.cause, Some(&leg.cause))
     };
-    let is_agents = |leg: &Cdr| given(&filter.agent, leg.agent.as_deref());
-    let is_queued = |leg: &Cdr| given(&filter.queue, leg.queue.as_deref());
-    let is_poor = |leg: &Cdr| !filter.poor_quality || leg.mos.is_some_and(Mos::is_poor);
-    let fits = |leg: &Cdr| {
+    let matches_agent = |leg: &Cdr| matches_if_set(&filter.agent, leg.agent.as_deref());
+    let matches_queue = |leg: &Cdr| matches_if_set(&filter.queue, leg.queue.as_deref());
+    let matches_quality = |leg: &Cdr| !filter.poor_quality || leg.mos.is_some_and(Mos::is_poor);
+    let is_match = |leg: &Cdr| {
         let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
         let all = || legs.iter().filter(|other| other.conversation_id == leg.conversation_id);
         let is_shown = match (&filter.to_number, &filter.agent, &filter.queue) {
-            (None, Some(_), _) => is_agents(leg),
-            (None, None, Some(_)) => is_queued(leg),
-            (None, None, None) if filter.poor_quality => is_poor(leg),
-            _ => is_dialled(leg),
+            (None, Some(_), _) => matches_agent(leg),
+            (None, None, Some(_)) => matches_queue(leg),
+            (None, None, None) if filter.poor_quality => matches_quality(leg),
+            _ => matches_dial_fields(leg),
         };
         is_shown
-            && all().any(is_dialled)
-            && all().any(is_agents)
-            && all().any(is_queued)
-            && all().any(is_poor)
+            && all().any(matches_dial_fields)
+            && all().any(matches_agent)
+            && all().any(matches_queue)
+            && all().any(matches_quality)
             && filter.application.as_ref().is_none_or(|want| leg.application == *want)
             && filter.request_id.as_ref().is_none_or(|want| leg.request_id == *want)
             && filter.kind.is_none_or(|want| leg.kind == want)
             && filter.bye_type.is_none_or(|want| leg.bye_type == Some(want))
             && filter.result.is_none_or(|want| (want == 0) == answered)
     };
-    let is_in_time = |leg: &Cdr| {
+    let is_in_range = |leg: &Cdr| {
         filter.started.from.is_none_or(|from| leg.started_at >= from)
             && filter.started.to.is_none_or(|to| leg.started_at < to)
     };
-    let fitting: Vec<&Cdr> = legs.iter().filter(|leg| fits(leg)).collect();
-    let is_first = |leg: &Cdr| match picks_legs {
-        true => !fitting
+    let matching: Vec<&Cdr> = legs.iter().filter(|leg| is_match(leg)).collect();
+    let is_first = |leg: &Cdr| match filters_legs {
+        true => !matching
             .iter()
             .any(|other| other.conversation_id == leg.conversation_id && other.leg < leg.leg),
         false => leg.leg == 0,
     };
-    let shown = fitting.iter().filter(|leg| is_first(leg) && is_in_time(leg));
+    let shown = matching.iter().filter(|leg| is_first(leg) && is_in_range(leg));
     shown.map(|leg| leg.call_id.to_string()).collect()
 }
 
@@ -181,16 +181,16 @@ fn filters() -> Vec<CdrFilter> {
     ]
 }
 
-async fn found(store: &Store, filter: &CdrFilter, part: &Part<'_>) -> Found {
-    cdrs::find(store.reader(), &account("a"), filter, part).await.unwrap()
+async fn search(store: &Store, filter: &CdrFilter, window: &SearchWindow<'_>) -> SearchPage {
+    cdrs::find(store.reader(), &account("a"), filter, window).await.unwrap()
 }
 
-/// RESOLUTIONS, CDR push, re-push, batch push, query.
+/// See RESOLUTIONS.md, "CDR push, re-push, batch push, query".
 #[tokio::test]
 async fn every_page_and_budget_gives_the_same_results() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    forty(store).await;
+    insert_conversations(store).await;
     let legs = all_legs(store).await;
     assert!(legs.iter().any(|leg| leg.leg == 2), "there is something to be shown only once");
     for filter in filters() {
@@ -198,8 +198,13 @@ async fn every_page_and_budget_gives_the_same_results() {
         for (limit, scanned_rows) in [(1, 1), (3, 4), (100, 7), (7, 1_000), (100, 50_000)] {
             let (mut all, mut after) = (Vec::new(), None::<Cursor>);
             for _ in 0..200 {
-                let part = Part { after: after.as_ref(), limit, skip: 0, scanned_rows };
-                let page = found(store, &filter, &part).await;
+                let window = SearchWindow {
+                    after: after.as_ref(),
+                    limit,
+                    skip: 0,
+                    max_scanned_rows: scanned_rows,
+                };
+                let page = search(store, &filter, &window).await;
                 assert!(page.rows.len() as u64 <= limit);
                 assert_eq!(
                     page.scanned_until.is_some(),
@@ -218,19 +223,19 @@ async fn every_page_and_budget_gives_the_same_results() {
     }
 }
 
-/// Exports that come again cover one range after the other.
+/// Recurring exports cover consecutive ranges.
 #[tokio::test]
-async fn of_two_ranges_that_meet_one_has_each_conversation() {
+async fn adjacent_ranges_return_each_conversation_once() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    forty(store).await;
-    let part = Part { after: None, limit: 100, skip: 0, scanned_rows: 50_000 };
-    // Between the legs of some.
+    insert_conversations(store).await;
+    let window = SearchWindow { after: None, limit: 100, skip: 0, max_scanned_rows: 50_000 };
+    // The cut falls between the legs of some conversations.
     let cut = Some(NOON.plus_ms(3_500));
     for filter in filters() {
         let shown = async |from, to| {
             let filter = CdrFilter { started: TimeRange { from, to }, ..filter.clone() };
-            let rows = found(store, &filter, &part).await.rows;
+            let rows = search(store, &filter, &window).await.rows;
             rows.iter().map(|row| row.call_id.to_string()).collect::<Vec<_>>()
         };
         let halves = [shown(cut, None).await, shown(None, cut).await].concat();
@@ -239,66 +244,66 @@ async fn of_two_ranges_that_meet_one_has_each_conversation() {
 }
 
 #[tokio::test]
-async fn pages_can_be_counted_to() {
+async fn pages_can_be_selected_by_offset() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    forty(store).await;
+    insert_conversations(store).await;
     let filter = CdrFilter::default();
     let all = expected(&all_legs(store).await, &filter);
-    let part = |skip| Part { after: None, limit: 7, skip, scanned_rows: 50_000 };
+    let window = |skip| SearchWindow { after: None, limit: 7, skip, max_scanned_rows: 50_000 };
     for page in 0..6 {
-        let rows = found(store, &filter, &part(page * 7)).await.rows;
+        let rows = search(store, &filter, &window(page * 7)).await.rows;
         let names: Vec<_> = rows.iter().map(|row| row.call_id.to_string()).collect();
         let from = page as usize * 7;
         assert_eq!(names, all[from..(from + 7).min(all.len())], "{page}");
     }
-    assert!(found(store, &filter, &part(70)).await.rows.is_empty());
+    assert!(search(store, &filter, &window(70)).await.rows.is_empty());
 }
 
 #[tokio::test]
 async fn masked_numbers_are_not_found_by_guessing() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    forty(store).await;
-    // Conversation 5 has two legs or more; its caller's is the first.
+    insert_conversations(store).await;
+    // Conversation 5 has at least two legs, and the first is the caller's.
     let masked = "INSERT INTO click (conversation_id, account, application, request_id, \
                   caller_call_id, masked, created_at) VALUES ('CV5', 'a', 'app', 'RQ5', 'CA5', 1, 0)";
     execute(store, masked).await.unwrap();
-    let of_five: Vec<Cdr> = all_legs(store)
+    let legs: Vec<Cdr> = all_legs(store)
         .await
         .into_iter()
         .filter(|leg| leg.conversation_id.as_str() == "CV5")
         .collect();
-    assert!(of_five.len() > 1);
-    for leg in of_five {
+    assert!(legs.len() > 1);
+    for leg in legs {
         let filter = |masked_numbers| CdrFilter {
             to_number: Some(leg.to_number.clone()),
             masked_numbers,
             ..CdrFilter::default()
         };
-        let part = Part { after: None, limit: 100, skip: 0, scanned_rows: 50_000 };
+        let window = SearchWindow { after: None, limit: 100, skip: 0, max_scanned_rows: 50_000 };
         let finds = async |masked_numbers| {
-            let page = found(store, &filter(masked_numbers), &part).await;
+            let page = search(store, &filter(masked_numbers), &window).await;
             page.rows.iter().any(|row| row.conversation_id.as_str() == "CV5")
         };
         assert!(finds(false).await, "{}", leg.call_id);
         assert_eq!(finds(true).await, leg.leg == 0, "{}", leg.call_id);
         let to_suffix = Some(leg.to_number[1..].to_owned());
         let by_suffix = CdrFilter { to_number: None, to_suffix, ..filter(true) };
-        let rows = found(store, &by_suffix, &part).await.rows;
+        let rows = search(store, &by_suffix, &window).await.rows;
         assert_eq!(rows.iter().any(|row| row.conversation_id.as_str() == "CV5"), leg.leg == 0);
     }
 }
 
 #[tokio::test]
-async fn what_is_old_goes_with_all_that_tells_of_it() {
+async fn purge_deletes_old_conversations_and_related_rows() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    forty(store).await;
-    // Of one conversation a callback is still to be delivered; of the others it was.
+    insert_conversations(store).await;
+    // One conversation still has a pending callback; the others' were delivered.
     execute(store, "UPDATE delivery SET state = 1 WHERE id <> 'msg_2'").await.unwrap();
     execute(store, "UPDATE request SET state = 'finished'").await.unwrap();
-    // Two of them are batches that were cancelled; one has numbers left that wait for their results.
+    // Two are cancelled batches, and one of these still has numbers that await their results.
     execute(store, "UPDATE request SET state = 'cancelled' WHERE id IN ('RQ3', 'RQ4')")
         .await
         .unwrap();
@@ -311,68 +316,71 @@ async fn what_is_old_goes_with_all_that_tells_of_it() {
                   VALUES ('CV1', 'a', 0, 1, 1, 'x'), ('CV39', 'a', 0, 1, 1, 'x')";
     execute(store, traces).await.unwrap();
     let before = NOON.plus_ms(2_000);
-    let begun: BTreeSet<String> = all_legs(store)
+    let old_ids: BTreeSet<String> = all_legs(store)
         .await
         .iter()
         .filter(|leg| leg.started_at < before)
         .map(|leg| leg.conversation_id.to_string())
         .collect();
-    assert!(begun.len() > 4, "{begun:?}");
+    assert!(old_ids.len() > 4, "{old_ids:?}");
     let (mut after, mut calls) = (None::<Cursor>, 0);
     loop {
         let reader = store.reader();
-        let old = platform_side::begun_before(reader, &account("a"), before, after.as_ref(), 2)
+        let old = platform_side::started_before(reader, &account("a"), before, after.as_ref(), 2)
             .await
             .unwrap();
         let Some(last) = old.last() else { break };
-        after = Some(last.place.clone());
+        after = Some(last.cursor.clone());
         calls += write!(store, |tx| platform_side::purge(tx, &account("a"), &old)).unwrap();
     }
-    assert!(calls >= begun.len() as u64);
+    assert!(calls >= old_ids.len() as u64);
     let left: BTreeSet<String> =
         all_legs(store).await.iter().map(|leg| leg.conversation_id.to_string()).collect();
-    assert!(left.is_disjoint(&begun), "not a leg of them is left");
-    assert_eq!(left.len() + begun.len(), 40);
-    let begun = begun.iter().map(|id| format!("'{id}'")).collect::<Vec<_>>().join(", ");
-    let stories = format!("SELECT COUNT(*) FROM conversation WHERE id IN ({begun})");
-    assert_eq!(number(store, &stories).await, 0);
-    let told = format!("SELECT COUNT(*) FROM delivery WHERE conversation_id IN ({begun})");
-    assert_eq!(number(store, &told).await, 1, "what is to be delivered is");
-    let traced = format!("SELECT COUNT(*) FROM sip_trace WHERE conversation_id IN ({begun})");
-    assert_eq!(number(store, &traced).await, 0, "their SIP messages too");
-    assert_eq!(number(store, "SELECT COUNT(*) FROM sip_trace").await, 1);
-    let requests = begun.replace("CV", "RQ");
-    let asked = format!("SELECT COUNT(*) FROM request WHERE id IN ({requests})");
-    assert_eq!(number(store, &asked).await, 1, "of a batch that goes on");
-    assert_eq!(number(store, "SELECT COUNT(*) FROM batch WHERE finished_at IS NULL").await, 1);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM batch").await, 1, "the other has gone");
-    let tried = format!("SELECT COUNT(*) FROM attempt WHERE conversation_id IN ({begun})");
-    assert_eq!(number(store, &tried).await, 0, "their numbers too");
+    assert!(left.is_disjoint(&old_ids), "not a leg of them is left");
+    assert_eq!(left.len() + old_ids.len(), 40);
+    let old_ids = old_ids.iter().map(|id| format!("'{id}'")).collect::<Vec<_>>().join(", ");
+    let count_conversations = format!("SELECT COUNT(*) FROM conversation WHERE id IN ({old_ids})");
+    assert_eq!(query_i64(store, &count_conversations).await, 0);
+    let count_deliveries =
+        format!("SELECT COUNT(*) FROM delivery WHERE conversation_id IN ({old_ids})");
+    assert_eq!(query_i64(store, &count_deliveries).await, 1, "what is to be delivered is");
+    let count_traces =
+        format!("SELECT COUNT(*) FROM sip_trace WHERE conversation_id IN ({old_ids})");
+    assert_eq!(query_i64(store, &count_traces).await, 0, "their SIP messages too");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM sip_trace").await, 1);
+    let requests = old_ids.replace("CV", "RQ");
+    let count_requests = format!("SELECT COUNT(*) FROM request WHERE id IN ({requests})");
+    assert_eq!(query_i64(store, &count_requests).await, 1, "of a batch that goes on");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch WHERE finished_at IS NULL").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM batch").await, 1, "the other has gone");
+    let count_attempts =
+        format!("SELECT COUNT(*) FROM attempt WHERE conversation_id IN ({old_ids})");
+    assert_eq!(query_i64(store, &count_attempts).await, 0, "their numbers too");
     let others = i64::try_from(left.len()).unwrap() + 1;
-    assert_eq!(number(store, "SELECT COUNT(*) FROM attempt").await, others, "of both accounts");
-    assert_eq!(number(store, "SELECT COUNT(*) FROM request WHERE account = 'b'").await, 1);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM \"call\" WHERE account = 'b'").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt").await, others, "of both accounts");
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM request WHERE account = 'b'").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM \"call\" WHERE account = 'b'").await, 1);
 }
 
 #[tokio::test]
-async fn callbacks_without_a_conversation_go_by_their_own_age() {
+async fn callbacks_without_a_conversation_are_purged_by_age() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    // (its name, whose, when, whether it tells of one conversation)
+    // (name, account, creation time, whether it has a conversation ID)
     let callbacks = [
         ("old", "a", 0, false),
         ("older", "a", -1, false),
         ("waits", "a", 0, false),
         ("young", "a", 5, false),
-        // It was still to be delivered when its conversation was deleted.
+        // Still pending when its conversation was deleted.
         ("late", "a", 0, true),
-        // Its click is not over, and has no record yet.
+        // Its conversation has not ended and has no CDR yet.
         ("begun", "a", 0, true),
         ("foreign", "b", 0, false),
     ];
-    for (name, tenant, at_ms, is_of_one) in callbacks {
+    for (name, tenant, at_ms, has_conversation) in callbacks {
         let plain = delivery(name, "http://127.0.0.1:9000/cdr");
-        let conversation_id = plain.conversation_id.clone().filter(|_| is_of_one);
+        let conversation_id = plain.conversation_id.clone().filter(|_| has_conversation);
         let pushed = NewDelivery { conversation_id, created_at: NOON.plus_ms(at_ms), ..plain };
         let tenant = account(tenant);
         write!(store, |tx| deliveries::insert(tx, &tenant, &pushed)).unwrap();
@@ -388,6 +396,6 @@ async fn callbacks_without_a_conversation_go_by_their_own_age() {
     assert_eq!([purge().await, purge().await, purge().await, purge().await], [1, 1, 1, 0]);
     for name in ["waits", "young", "begun", "foreign"] {
         let left = format!("SELECT COUNT(*) FROM delivery WHERE id = 'msg_{name}'");
-        assert_eq!(number(store, &left).await, 1, "{name}");
+        assert_eq!(query_i64(store, &left).await, 1, "{name}");
     }
 }

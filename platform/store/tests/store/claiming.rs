@@ -1,24 +1,26 @@
-//! Claiming: the right rows, in the right order, once.
+//! Claiming attempts: selection, order and exclusivity.
 use std::collections::HashSet;
 
 use yunling_store::{
     Store,
     attempts::{
         self, AttemptLane, AttemptState, NewAttempt,
-        platform_side::{Claim, Claimed, Outlook, claim_due, look, queue_lengths, release},
+        platform_side::{
+            Backlog, ClaimRequest, ClaimedAttempts, claim_due, queue_lengths, read_backlog, release,
+        },
     },
 };
 
 use crate::{
-    database::{TestDatabase, number, write},
+    database::{TestDatabase, query_i64, write},
     rows::{NOON, account, attempt, claim, node, queue},
 };
 
-async fn take(store: &Store, wanted: Claim) -> Claimed {
+async fn run_claim(store: &Store, wanted: ClaimRequest) -> ClaimedAttempts {
     write!(store, |tx| claim_due(tx, &wanted)).unwrap()
 }
 
-fn names(claimed: &Claimed) -> Vec<&str> {
+fn call_ids(claimed: &ClaimedAttempts) -> Vec<&str> {
     claimed.due.iter().map(|attempt| attempt.queued.call_id.as_str()).collect()
 }
 
@@ -27,7 +29,7 @@ fn row(account: &str, name: &str, lane: AttemptLane, due_ms: i64) -> NewAttempt 
 }
 
 #[tokio::test]
-async fn by_lane_then_by_due_time_and_only_what_is_due() {
+async fn claims_due_rows_by_lane_then_due_time() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for new in [
@@ -39,58 +41,58 @@ async fn by_lane_then_by_due_time_and_only_what_is_due() {
     ] {
         queue(store, new).await;
     }
-    let seen = Outlook {
+    let backlog = Backlog {
         due: [AttemptLane::Captcha, AttemptLane::Notice, AttemptLane::Batch]
             .map(|lane| (lane, account("a")))
             .to_vec(),
         is_any_expired: false,
         next_due_at: Some(NOON.plus_ms(1)),
     };
-    assert_eq!(look(store.reader(), NOON).await.unwrap(), seen);
-    let first = take(store, Claim { limits: [0, 2, 1, 0], ..claim(NOON, 10) }).await;
-    assert_eq!(names(&first), ["CAcaptcha", "CAearly"]);
+    assert_eq!(read_backlog(store.reader(), NOON).await.unwrap(), backlog);
+    let first = run_claim(store, ClaimRequest { limits: [0, 2, 1, 0], ..claim(NOON, 10) }).await;
+    assert_eq!(call_ids(&first), ["CAcaptcha", "CAearly"]);
     for attempt in &first.due {
         assert_eq!(attempt.state, AttemptState::Claimed);
         assert_eq!(attempt.node.as_deref(), Some("10000"));
         assert_eq!(attempt.lease_until, Some(NOON.plus_ms(15_000)));
         assert_eq!(attempt.queued.account, account("a"));
     }
-    assert_eq!(names(&take(store, claim(NOON, 10)).await), ["CAlate", "CAbatch"]);
-    assert_eq!(take(store, claim(NOON, 10)).await, Claimed::default());
-    assert_eq!(names(&take(store, claim(NOON.plus_ms(1), 10)).await), ["CAfuture"]);
-    assert_eq!(look(store.reader(), NOON).await.unwrap(), Outlook::default());
+    assert_eq!(call_ids(&run_claim(store, claim(NOON, 10)).await), ["CAlate", "CAbatch"]);
+    assert_eq!(run_claim(store, claim(NOON, 10)).await, ClaimedAttempts::default());
+    assert_eq!(call_ids(&run_claim(store, claim(NOON.plus_ms(1), 10)).await), ["CAfuture"]);
+    assert_eq!(read_backlog(store.reader(), NOON).await.unwrap(), Backlog::default());
 }
 
 #[tokio::test]
-async fn the_writer_is_asked_only_for_what_is_there() {
+async fn backlog_predicts_whether_a_claim_finds_rows() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for lane in AttemptLane::ALL {
         queue(store, row("a", &format!("{lane:?}"), lane, 0)).await;
     }
     queue(store, row("b", "later", AttemptLane::Notice, 5)).await;
-    let seen = look(store.reader(), NOON).await.unwrap();
-    assert_eq!(seen.due, AttemptLane::ALL.map(|lane| (lane, account("a"))));
-    assert_eq!(seen.next_due_at, Some(NOON.plus_ms(5)));
-    let full = |skip: &[AttemptLane], limits| Claim {
+    let backlog = read_backlog(store.reader(), NOON).await.unwrap();
+    assert_eq!(backlog.due, AttemptLane::ALL.map(|lane| (lane, account("a"))));
+    assert_eq!(backlog.next_due_at, Some(NOON.plus_ms(5)));
+    let claim_skipping = |skip: &[AttemptLane], limits| ClaimRequest {
         limits,
         skip: skip.iter().map(|lane| (*lane, account("a"))).collect(),
         ..claim(NOON, 10)
     };
-    for (wanted, is_worth_it) in [
-        (full(&[], [10; 4]), true),
-        (full(&AttemptLane::ALL, [10; 4]), false),
-        (full(&AttemptLane::ALL[1..], [0, 10, 10, 10]), false),
-        (full(&AttemptLane::ALL[1..], [1, 0, 0, 0]), true),
+    for (wanted, expected) in [
+        (claim_skipping(&[], [10; 4]), true),
+        (claim_skipping(&AttemptLane::ALL, [10; 4]), false),
+        (claim_skipping(&AttemptLane::ALL[1..], [0, 10, 10, 10]), false),
+        (claim_skipping(&AttemptLane::ALL[1..], [1, 0, 0, 0]), true),
     ] {
-        assert_eq!(wanted.is_worth_it(&seen), is_worth_it, "{wanted:?}");
-        let claimed = take(store, wanted).await;
-        assert_eq!(!claimed.due.is_empty(), is_worth_it);
-        let back: Vec<i64> = claimed.due.iter().map(|attempt| attempt.id).collect();
-        write!(store, |tx| release(tx, node(10_000), &back, NOON)).unwrap();
+        assert_eq!(wanted.has_work(&backlog), expected, "{wanted:?}");
+        let claimed = run_claim(store, wanted).await;
+        assert_eq!(!claimed.due.is_empty(), expected);
+        let ids: Vec<i64> = claimed.due.iter().map(|attempt| attempt.id).collect();
+        write!(store, |tx| release(tx, node(10_000), &ids, NOON)).unwrap();
     }
-    let late = look(store.reader(), NOON.plus_ms(3_600_000)).await.unwrap();
-    assert!(late.is_any_expired && full(&AttemptLane::ALL, [0; 4]).is_worth_it(&late));
+    let late = read_backlog(store.reader(), NOON.plus_ms(3_600_000)).await.unwrap();
+    assert!(late.is_any_expired && claim_skipping(&AttemptLane::ALL, [0; 4]).has_work(&late));
 }
 
 #[tokio::test]
@@ -102,16 +104,16 @@ async fn accounts_take_turns_within_a_lane() {
     }
     queue(store, row("small", "small", AttemptLane::Notice, 0)).await;
     queue(store, row("tiny", "tiny", AttemptLane::Notice, 0)).await;
-    let claimed = take(store, claim(NOON, 6)).await;
-    // What the small ones leave of their shares goes to the big one.
-    let mut claimed = names(&claimed);
+    let claimed = run_claim(store, claim(NOON, 6)).await;
+    // The big account gets the share that the small ones do not use.
+    let mut claimed = call_ids(&claimed);
     assert_eq!(claimed[..3], ["CAbig00", "CAsmall", "CAtiny"]);
     claimed.sort_unstable();
     assert_eq!(claimed, ["CAbig00", "CAbig01", "CAbig02", "CAbig03", "CAsmall", "CAtiny"]);
 }
 
 #[tokio::test]
-async fn of_more_accounts_than_rows_wanted_none_is_left_out_for_ever() {
+async fn no_account_starves_when_accounts_outnumber_the_limit() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for tenant in ["a", "b", "c", "d", "e"] {
@@ -120,10 +122,10 @@ async fn of_more_accounts_than_rows_wanted_none_is_left_out_for_ever() {
         }
     }
     let mut served = HashSet::new();
-    for turn in 0..40 {
-        // Moments as a clock gives them: a prime number of microseconds apart.
-        let at = yunling_domain::Micros(NOON.0 + turn * 10_007);
-        for attempt in take(store, claim(at, 2)).await.due {
+    for round in 0..40 {
+        // Times are a prime number of microseconds apart, to be as irregular as a real clock's.
+        let at = yunling_domain::Micros(NOON.0 + round * 10_007);
+        for attempt in run_claim(store, claim(at, 2)).await.due {
             served.insert(attempt.queued.account);
         }
     }
@@ -131,13 +133,14 @@ async fn of_more_accounts_than_rows_wanted_none_is_left_out_for_ever() {
 }
 
 #[tokio::test]
-async fn accounts_at_their_limit_are_passed_by() {
+async fn accounts_at_their_limit_are_skipped() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     queue(store, row("full", "1", AttemptLane::Captcha, 0)).await;
     queue(store, row("free", "2", AttemptLane::Notice, 0)).await;
-    let wanted = Claim { skip: vec![(AttemptLane::Captcha, account("full"))], ..claim(NOON, 10) };
-    assert_eq!(names(&take(store, wanted).await), ["CA2"]);
+    let wanted =
+        ClaimRequest { skip: vec![(AttemptLane::Captcha, account("full"))], ..claim(NOON, 10) };
+    assert_eq!(call_ids(&run_claim(store, wanted).await), ["CA2"]);
     assert_eq!(queue_lengths(store.reader()).await.unwrap(), [(account("full"), 1)]);
     assert_eq!(
         attempts::queue_len(store.reader(), &account("full"), AttemptLane::Captcha).await.unwrap(),
@@ -150,7 +153,7 @@ async fn accounts_at_their_limit_are_passed_by() {
 }
 
 #[tokio::test]
-async fn what_waited_too_long_comes_apart() {
+async fn expired_attempts_are_returned_separately() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     queue(store, row("a", "fresh", AttemptLane::Notice, 20_000)).await;
@@ -160,10 +163,10 @@ async fn what_waited_too_long_comes_apart() {
     queue(store, stale).await;
     let mut fresh = claim(NOON.plus_ms(30_000), 10);
     fresh.skip = vec![(AttemptLane::Notice, account("b"))];
-    let claimed = take(store, fresh).await;
+    let claimed = run_claim(store, fresh).await;
     let expired: Vec<_> =
         claimed.expired.iter().map(|attempt| attempt.queued.call_id.as_str()).collect();
-    // The deadline of all three is noon + 30 s but for the older one.
+    // The deadline is noon + 30 s, except for `older`.
     assert_eq!(expired[0], "CAolder");
     assert_eq!(expired.len(), 3);
     assert!(claimed.due.is_empty());
@@ -181,14 +184,14 @@ async fn many_claimants_never_get_the_same_row() {
         .map(|n| {
             let store = store.clone();
             tokio::spawn(async move {
-                let mut mine = Vec::new();
+                let mut claimed_ids = Vec::new();
                 loop {
-                    let wanted = Claim { node: node(10_000 + n), ..claim(NOON, 3) };
-                    let claimed = take(&store, wanted).await;
+                    let wanted = ClaimRequest { node: node(10_000 + n), ..claim(NOON, 3) };
+                    let claimed = run_claim(&store, wanted).await;
                     if claimed.due.is_empty() {
-                        return mine;
+                        return claimed_ids;
                     }
-                    mine.extend(claimed.due.into_iter().map(|attempt| attempt.id));
+                    claimed_ids.extend(claimed.due.into_iter().map(|attempt| attempt.id));
                 }
             })
         })
@@ -200,7 +203,7 @@ async fn many_claimants_never_get_the_same_row() {
         }
     }
     assert_eq!(all.len(), 60);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM attempt WHERE state = 1").await, 60);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM attempt WHERE state = 1").await, 60);
 }
 
 #[tokio::test]

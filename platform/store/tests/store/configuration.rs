@@ -1,12 +1,12 @@
-//! Documents, credentials, media, idempotency keys.
+//! Configuration documents, credentials, media and idempotency keys.
 use serde_json::json;
 use yunling_store::{
     StoreError,
     credentials::{self, Credential, CredentialKind},
-    idempotency::{self, IdempotencyKey, Known},
+    idempotency::{self, IdempotencyKey, KeyState},
     media_blobs::{self, MediaBlob},
     resources::{self, NewResource},
-    trunk_states::{self, Draining},
+    trunk_states::{self, DrainingTrunk},
 };
 
 use crate::{
@@ -26,7 +26,7 @@ fn trunk(uri: &str) -> NewResource {
 }
 
 #[tokio::test]
-async fn every_change_moves_the_version() {
+async fn every_change_bumps_the_version() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let version = async || resources::config_version(store.reader()).await.unwrap();
@@ -54,24 +54,27 @@ async fn every_change_moves_the_version() {
 }
 
 #[tokio::test]
-async fn draining_is_noted_once_and_moves_the_version() {
+async fn draining_is_recorded_once_and_bumps_the_version() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let version = async || resources::config_version(store.reader()).await.unwrap();
-    let drained = async || trunk_states::draining(store.reader()).await.unwrap();
-    let by =
-        |who: &str| Draining { trunk: "carrier-a".to_owned(), since: NOON, who: who.to_owned() };
+    let drained = async || trunk_states::list_draining(store.reader()).await.unwrap();
+    let drained_by = |actor: &str| DrainingTrunk {
+        trunk: "carrier-a".to_owned(),
+        since: NOON,
+        actor: actor.to_owned(),
+    };
     let start = version().await;
-    assert!(write!(store, |tx| trunk_states::drain(tx, &by("one"))).unwrap());
-    assert!(!write!(store, |tx| trunk_states::drain(tx, &by("another"))).unwrap());
-    assert_eq!((drained().await, version().await), (vec![by("one")], start + 1));
+    assert!(write!(store, |tx| trunk_states::drain(tx, &drained_by("one"))).unwrap());
+    assert!(!write!(store, |tx| trunk_states::drain(tx, &drained_by("another"))).unwrap());
+    assert_eq!((drained().await, version().await), (vec![drained_by("one")], start + 1));
     assert!(write!(store, |tx| trunk_states::resume(tx, "carrier-a")).unwrap());
     assert!(!write!(store, |tx| trunk_states::resume(tx, "carrier-a")).unwrap());
     assert_eq!((drained().await, version().await), (vec![], start + 2));
 }
 
 #[tokio::test]
-async fn credentials_come_and_are_revoked() {
+async fn credentials_are_created_and_revoked() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let new = Credential {
@@ -128,7 +131,7 @@ async fn credentials_come_and_are_revoked() {
 }
 
 #[tokio::test]
-async fn media_are_kept_once() {
+async fn media_blobs_are_stored_once() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let blob = MediaBlob {
@@ -138,7 +141,7 @@ async fn media_are_kept_once() {
         ms: 20,
         report: Some(json!({"format": "WAV"})),
     };
-    let name = media_blobs::content_name(&blob.original);
+    let name = media_blobs::content_hash(&blob.original);
     assert!(!media_blobs::exists(store.reader(), &name).await.unwrap());
     for _ in 0..2 {
         let (name, blob) = (name.clone(), blob.clone());
@@ -149,13 +152,13 @@ async fn media_are_kept_once() {
     assert_eq!(media_blobs::get(store.reader(), "none").await.unwrap(), None);
 
     let names = vec![name.clone(), "none".to_owned()];
-    let facts = media_blobs::facts(store.reader(), names).await.unwrap();
-    assert_eq!(facts[&name].ms, 20);
-    assert_eq!(facts.len(), 1);
+    let metadata = media_blobs::load_info(store.reader(), names).await.unwrap();
+    assert_eq!(metadata[&name].ms, 20);
+    assert_eq!(metadata.len(), 1);
 }
 
 #[tokio::test]
-async fn a_prompt_goes_an_hour_after_the_last_that_referred_to_it() {
+async fn prompt_is_deleted_an_hour_after_its_last_reference() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let blob = |text: &str| MediaBlob {
@@ -173,7 +176,7 @@ async fn a_prompt_goes_an_hour_after_the_last_that_referred_to_it() {
         let now = NOON.plus_ms(after_ms);
         write!(store, |tx| media_blobs::sweep(tx, &referred_to, now)).unwrap()
     };
-    let an_hour = media_blobs::KEPT_UNUSED_MS;
+    let an_hour = media_blobs::UNUSED_RETENTION_MS;
     assert_eq!(sweep(&["kept"], 0).await, 0);
     assert_eq!(sweep(&["kept", "found again"], an_hour - 1).await, 0);
     assert_eq!(sweep(&["kept"], an_hour).await, 1);
@@ -184,7 +187,7 @@ async fn a_prompt_goes_an_hour_after_the_last_that_referred_to_it() {
 }
 
 #[tokio::test]
-async fn a_key_replays_its_answer() {
+async fn idempotency_key_replays_its_response() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let key = |tenant: &str, route: &str| IdempotencyKey {
@@ -195,18 +198,18 @@ async fn a_key_replays_its_answer() {
     let reserve = async |key: IdempotencyKey, sha: &'static str| {
         write!(store, |tx| idempotency::reserve(tx, &key, sha, NOON)).unwrap()
     };
-    assert_eq!(reserve(key("a", "notices"), "sha1").await, Known::New);
-    assert_eq!(reserve(key("a", "notices"), "sha1").await, Known::UnderWay);
-    let answered = key("a", "notices");
-    write!(store, |tx| idempotency::complete(tx, &answered, 200, "{}")).unwrap();
-    let answer = Known::Answered { status: 200, response: "{}".to_owned() };
-    assert_eq!(reserve(key("a", "notices"), "sha1").await, answer);
-    assert_eq!(reserve(key("a", "notices"), "sha2").await, Known::OtherBody);
-    // Another tenant's key, or another operation's, is another key.
-    assert_eq!(reserve(key("b", "notices"), "sha2").await, Known::New);
-    assert_eq!(reserve(key("a", "captchas"), "sha2").await, Known::New);
-    let none = key("c", "notices");
-    let missing = write!(store, |tx| idempotency::complete(tx, &none, 200, "{}"));
+    assert_eq!(reserve(key("a", "notices"), "sha1").await, KeyState::New);
+    assert_eq!(reserve(key("a", "notices"), "sha1").await, KeyState::InProgress);
+    let completed_key = key("a", "notices");
+    write!(store, |tx| idempotency::complete(tx, &completed_key, 200, "{}")).unwrap();
+    let replay = KeyState::Completed { status: 200, response: "{}".to_owned() };
+    assert_eq!(reserve(key("a", "notices"), "sha1").await, replay);
+    assert_eq!(reserve(key("a", "notices"), "sha2").await, KeyState::BodyMismatch);
+    // Keys are scoped by account and route.
+    assert_eq!(reserve(key("b", "notices"), "sha2").await, KeyState::New);
+    assert_eq!(reserve(key("a", "captchas"), "sha2").await, KeyState::New);
+    let unknown_key = key("c", "notices");
+    let missing = write!(store, |tx| idempotency::complete(tx, &unknown_key, 200, "{}"));
     assert!(matches!(&missing, Err(StoreError::NotFound(_))), "{missing:?}");
     let purge = async |before| {
         write!(store, |tx| idempotency::platform_side::purge(tx, before, 2)).unwrap()
@@ -214,6 +217,6 @@ async fn a_key_replays_its_answer() {
     assert_eq!(purge(NOON).await, 0);
     assert_eq!(purge(NOON.plus_ms(1)).await, 2);
     assert_eq!(purge(NOON.plus_ms(1)).await, 1);
-    let gone = idempotency::lookup(store.reader(), &key("a", "notices"), "sha1").await;
-    assert_eq!(gone.unwrap(), Known::New);
+    let purged = idempotency::lookup(store.reader(), &key("a", "notices"), "sha1").await;
+    assert_eq!(purged.unwrap(), KeyState::New);
 }

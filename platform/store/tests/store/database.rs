@@ -5,7 +5,7 @@ use sea_orm::{ConnectionTrait, Statement};
 use tempfile::TempDir;
 use yunling_store::{OpenOptions, Store, StoreError, test_database};
 
-/// A database of its own, gone with this value (on PostgreSQL, with the server).
+/// A database for one test. It is deleted on drop, or on PostgreSQL with the server.
 pub(crate) struct TestDatabase {
     pub(crate) url: String,
     pub(crate) store: Store,
@@ -13,7 +13,7 @@ pub(crate) struct TestDatabase {
 }
 
 impl TestDatabase {
-    /// SQLite, for what only SQLite has.
+    /// Opens a SQLite database, for tests of SQLite-only behaviour.
     pub(crate) async fn sqlite(options: OpenOptions) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}/made/yunling.db", folder.path().display());
@@ -21,7 +21,7 @@ impl TestDatabase {
         Self { url, store, folder }
     }
 
-    /// On the server that the run of the tests gives, else SQLite.
+    /// Opens a database on the test run's PostgreSQL server, or on SQLite if there is none.
     pub(crate) async fn fresh() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let url = test_database::fresh(&folder.path().join("made")).await;
@@ -29,20 +29,20 @@ impl TestDatabase {
         Self { url, store, folder }
     }
 
-    /// A folder of its own.
+    /// Returns the test's temporary directory.
     pub(crate) fn folder(&self) -> &Path {
         self.folder.path()
     }
 }
 
-/// The only value of a query.
-pub(crate) async fn number(store: &Store, sql: &str) -> i64 {
+/// Runs a query that returns a single integer.
+pub(crate) async fn query_i64(store: &Store, sql: &str) -> i64 {
     let reader = store.reader();
     let statement = Statement::from_string(reader.get_database_backend(), sql);
     reader.query_one_raw(statement).await.unwrap().unwrap().try_get_by_index(0).unwrap()
 }
 
-/// Changes something by hand, in the live lane.
+/// Executes raw SQL in the live lane.
 pub(crate) async fn execute(store: &Store, sql: &str) -> Result<u64, StoreError> {
     let sql = sql.to_owned();
     store

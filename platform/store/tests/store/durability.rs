@@ -1,4 +1,4 @@
-//! `kill -9`: whatever was acknowledged is there afterwards.
+//! Acknowledged writes survive `kill -9`.
 use std::{
     collections::BTreeSet,
     io::{BufRead, BufReader},
@@ -8,18 +8,18 @@ use std::{
 use sea_orm::ConnectionTrait;
 use yunling_store::{Lane, OpenOptions, Store};
 
-use crate::database::{execute, number};
+use crate::database::{execute, query_i64};
 
-const DATABASE: &str = "YUNLING_TEST_DURABILITY_DATABASE";
+const DATABASE_ENV: &str = "YUNLING_TEST_DURABILITY_DATABASE";
 const KILLS: u64 = 5;
 const CALLERS: u64 = 16;
 
-/// The child: not a test of its own, but what [`acknowledged_writes_survive_a_kill`] starts.
+/// The child process that [`acknowledged_writes_survive_a_kill`] starts. Not a test in itself.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn child_that_writes_until_it_is_killed() {
-    let Ok(url) = std::env::var(DATABASE) else { return };
+    let Ok(url) = std::env::var(DATABASE_ENV) else { return };
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let first = number(&store, "SELECT COALESCE(MAX(n), 0) + 1000 FROM mark").await;
+    let first = query_i64(&store, "SELECT COALESCE(MAX(n), 0) + 1000 FROM mark").await;
     let tasks: Vec<_> = (0..CALLERS)
         .map(|caller| {
             let store = store.clone();
@@ -37,7 +37,7 @@ async fn child_that_writes_until_it_is_killed() {
                         })
                         .await
                         .unwrap();
-                    // Straight to the pipe: a line is either there whole or not at all.
+                    // Write straight to the pipe, so that a line arrives whole or not at all.
                     use std::io::Write as _;
                     std::io::stdout().lock().write_all(format!("ack {n}\n").as_bytes()).unwrap();
                     std::io::stdout().flush().unwrap();
@@ -61,7 +61,7 @@ async fn acknowledged_writes_survive_a_kill() {
     for kill in 1..=KILLS {
         let mut child = Command::new(std::env::current_exe().unwrap())
             .args(["--exact", "durability::child_that_writes_until_it_is_killed", "--nocapture"])
-            .env(DATABASE, &url)
+            .env(DATABASE_ENV, &url)
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()
@@ -69,13 +69,14 @@ async fn acknowledged_writes_survive_a_kill() {
         let lines = BufReader::new(child.stdout.take().unwrap()).lines();
         let mut seen = 0;
         for line in lines {
-            // The test harness's own words share the line of the first acknowledgement.
+            // The test harness's output shares a line with the first acknowledgement.
             let line = line.unwrap();
             let Some((_, n)) = line.split_once("ack ") else { continue };
             acknowledged.insert(n.parse::<i64>().unwrap());
             seen += 1;
             if seen == 100 * kill {
-                // SIGKILL; the acknowledgements that are in the pipe already are read on.
+                // Send SIGKILL, then keep reading the acknowledgements that are already in the
+                // pipe.
                 child.kill().unwrap();
             }
         }
@@ -84,7 +85,7 @@ async fn acknowledged_writes_survive_a_kill() {
     }
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     for n in &acknowledged {
-        let there = number(&store, &format!("SELECT COUNT(*) FROM mark WHERE n = {n}")).await;
-        assert_eq!(there, 1, "{n} was acknowledged and is lost");
+        let count = query_i64(&store, &format!("SELECT COUNT(*) FROM mark WHERE n = {n}")).await;
+        assert_eq!(count, 1, "{n} was acknowledged and is lost");
     }
 }

@@ -1,20 +1,20 @@
-//! Diseases of the database: typed errors while they last, and no restart once they are over.
+//! Database faults give typed errors while they last, and need no restart afterwards.
 use sea_orm::ConnectionTrait;
 use sqlx::{Connection, SqliteConnection};
 use yunling_store::{Lane, OpenOptions, Store, StoreError, Unavailability};
 
-use crate::database::{TestDatabase, execute, number};
+use crate::database::{TestDatabase, execute, query_i64};
 
 /// Writes a row of 8 KiB.
-async fn fill(store: &Store, n: i64) -> Result<u64, StoreError> {
+async fn insert_ballast(store: &Store, n: i64) -> Result<u64, StoreError> {
     execute(store, &format!("INSERT INTO ballast VALUES ({n}, zeroblob(8192))")).await
 }
 
-async fn ballast(store: &Store) {
+async fn create_ballast_table(store: &Store) {
     execute(store, "CREATE TABLE ballast (n BIGINT PRIMARY KEY, bytes BLOB)").await.unwrap();
 }
 
-/// SQLite takes a size limit for a full disk: the same code, at a page that the test chooses.
+/// Simulates a full disk. SQLite returns the same error code when it reaches its page limit.
 async fn limit_pages(store: &Store, pages: i64) {
     store
         .writer()
@@ -29,16 +29,16 @@ async fn limit_pages(store: &Store, pages: i64) {
 }
 
 #[tokio::test]
-async fn a_full_disk_is_told_and_forgotten() {
+async fn full_disk_is_reported_and_recovers() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
-    ballast(store).await;
-    let pages = number(store, "SELECT page_count FROM pragma_page_count").await;
+    create_ballast_table(store).await;
+    let pages = query_i64(store, "SELECT page_count FROM pragma_page_count").await;
     limit_pages(store, pages + 20).await;
     let mut acknowledged = Vec::new();
     let full = loop {
         let n = i64::try_from(acknowledged.len()).unwrap();
-        match fill(store, n).await {
+        match insert_ballast(store, n).await {
             Ok(_) => acknowledged.push(n),
             Err(error) => break error,
         }
@@ -48,31 +48,33 @@ async fn a_full_disk_is_told_and_forgotten() {
     assert!(full.is_transient());
     assert!(!acknowledged.is_empty());
     limit_pages(store, 1_000_000).await;
-    fill(store, 1_000).await.unwrap();
-    let kept = number(store, "SELECT COUNT(*) FROM ballast WHERE n < 1000").await;
-    assert_eq!(kept, i64::try_from(acknowledged.len()).unwrap());
+    insert_ballast(store, 1_000).await.unwrap();
+    let stored = query_i64(store, "SELECT COUNT(*) FROM ballast WHERE n < 1000").await;
+    assert_eq!(stored, i64::try_from(acknowledged.len()).unwrap());
 }
 
 #[tokio::test]
-async fn on_a_full_disk_nobody_is_told_that_a_lost_write_was_kept() {
+async fn full_disk_never_acknowledges_a_lost_write() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
-    ballast(store).await;
+    create_ballast_table(store).await;
     for round in 0..10 {
-        let pages = number(store, "SELECT page_count FROM pragma_page_count").await;
+        let pages = query_i64(store, "SELECT page_count FROM pragma_page_count").await;
         limit_pages(store, pages + 8).await;
-        // Together, so that they share transactions and the failing ones take others with them.
+        // Write concurrently, so that writes share transactions and a failure rolls others back
+        // too.
         let tasks: Vec<_> = (0..32)
             .map(|n| {
                 let (store, n) = (store.clone(), round * 100 + n);
-                tokio::spawn(async move { (n, fill(&store, n).await) })
+                tokio::spawn(async move { (n, insert_ballast(&store, n).await) })
             })
             .collect();
         let mut failures = 0;
         for task in tasks {
-            let (n, answer) = task.await.unwrap();
-            let seen = number(store, &format!("SELECT COUNT(*) FROM ballast WHERE n = {n}")).await;
-            match answer {
+            let (n, result) = task.await.unwrap();
+            let seen =
+                query_i64(store, &format!("SELECT COUNT(*) FROM ballast WHERE n = {n}")).await;
+            match result {
                 Ok(_) => assert_eq!(seen, 1, "row {n} was acknowledged"),
                 Err(StoreError::Full(_)) => {
                     failures += 1;
@@ -86,13 +88,13 @@ async fn on_a_full_disk_nobody_is_told_that_a_lost_write_was_kept() {
 }
 
 #[tokio::test]
-async fn a_lock_of_another_process_is_waited_for_and_then_told() {
+async fn external_lock_is_reported_after_the_timeout() {
     let options = OpenOptions { busy_timeout_ms: 50, ..OpenOptions::default() };
     let database = TestDatabase::sqlite(options).await;
     let store = &database.store;
     let mut other = SqliteConnection::connect(&database.url).await.unwrap();
     sqlx::query("BEGIN IMMEDIATE").execute(&mut other).await.unwrap();
-    // All who wait are told at once, not one time-out after the other.
+    // All waiting writes fail together, not one timeout after another.
     let tasks: Vec<_> = (0..20)
         .map(|_| {
             let store = store.clone();
@@ -106,14 +108,14 @@ async fn a_lock_of_another_process_is_waited_for_and_then_told() {
             "{refused:?}"
         );
     }
-    assert_eq!(number(store, "SELECT value FROM meta WHERE key = 'ping'").await, 0);
+    assert_eq!(query_i64(store, "SELECT value FROM meta WHERE key = 'ping'").await, 0);
     sqlx::query("ROLLBACK").execute(&mut other).await.unwrap();
     store.ping_writable().await.unwrap();
-    assert_eq!(number(store, "SELECT value FROM meta WHERE key = 'ping'").await, 1);
+    assert_eq!(query_i64(store, "SELECT value FROM meta WHERE key = 'ping'").await, 1);
 }
 
 #[tokio::test]
-async fn a_lock_that_is_let_go_in_time_goes_unnoticed() {
+async fn lock_released_in_time_causes_no_error() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let mut other = SqliteConnection::connect(&database.url).await.unwrap();
     sqlx::query("BEGIN IMMEDIATE").execute(&mut other).await.unwrap();
@@ -125,7 +127,7 @@ async fn a_lock_that_is_let_go_in_time_goes_unnoticed() {
 }
 
 #[tokio::test]
-async fn a_read_only_database_is_told_and_forgotten() {
+async fn read_only_database_is_reported_and_recovers() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
     execute(store, "PRAGMA query_only = ON").await.unwrap();
@@ -155,7 +157,7 @@ async fn the_readers_cannot_write() {
 }
 
 #[tokio::test]
-async fn a_file_that_is_no_database_is_told() {
+async fn non_database_file_is_reported_as_damaged() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("yunling.db");
     std::fs::write(&file, vec![b'x'; 8_192]).unwrap();
@@ -168,7 +170,7 @@ async fn a_file_that_is_no_database_is_told() {
 }
 
 #[tokio::test]
-async fn an_address_that_is_none_is_told() {
+async fn invalid_url_is_a_configuration_error() {
     for url in ["", "mysql://host/db", "sqlite::memory:", "sqlite://?mode=memory", "postgres://:x"]
     {
         let error = Store::open(url, OpenOptions::default()).await.unwrap_err();
@@ -185,11 +187,11 @@ async fn a_job_that_leaves_its_transaction_open_does_not_keep_the_lock() {
     sqlx::query("BEGIN IMMEDIATE").execute(&mut *job).await.unwrap();
     assert!(database.store.ping_writable().await.is_err(), "the job holds the lock");
     drop(job);
-    // The connection is looked at in the background once it is given back.
-    let let_go = async {
+    // The pool checks a returned connection in the background.
+    let unlocked = async {
         while database.store.ping_writable().await.is_err() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(10), let_go).await.unwrap();
+    tokio::time::timeout(std::time::Duration::from_secs(10), unlocked).await.unwrap();
 }

@@ -1,4 +1,4 @@
-//! Identifiers never come twice.
+//! Generated IDs are unique.
 use std::collections::HashSet;
 
 use chrono_tz::Tz;
@@ -6,7 +6,7 @@ use yunling_domain::{IdKind, Micros};
 use yunling_store::ids::IdMint;
 
 use crate::{
-    database::{TestDatabase, number},
+    database::{TestDatabase, query_i64},
     rows::{NOON, node},
 };
 
@@ -26,45 +26,45 @@ fn mint_many(
 }
 
 #[tokio::test]
-async fn not_after_a_crash_nor_after_the_clock_stepped_back() {
+async fn unique_after_crash_and_clock_step_back() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut seen = HashSet::new();
     let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
     mint_many(&mint, &mut seen, 1_000, |_| NOON);
     mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
-    // The clock steps back an hour while we run.
+    // The clock steps back an hour while the process runs.
     mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 - 3_600_000_000 + n as i64));
     drop(mint);
-    // A crash, and the clock is back at noon.
+    // After a crash, the clock is back at noon.
     let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
     mint_many(&mint, &mut seen, 1_000, |n| Micros(NOON.0 + n as i64));
 }
 
 #[tokio::test]
-async fn not_while_the_reservation_is_used_up() {
+async fn unique_while_the_reservation_is_exhausted() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut seen = HashSet::new();
     let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
     assert!(!mint.reserve_ahead(NOON.plus_ms(1_000)).await.unwrap());
-    // A minute without the database: stamps stay below the mark.
+    // After a minute without the database, timestamps stay below the high-water mark.
     mint_many(&mint, &mut seen, 1_000, |n| NOON.plus_ms(60_000 + n as i64));
     drop(mint);
     let mint = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
     mint_many(&mint, &mut seen, 1_000, |n| NOON.plus_ms(n as i64));
     assert!(mint.reserve_ahead(NOON.plus_ms(60_000)).await.unwrap());
-    assert_eq!(number(store, "SELECT micros FROM id_mark").await, NOON.plus_ms(70_000).0);
+    assert_eq!(query_i64(store, "SELECT micros FROM id_mark").await, NOON.plus_ms(70_000).0);
     let id = mint.mint(IdKind::Request, NOON.plus_ms(60_000));
     assert!(id.starts_with("RQ10001"), "{id}");
     assert!(id.contains(&NOON.plus_ms(60_000).stamp14(ZONE)), "{id}");
 }
 
 #[tokio::test]
-async fn not_in_the_hour_that_comes_twice() {
+async fn unique_in_the_repeated_dst_hour() {
     let database = TestDatabase::fresh().await;
     let berlin = Tz::Europe__Berlin;
-    // 2026-10-25T00:30:00Z, 02:30 summer time, and an hour later 02:30 again.
+    // 2026-10-25T00:30:00Z is 02:30 summer time. An hour later it is 02:30 again.
     let first = Micros(1_792_888_200_000_000);
     let mint = IdMint::open(&database.store, node(10_001), berlin, first).await.unwrap();
     let early = mint.mint(IdKind::Call, first);
@@ -76,14 +76,14 @@ async fn not_in_the_hour_that_comes_twice() {
 }
 
 #[tokio::test]
-async fn not_after_a_change_of_zone() {
+async fn unique_after_a_time_zone_change() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut seen = HashSet::new();
     let shanghai = IdMint::open(store, node(10_001), ZONE, NOON).await.unwrap();
     mint_many(&shanghai, &mut seen, 100, |_| NOON);
     drop(shanghai);
-    // Eight hours later UTC prints what Shanghai printed.
+    // Eight hours later, UTC gives the same local timestamp as Shanghai did.
     let later = NOON.plus_ms(8 * 3_600_000);
     let utc = IdMint::open(store, node(10_001), Tz::UTC, later).await.unwrap();
     mint_many(&utc, &mut seen, 100, |_| later);

@@ -1,20 +1,21 @@
-//! What overviews and logs read: calls counted by quarters, what is under way, requests and changes.
+//! Queries behind overviews and logs: call counts per quarter-hour, live calls, API requests and
+//! audit entries.
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::{
     Cursor, PageRequest, TimeRange,
     api_requests::{self, ApiRequest, ApiRequestFilter},
-    attempts::{self, Load, finish_attempt},
+    attempts::{self, AccountLoad, finish_attempt},
     audit::{self, AuditEntry, AuditFilter},
-    call_counts::{self, CallCount, QUARTER_US, platform_side::add_up},
+    call_counts::{self, CallCount, QUARTER_US, platform_side::roll_up},
 };
 
 use crate::{
-    database::{TestDatabase, number, write},
+    database::{TestDatabase, query_i64, write},
     rows::{NOON, account, attempt, claimed, ending, queue},
 };
 
 #[tokio::test]
-async fn calls_are_counted_once_whether_they_were_added_up_or_not() {
+async fn calls_are_counted_once_before_and_after_aggregation() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let quarter = Micros(NOON.0 - NOON.0.rem_euclid(QUARTER_US));
@@ -30,7 +31,7 @@ async fn calls_are_counted_once_whether_they_were_added_up_or_not() {
         }
         assert!(write!(store, |tx| finish_attempt(tx, &tenant, &ending)).unwrap());
         if n % 2 == 0 {
-            assert_eq!(write!(store, |tx| add_up(tx, 500)).unwrap(), if n == 0 { 1 } else { 2 });
+            assert_eq!(write!(store, |tx| roll_up(tx, 500)).unwrap(), if n == 0 { 1 } else { 2 });
         }
     }
     let count = |at, calls, answered, talk_s| CallCount { at, calls, answered, talk_s };
@@ -42,19 +43,19 @@ async fn calls_are_counted_once_whether_they_were_added_up_or_not() {
     assert_eq!(list("a", all).await, [count(quarter, 3, 2, 30), count(next, 1, 1, 15)]);
     assert_eq!(list("a", TimeRange { from: Some(next), to: None }).await.len(), 1);
     assert_eq!(list("b", all).await, []);
-    assert_eq!(number(store, "SELECT COUNT(*) FROM call_tally").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM call_tally").await, 1);
     assert_eq!(write!(store, |tx| call_counts::platform_side::purge(tx, next, 10)).unwrap(), 1);
 }
 
 #[tokio::test]
-async fn what_is_under_way_is_found_by_account_and_conversation() {
+async fn live_calls_are_found_by_account_and_conversation() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let one = claimed(store, "a", "1").await;
     queue(store, attempt("a", "2")).await;
     let reader = store.reader();
-    let load = async |tenant: &str| attempts::load(reader, &account(tenant)).await.unwrap();
-    assert_eq!(load("a").await, Load { conversations: 0, calls: 0, queued: 2 });
+    let load = async |tenant: &str| attempts::account_load(reader, &account(tenant)).await.unwrap();
+    assert_eq!(load("a").await, AccountLoad { conversations: 0, calls: 0, queued: 2 });
     let invite = attempts::Invite {
         node: one.node.as_deref().unwrap().parse().unwrap(),
         trunk: "carrier-a".to_owned(),
@@ -65,19 +66,19 @@ async fn what_is_under_way_is_found_by_account_and_conversation() {
     };
     let (tenant, id) = (account("a"), one.id);
     write!(store, |tx| attempts::mark_invited(tx, &tenant, id, &invite)).unwrap();
-    assert_eq!(load("a").await, Load { conversations: 1, calls: 1, queued: 1 });
-    assert_eq!(load("b").await, Load::default());
-    assert_eq!(attempts::platform_side::calls_now(reader).await.unwrap(), 1);
+    assert_eq!(load("a").await, AccountLoad { conversations: 1, calls: 1, queued: 1 });
+    assert_eq!(load("b").await, AccountLoad::default());
+    assert_eq!(attempts::platform_side::count_active_calls(reader).await.unwrap(), 1);
     for (tenant, conversation, found) in [
         ("a", one.queued.conversation_id.clone(), 1),
         ("a", attempt("a", "2").conversation_id, 1),
         ("b", one.queued.conversation_id.clone(), 0),
         ("a", ConversationId::new("CV0"), 0),
     ] {
-        let rows = attempts::of_live_conversation(reader, &account(tenant), &conversation).await;
+        let rows = attempts::for_live_conversation(reader, &account(tenant), &conversation).await;
         assert_eq!(rows.unwrap().len(), found, "{tenant} {conversation}");
     }
-    assert_eq!(attempts::held(reader, &account("a"), 10).await.unwrap().len(), 1);
+    assert_eq!(attempts::list_active(reader, &account("a"), 10).await.unwrap().len(), 1);
 }
 
 fn request(id: &str, at: Micros) -> ApiRequest {
@@ -110,9 +111,9 @@ async fn requests_are_logged_once_found_and_expired() {
     }
     let find = async |tenant: &str, filter: ApiRequestFilter, after: Option<Cursor>| {
         let page = PageRequest { after, limit: 2 };
-        let scanned = api_requests::SCANNED_ROWS;
+        let scan_limit = api_requests::MAX_SCANNED_ROWS;
         let tenant = account(tenant);
-        api_requests::list(store.reader(), &tenant, &filter, &page, scanned).await.unwrap()
+        api_requests::list(store.reader(), &tenant, &filter, &page, scan_limit).await.unwrap()
     };
     let any = ApiRequestFilter::default;
     let first = find("a", any(), None).await;
@@ -135,10 +136,10 @@ async fn requests_are_logged_once_found_and_expired() {
     ] {
         assert_eq!(find("a", filter.clone(), None).await.rows.len(), count, "{filter:?}");
     }
-    let named = ApiRequestFilter { request_id: some("2"), ..any() };
-    assert_eq!(find("b", named, None).await.rows, []);
+    let by_request_id = ApiRequestFilter { request_id: some("2"), ..any() };
+    assert_eq!(find("b", by_request_id, None).await.rows, []);
 
-    // Two rows are looked at for a page: the one that is wanted is the third.
+    // Each page scans two rows, and the match is beyond the first two.
     let wanted = ApiRequestFilter { path: some("/Accounts/a/Old"), ..any() };
     let old = ApiRequest { path: "/Accounts/a/Old".to_owned(), ..request("0", NOON.plus_ms(-1)) };
     let stored = [old.clone()];
@@ -166,7 +167,7 @@ async fn audit_filters_ignore_ascii_case_and_have_no_wildcards() {
     let entry = AuditEntry {
         at: NOON,
         account: owner.clone(),
-        who: "key Émile 100%!\\".to_owned(),
+        actor: "key Émile 100%!\\".to_owned(),
         action: "api_key.mint".to_owned(),
         object: "Key/1".to_owned(),
         detail: serde_json::json!({}),
@@ -174,9 +175,9 @@ async fn audit_filters_ignore_ascii_case_and_have_no_wildcards() {
     write!(store, |tx| audit::append(tx, &entry)).unwrap();
     let (any, some) = (AuditFilter::default, |text: &str| Some(text.to_owned()));
     for (filter, count) in [
-        (AuditFilter { who: some("ÉMILE 100%!\\"), ..any() }, 1),
-        (AuditFilter { who: some("émile"), ..any() }, 0),
-        (AuditFilter { who: some("key%100"), ..any() }, 0),
+        (AuditFilter { actor: some("ÉMILE 100%!\\"), ..any() }, 1),
+        (AuditFilter { actor: some("émile"), ..any() }, 0),
+        (AuditFilter { actor: some("key%100"), ..any() }, 0),
         (AuditFilter { action: some("API_KEY"), ..any() }, 1),
         (AuditFilter { action: some("api_key_"), ..any() }, 0),
         (AuditFilter { object: some("key/"), ..any() }, 1),

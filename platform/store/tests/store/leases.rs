@@ -2,12 +2,12 @@
 use yunling_store::{OpenOptions, Store, StoreError, lease::NodeLease};
 
 use crate::{
-    database::{TestDatabase, execute, number},
+    database::{TestDatabase, execute, query_i64},
     rows::{NOON, node},
 };
 
 #[tokio::test]
-async fn a_live_number_is_refused_and_a_free_one_is_given() {
+async fn node_number_can_be_claimed_only_when_free() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let until = NOON.plus_ms(15_000);
@@ -20,11 +20,11 @@ async fn a_live_number_is_refused_and_a_free_one_is_given() {
         matches!(&refused, StoreError::NodeTaken { node, .. } if node == "10001"),
         "{refused:?}"
     );
-    // Another number is nobody's.
+    // A different number is free.
     NodeLease::claim(&second, node(10_002), database.folder(), NOON, until).await.unwrap();
     lease.renew(NOON.plus_ms(30_000)).await.unwrap();
     assert_eq!(
-        number(store, "SELECT until FROM node_lease WHERE node = '10001'").await,
+        query_i64(store, "SELECT until FROM node_lease WHERE node = '10001'").await,
         NOON.plus_ms(30_000).0
     );
     lease.release().await.unwrap();
@@ -32,13 +32,13 @@ async fn a_live_number_is_refused_and_a_free_one_is_given() {
 }
 
 #[tokio::test]
-async fn a_dead_process_leaves_its_number_free_at_once_on_its_folder() {
+async fn crashed_nodes_number_is_free_at_once_in_the_same_folder() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let until = NOON.plus_ms(15_000);
-    // Dropped and not released: the row stays, as after kill -9, and the lock file is let go.
+    // Drop without releasing, as after `kill -9`: the row stays, and the lock file is unlocked.
     drop(NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap());
-    assert_eq!(number(store, "SELECT COUNT(*) FROM node_lease").await, 1);
+    assert_eq!(query_i64(store, "SELECT COUNT(*) FROM node_lease").await, 1);
     NodeLease::claim(store, node(10_001), database.folder(), NOON, until).await.unwrap();
 }
 
@@ -54,10 +54,10 @@ async fn a_lease_that_was_lost_cannot_be_renewed() {
     assert!(matches!(&lost, StoreError::NodeTaken { .. }), "{lost:?}");
 }
 
-/// To everybody else the row decides on PostgreSQL; on SQLite there is nobody else, because the
-/// folder is the database's.
+/// On PostgreSQL, the lease row decides claims from other folders. On SQLite there are no such
+/// claims, because the folder is the database's.
 #[tokio::test]
-async fn elsewhere_a_number_is_free_once_its_lease_has_run_out() {
+async fn number_is_free_in_another_folder_once_its_lease_expires() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let (folder, elsewhere) = (database.folder(), tempfile::tempdir().unwrap());
@@ -70,14 +70,14 @@ async fn elsewhere_a_number_is_free_once_its_lease_has_run_out() {
     }
     let refused = claim.unwrap_err();
     assert!(matches!(&refused, StoreError::NodeTaken { .. }), "{refused:?}");
-    // Refused once, it is not taken for the holder the next time.
+    // A refused claimant is not mistaken for the holder when it tries again.
     let again = NodeLease::claim(store, node(10_001), elsewhere.path(), NOON, until).await;
     assert!(again.is_err());
     let later = until.plus_ms(1);
     NodeLease::claim(store, node(10_001), elsewhere.path(), later, later.plus_ms(15_000))
         .await
         .unwrap();
-    // Now that one is the holder, and the first folder knows nothing of it.
+    // The second folder now holds the lease, so the first is refused.
     let first = NodeLease::claim(store, node(10_001), folder, later, later.plus_ms(15_000)).await;
     assert!(first.is_err());
 }

@@ -1,8 +1,8 @@
-//! Lists: newest first, page by page, nothing twice and nothing left out, and of one tenant.
+//! Paged lists: newest first, without gaps or duplicates, and limited to one account.
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 use yunling_store::{
     Cursor, Page, PageRequest, RequestKind, Store, TimeRange,
-    attempts::{self, Ending},
+    attempts::{self, AttemptEnding},
     audit::{self, AuditEntry},
     calls::{self, CallFilter},
     requests::{self, RequestFilter},
@@ -13,12 +13,12 @@ use crate::{
     rows::{NOON, account, claimed, ending, request},
 };
 
-/// Seven calls of `a`, two in each second, and one of `b`.
-async fn seven(store: &Store) {
+/// Stores seven calls for account `a`, two per second, and one for `b`.
+async fn insert_calls(store: &Store) {
     for n in 0..8_i32 {
         let tenant = if n == 7 { "b" } else { "a" };
         let attempt = claimed(store, tenant, &n.to_string()).await;
-        let mut end: Ending = ending(&attempt);
+        let mut end: AttemptEnding = ending(&attempt);
         let record = &mut end.calls[0];
         record.started_at = NOON.plus_ms(i64::from(n / 2) * 1_000);
         record.result = u8::from(n % 3 == 0);
@@ -29,15 +29,15 @@ async fn seven(store: &Store) {
     }
 }
 
-fn names(page: &Page<calls::Cdr>) -> Vec<&str> {
+fn call_ids(page: &Page<calls::Cdr>) -> Vec<&str> {
     page.rows.iter().map(|row| row.call_id.as_str()).collect()
 }
 
 #[tokio::test]
-async fn pages_join_without_a_seam() {
+async fn pages_have_no_gaps_or_duplicates() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    seven(store).await;
+    insert_calls(store).await;
     for limit in [1, 2, 3, 7, 100] {
         let mut all = Vec::new();
         let mut page = PageRequest { after: None, limit };
@@ -54,7 +54,7 @@ async fn pages_join_without_a_seam() {
 }
 
 #[tokio::test]
-async fn filters_pick_and_join() {
+async fn filters_work_alone_and_combined() {
     let any = CallFilter::default;
     let cases: Vec<(CallFilter, &[&str])> = vec![
         (CallFilter { to_number: Some("+861".into()), ..any() }, &["CA3", "CA2", "CA1", "CA0"]),
@@ -80,15 +80,15 @@ async fn filters_pick_and_join() {
     ];
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    seven(store).await;
+    insert_calls(store).await;
     let page = PageRequest { after: None, limit: 100 };
     for (filter, expected) in &cases {
         let found = calls::list(store.reader(), &account("a"), filter, &page).await.unwrap();
-        assert_eq!(names(&found), *expected, "{filter:?}");
+        assert_eq!(call_ids(&found), *expected, "{filter:?}");
     }
     let page = PageRequest { after: None, limit: 100 };
     let found = calls::list(store.reader(), &account("b"), &any(), &page).await.unwrap();
-    assert_eq!(names(&found), ["CA7"]);
+    assert_eq!(call_ids(&found), ["CA7"]);
     let call = CallId::new("CA7");
     assert_eq!(calls::get(store.reader(), &account("a"), &call).await.unwrap(), None);
 }
@@ -110,8 +110,8 @@ async fn requests_are_listed() {
         let names: Vec<_> = page.rows.iter().map(|row| row.accepted.id.to_string()).collect();
         (names, page.next)
     };
-    let two = PageRequest { after: None, limit: 2 };
-    let (names, next) = list(RequestFilter::default(), two, account("a")).await;
+    let first_page = PageRequest { after: None, limit: 2 };
+    let (names, next) = list(RequestFilter::default(), first_page, account("a")).await;
     assert_eq!(names, ["RQ4", "RQ3"]);
     let rest = PageRequest { after: next, limit: 10 };
     let (names, next) = list(RequestFilter::default(), rest.clone(), account("a")).await;
@@ -131,7 +131,7 @@ async fn audit_entries_are_listed() {
     let entry = |n: i64| AuditEntry {
         at: NOON.plus_ms(n / 2),
         account: account("a"),
-        who: "apply tenant.yaml".to_owned(),
+        actor: "apply tenant.yaml".to_owned(),
         action: "resource.update".to_owned(),
         object: format!("application/{n}"),
         detail: serde_json::json!({"name": "demo"}),

@@ -1,6 +1,6 @@
-//! The store against real databases: SQLite in a folder of its own, or PostgreSQL where
-//! `YUNLING_TEST_DATABASE` names a server. What only one of them has is tested on that one.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Store tests against real databases: SQLite in a temporary directory, or PostgreSQL if
+//! `YUNLING_TEST_DATABASE` names a server. Backend-specific behaviour is tested on that backend.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod attempts;
 mod batches;
@@ -10,6 +10,7 @@ mod cdr_search;
 mod cdrs;
 mod claiming;
 mod configuration;
+mod conversation_ends;
 mod database;
 mod durability;
 mod exports;
@@ -19,7 +20,7 @@ mod identifiers;
 mod insight;
 mod leases;
 mod lists;
-mod lost_answers;
+mod lost_commit_responses;
 mod merging;
 mod other_nodes;
 mod outbox;
@@ -27,5 +28,4 @@ mod rows;
 mod schema;
 mod sip_traces;
 mod stalled_sessions;
-mod talks;
 mod usage;

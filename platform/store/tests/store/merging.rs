@@ -1,18 +1,18 @@
-//! Writes of one kind share their statements, and each still has its own outcome.
+//! Merged writes share statements, and each still has its own outcome.
 use futures_util::future::join_all;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::json;
 use yunling_store::{
     DatabaseTransaction, Lane, Merge, StoreError, Urgency,
-    attempts::{self, AttemptState, Invite, Reply},
+    attempts::{self, AttemptState, DialProgress, Invite},
 };
 
 use crate::{
-    database::{TestDatabase, execute, number, write},
+    database::{TestDatabase, execute, query_i64, write},
     rows::{NOON, account, claimed, ending, node},
 };
 
-/// Inserts a number, or panics at a negative one. Its outcome is the size of its group.
+/// A write that inserts a number, or panics if it is negative. Its output is the size of its group.
 struct Mark(i64);
 
 impl Merge for Mark {
@@ -32,7 +32,7 @@ async fn database() -> TestDatabase {
     database
 }
 
-/// Queues all before the writer runs: the test's runtime has one thread.
+/// Queues every write before the writer runs, which the single-threaded test runtime ensures.
 async fn mark_all(
     database: &TestDatabase,
     urgency: Urgency,
@@ -47,15 +47,15 @@ async fn writes_that_wait_together_share_a_statement() {
     let database = database().await;
     let sizes = mark_all(&database, Urgency::Now, 0..20).await;
     assert!(sizes.iter().all(|size| matches!(size, Ok(20))), "{sizes:?}");
-    // Ticks may fall between them, but a group has an upper limit.
+    // Ticks may split the writes, but no group exceeds the size limit.
     let sizes = mark_all(&database, Urgency::NextTick, 100..700).await;
     let largest = sizes.into_iter().map(Result::unwrap).max().unwrap();
     assert!((2..=256).contains(&largest), "{largest}");
-    assert_eq!(number(&database.store, "SELECT COUNT(*) FROM mark").await, 620);
+    assert_eq!(query_i64(&database.store, "SELECT COUNT(*) FROM mark").await, 620);
 }
 
 #[tokio::test]
-async fn a_write_that_fails_its_group_fails_only_its_own_caller() {
+async fn failed_write_in_a_group_fails_only_its_own_caller() {
     for urgency in [Urgency::Now, Urgency::NextTick] {
         let database = database().await;
         let outcomes = mark_all(&database, urgency, [1, 2, 1, -1, 3].into_iter()).await;
@@ -66,7 +66,7 @@ async fn a_write_that_fails_its_group_fails_only_its_own_caller() {
             ),
             "{outcomes:?}"
         );
-        assert_eq!(number(&database.store, "SELECT COUNT(*) FROM mark").await, 3);
+        assert_eq!(query_i64(&database.store, "SELECT COUNT(*) FROM mark").await, 3);
         assert_eq!(database.store.writer().waiting(Lane::Record), 0);
     }
 }
@@ -121,7 +121,7 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
         [("a", ids[0], false), ("a", ids[0], true), ("b", ids[1], false), ("a", ids[2], true)];
     let replies = replies.map(|(tenant, id, is_answer)| {
         let answer = is_answer.then(|| (NOON.plus_ms(9), json!({ "tag": id })));
-        let reply = Reply { account: account(tenant), id, ring_at: Some(NOON), answer };
+        let reply = DialProgress { account: account(tenant), id, ring_at: Some(NOON), answer };
         store.writer().merge(Lane::Live, Urgency::Now, reply)
     });
     let stored: Vec<_> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
@@ -132,7 +132,7 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
         (&three, AttemptState::Claimed, None),
     ] {
         let queued = &attempt.queued;
-        let row = attempts::of_call(store.reader(), &queued.account, &queued.call_id).await;
+        let row = attempts::for_call(store.reader(), &queued.account, &queued.call_id).await;
         let row = row.unwrap().unwrap();
         assert_eq!((row.state, row.dialog), (state, dialog));
     }
@@ -146,7 +146,7 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
     for table in ["\"call\"", "call_tally", "conversation", "delivery"] {
         for tenant in ["a", "b"] {
             let sql = format!("SELECT COUNT(*) FROM {table} WHERE account = '{tenant}'");
-            assert_eq!(number(store, &sql).await, 1, "{sql}");
+            assert_eq!(query_i64(store, &sql).await, 1, "{sql}");
         }
     }
 }
@@ -154,24 +154,24 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
 #[tokio::test]
 #[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
 async fn a_merged_update_reads_only_its_rows_of_a_small_table() {
-    const READ: &str = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables \
+    const ROWS_READ_SQL: &str = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables \
                         WHERE relname = 'attempt'";
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let mut replies = Vec::new();
     for n in 0..60 {
         let id = claimed(store, "a", &n.to_string()).await.id;
-        replies.push(Reply { account: account("a"), id, ring_at: Some(NOON), answer: None });
+        replies.push(DialProgress { account: account("a"), id, ring_at: Some(NOON), answer: None });
     }
     replies.truncate(20);
     let read = write!(store, |tx| async {
-        let so_far = || async {
-            let statement = Statement::from_string(DbBackend::Postgres, READ);
+        let rows_read = || async {
+            let statement = Statement::from_string(DbBackend::Postgres, ROWS_READ_SQL);
             tx.query_one_raw(statement).await?.unwrap().try_get_by_index::<i64>(0)
         };
-        let before = so_far().await?;
-        Reply::write_all(tx, &replies).await?;
-        Ok(so_far().await? - before)
+        let before = rows_read().await?;
+        DialProgress::write_all(tx, &replies).await?;
+        Ok(rows_read().await? - before)
     });
     assert_eq!(read.unwrap(), 20);
 }

@@ -1,68 +1,68 @@
-//! Pokes between nodes on one server. PostgreSQL only: a file has no such messages.
+//! Wake-ups between nodes that share a database. PostgreSQL only: SQLite has no notifications.
 use std::{sync::Arc, time::Duration};
 
 use tokio::sync::mpsc;
-use yunling_store::{OpenOptions, OtherNodes, Sleeper, Store, test_database};
+use yunling_store::{NodeNotifier, OpenOptions, Store, WakeTarget, test_database};
 
 use crate::database::execute;
 
-/// Longer than it takes to make any connection anew.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Longer than any reconnection takes.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A node, by what it tells the others and what it hears.
+/// A node that sends and receives wake-ups.
 struct Node {
-    others: Arc<OtherNodes>,
-    heard: mpsc::UnboundedReceiver<Sleeper>,
+    others: Arc<NodeNotifier>,
+    wakeups: mpsc::UnboundedReceiver<WakeTarget>,
 }
 
 impl Node {
     fn start(store: &Store) -> Self {
-        let others = Arc::new(OtherNodes::on(store).unwrap());
-        let (poked, heard) = mpsc::unbounded_channel();
+        let others = Arc::new(NodeNotifier::from_store(store).unwrap());
+        let (sender, wakeups) = mpsc::unbounded_channel();
         let exchanging = Arc::clone(&others);
         tokio::spawn(async move {
-            let hear = move |sleeper| {
-                // The test may be over.
-                let _ = poked.send(sleeper);
+            let on_wake = move |sleeper| {
+                // The test may have ended.
+                let _ = sender.send(sleeper);
             };
-            exchanging.exchange(hear).await;
+            exchanging.run(on_wake).await;
         });
-        Self { others, heard }
+        Self { others, wakeups }
     }
 
-    /// Waits for a poke of this kind. Gives how many of the other kind came before it.
-    async fn hears(&mut self, wanted: Sleeper) -> usize {
-        let mut others = 0;
-        while tokio::time::timeout(PATIENCE, self.heard.recv()).await.unwrap().unwrap() != wanted {
-            others += 1;
+    /// Waits for a wake-up of the given kind. Returns how many of the other kind came first.
+    async fn wait_for(&mut self, wanted: WakeTarget) -> usize {
+        let mut skipped = 0;
+        while tokio::time::timeout(TIMEOUT, self.wakeups.recv()).await.unwrap().unwrap() != wanted {
+            skipped += 1;
         }
-        others
+        skipped
     }
 }
 
 #[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
 #[tokio::test]
-async fn other_nodes_are_poked_also_after_the_server_was_away() {
-    let server = std::env::var(test_database::VARIABLE).unwrap();
+async fn other_nodes_are_woken_even_after_a_reconnect() {
+    let server = std::env::var(test_database::SERVER_ENV_VAR).unwrap();
     let url = test_database::fresh_on(&server).await;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
     let (mut one, mut another) = (Node::start(&store), Node::start(&store));
     for _ in 0..2 {
-        // Whoever has just been connected may have missed something.
-        one.hears(Sleeper::Deliveries).await;
-        another.hears(Sleeper::Deliveries).await;
+        // A node is woken when it connects, because it may have missed a notification.
+        one.wait_for(WakeTarget::Deliveries).await;
+        another.wait_for(WakeTarget::Deliveries).await;
         for _ in 0..100 {
-            one.others.poke(Sleeper::Dispatcher);
+            one.others.wake(WakeTarget::Dispatcher);
         }
-        another.hears(Sleeper::Dispatcher).await;
-        one.others.poke(Sleeper::Deliveries);
-        let more = another.hears(Sleeper::Deliveries).await;
+        another.wait_for(WakeTarget::Dispatcher).await;
+        one.others.wake(WakeTarget::Deliveries);
+        let more = another.wait_for(WakeTarget::Deliveries).await;
         assert!(more < 5, "a hundred at once are told as {more} more");
-        // What it has told comes back to it.
-        one.hears(Sleeper::Deliveries).await;
-        let disconnect_everybody = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
+        // A node also receives its own wake-ups.
+        one.wait_for(WakeTarget::Deliveries).await;
+        let disconnect_all = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                                     WHERE datname = current_database() \
                                     AND pid <> pg_backend_pid()";
-        execute(&store, disconnect_everybody).await.unwrap();
+        execute(&store, disconnect_all).await.unwrap();
     }
 }

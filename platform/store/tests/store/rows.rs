@@ -1,13 +1,15 @@
-//! Rows as tests need them.
+//! Row fixtures.
 use serde_json::json;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Micros, NodeNumber, RequestId,
 };
 use yunling_store::{
     RequestKind, Store,
-    attempts::{self, Attempt, AttemptLane, Ending, NewAttempt, platform_side::Claim},
+    attempts::{
+        self, Attempt, AttemptEnding, AttemptLane, NewAttempt, platform_side::ClaimRequest,
+    },
     calls::Cdr,
-    conversations::{NewConversation, Story},
+    conversations::{EventLog, NewConversation},
     deliveries::NewDelivery,
     requests::{self, NewRequest},
 };
@@ -40,7 +42,7 @@ pub(crate) fn request(account: &str, name: &str) -> NewRequest {
     }
 }
 
-/// An attempt for the request of the same name.
+/// Builds an attempt for the request of the same name.
 pub(crate) fn attempt(account: &str, name: &str) -> NewAttempt {
     NewAttempt {
         call_id: CallId::new(format!("CA{name}")),
@@ -71,8 +73,8 @@ pub(crate) async fn queue(store: &Store, new: NewAttempt) {
     .unwrap();
 }
 
-pub(crate) fn claim(at: Micros, limit: u32) -> Claim {
-    Claim {
+pub(crate) fn claim(at: Micros, limit: u32) -> ClaimRequest {
+    ClaimRequest {
         node: node(10_000),
         now: at,
         lease_until: at.plus_ms(15_000),
@@ -83,7 +85,7 @@ pub(crate) fn claim(at: Micros, limit: u32) -> Claim {
     }
 }
 
-/// Queues one and claims it.
+/// Queues an attempt and claims it.
 pub(crate) async fn claimed(store: &Store, account: &str, name: &str) -> Attempt {
     queue(store, attempt(account, name)).await;
     let wanted = claim(NOON, 1);
@@ -105,11 +107,11 @@ pub(crate) fn delivery(name: &str, url: &str) -> NewDelivery {
     }
 }
 
-/// What an answered call leaves behind.
-pub(crate) fn ending(attempt: &Attempt) -> Ending {
+/// Builds the rows that end an answered call.
+pub(crate) fn ending(attempt: &Attempt) -> AttemptEnding {
     let queued = &attempt.queued;
     let name = queued.call_id.as_str().trim_start_matches("CA").to_owned();
-    Ending {
+    AttemptEnding {
         attempt_id: attempt.id,
         ended_at: NOON.plus_ms(20_000),
         calls: vec![Cdr {
@@ -133,7 +135,7 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             sip_code: Some(200),
             q850: Some(16),
             input_key: Some("1".to_owned()),
-            figures: Some(json!({"jitter_ms": 2})),
+            media_stats: Some(json!({"jitter_ms": 2})),
             rule: Some("allowed".to_owned()),
             leg: 0,
             bye_type: None,
@@ -150,7 +152,7 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             kind: RequestKind::Notice,
             started_at: NOON,
             ended_at: NOON.plus_ms(20_000),
-            story: Story::pack(&["accepted", "answered"]).unwrap(),
+            event_log: EventLog::pack(&["accepted", "answered"]).unwrap(),
         }),
         deliveries: vec![delivery(&name, "http://127.0.0.1:9000/cdr")],
     }

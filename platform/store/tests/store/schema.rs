@@ -1,8 +1,10 @@
-//! Opening, migrating, and the ways that both are refused.
-use yunling_store::{Copies, Migrate, OpenOptions, Store, StoreError, backup, test_database};
+//! Opening and migrating a database, and the cases in which each is refused.
+use yunling_store::{
+    Migrate, MigrationBackups, OpenOptions, Store, StoreError, backup, test_database,
+};
 
 use crate::{
-    database::{TestDatabase, execute, number},
+    database::{TestDatabase, execute, query_i64},
     rows::NOON,
 };
 
@@ -12,13 +14,13 @@ async fn opening_twice_migrates_once() {
     let again = Store::open(&database.url, OpenOptions::default()).await.unwrap();
     let state = Store::schema(&database.url).await.unwrap();
     assert!(state.pending.is_empty(), "{state:?}");
-    let history = number(&again, "SELECT COUNT(*) FROM seaql_migrations").await;
+    let history = query_i64(&again, "SELECT COUNT(*) FROM seaql_migrations").await;
     assert_eq!(history, i64::try_from(state.applied.len()).unwrap());
     again.ping_writable().await.unwrap();
 }
 
 #[tokio::test]
-async fn of_many_that_start_at_once_one_migrates() {
+async fn concurrent_opens_migrate_once() {
     let folder = tempfile::tempdir().unwrap();
     let url = test_database::fresh(folder.path()).await;
     let tasks: Vec<_> = (0..6)
@@ -43,16 +45,16 @@ async fn a_newer_schema_is_refused() {
     .unwrap();
     let error = Store::open(&database.url, OpenOptions::default()).await.unwrap_err();
     assert!(
-        matches!(&error, StoreError::Schema(what) if what.contains("m20990101_000001_x")),
+        matches!(&error, StoreError::Schema(message) if message.contains("m20990101_000001_x")),
         "{error:?}"
     );
 }
 
 #[tokio::test]
-async fn sqlite_is_set_up_to_keep_what_it_acknowledges() {
+async fn sqlite_is_configured_for_durability() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     let store = &database.store;
-    // Read on the writer's own connection, because these settings are a connection's.
+    // Read on the writer's connection, because these settings are per connection.
     let settings = store
         .writer()
         .write(yunling_store::Lane::Live, |tx| {
@@ -82,7 +84,7 @@ async fn sqlite_is_set_up_to_keep_what_it_acknowledges() {
 }
 
 #[tokio::test]
-async fn statistics_are_gathered_of_an_index_until_it_is_large() {
+async fn index_is_analysed_until_it_is_large() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     store.analyze().await.unwrap();
@@ -93,18 +95,19 @@ async fn statistics_are_gathered_of_an_index_until_it_is_large() {
     execute(store, "INSERT INTO audit (at, account, who, action, object, detail) VALUES (1, 'a', 'b', 'c', 'd', '{}')").await.unwrap();
     store.analyze().await.unwrap();
     let entries = format!("SELECT CAST(stat AS INTEGER) FROM sqlite_stat1 WHERE idx = '{index}'");
-    assert_eq!(number(store, &entries).await, 1, "an index that nothing was known of");
-    for (known, then) in [(99_999, 1), (100_000, 100_000)] {
-        let sql = format!("UPDATE sqlite_stat1 SET stat = '{known} 1 1 1' WHERE idx = '{index}'");
+    assert_eq!(query_i64(store, &entries).await, 1, "an index that nothing was known of");
+    for (estimate, expected) in [(99_999, 1), (100_000, 100_000)] {
+        let sql =
+            format!("UPDATE sqlite_stat1 SET stat = '{estimate} 1 1 1' WHERE idx = '{index}'");
         execute(store, &sql).await.unwrap();
         store.analyze().await.unwrap();
-        assert_eq!(number(store, &entries).await, then);
+        assert_eq!(query_i64(store, &entries).await, expected);
     }
 }
 
-/// The newest migration as if it had not been applied; applied once more it fails, because what
-/// it changes is not there any more.
-async fn forget_the_newest(database: &TestDatabase) -> String {
+/// Marks the newest migration as not applied. Applying it again fails, because the schema has
+/// already changed.
+async fn forget_newest_migration(database: &TestDatabase) -> String {
     let newest = Store::schema(&database.url).await.unwrap().applied.pop().unwrap();
     let sql = format!("DELETE FROM seaql_migrations WHERE version = '{newest}'");
     execute(&database.store, &sql).await.unwrap();
@@ -116,18 +119,18 @@ async fn a_schema_that_is_behind_is_left_to_the_operator() {
     let database = TestDatabase::fresh().await;
     let manual = OpenOptions { migrate: Migrate::Manual, ..OpenOptions::default() };
     Store::open(&database.url, manual.clone()).await.unwrap().close().await.unwrap();
-    let newest = forget_the_newest(&database).await;
+    let newest = forget_newest_migration(&database).await;
     assert_eq!(Store::schema(&database.url).await.unwrap().pending, std::slice::from_ref(&newest));
     let error = Store::open(&database.url, manual).await.unwrap_err();
     assert!(
-        matches!(&error, StoreError::Schema(what)
-            if what.contains(&newest) && what.contains("yunling migrate")),
+        matches!(&error, StoreError::Schema(message)
+            if message.contains(&newest) && message.contains("yunling migrate")),
         "{error:?}"
     );
 }
 
 #[tokio::test]
-async fn looking_at_a_schema_makes_nothing() {
+async fn inspecting_a_schema_creates_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("made/yunling.db");
     let state = Store::schema(&format!("sqlite://{}", file.display())).await.unwrap();
@@ -139,14 +142,14 @@ async fn looking_at_a_schema_makes_nothing() {
 async fn a_copy_is_taken_before_a_migration_and_three_are_kept() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
     execute(&database.store, "UPDATE meta SET value = 41 WHERE key = 'ping'").await.unwrap();
-    let newest = forget_the_newest(&database).await;
+    let newest = forget_newest_migration(&database).await;
     let folder = database.folder().join("backups");
     let with_copies = |n: i64| OpenOptions {
-        copies: Some(Copies { folder: folder.clone(), now: NOON.plus_ms(n) }),
+        backups: Some(MigrationBackups { dir: folder.clone(), now: NOON.plus_ms(n) }),
         ..OpenOptions::default()
     };
     for n in 0..5 {
-        // The migration fails; what there was is safe.
+        // The migration fails, but a copy was taken first.
         Store::open(&database.url, with_copies(n)).await.unwrap_err();
     }
     let mut copies: Vec<_> =
@@ -159,20 +162,20 @@ async fn a_copy_is_taken_before_a_migration_and_three_are_kept() {
 }
 
 #[tokio::test]
-async fn without_room_for_the_copy_nothing_is_migrated() {
+async fn nothing_is_migrated_if_the_copy_fails() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
-    let newest = forget_the_newest(&database).await;
+    let newest = forget_newest_migration(&database).await;
     let file = database.folder().join("no-folder");
     std::fs::write(&file, "").unwrap();
-    let copies = Some(Copies { folder: file, now: NOON });
-    let options = OpenOptions { copies, ..OpenOptions::default() };
+    let copies = Some(MigrationBackups { dir: file, now: NOON });
+    let options = OpenOptions { backups: copies, ..OpenOptions::default() };
     let error = Store::open(&database.url, options).await.unwrap_err().to_string();
     assert!(error.contains("database.copy_before_migration: false"), "{error}");
     assert!(error.contains("nothing was changed"), "{error}");
     assert_eq!(Store::schema(&database.url).await.unwrap().pending, [newest]);
 }
 
-/// A copy is one moment's, however much is written meanwhile; and it keeps nobody from writing.
+/// A copy is a consistent snapshot, and does not block writers.
 #[tokio::test]
 async fn a_copy_of_a_database_in_use_is_consistent() {
     let database = TestDatabase::sqlite(OpenOptions::default()).await;
@@ -185,21 +188,21 @@ async fn a_copy_of_a_database_in_use_is_consistent() {
             n += 1;
         }
     });
-    while number(&database.store, "SELECT COUNT(*) FROM pair").await < 50 {
+    while query_i64(&database.store, "SELECT COUNT(*) FROM pair").await < 50 {
         tokio::task::yield_now().await;
     }
     let copy = database.folder().join("copy.db");
     backup::copy_sqlite(&database.url, &copy).await.unwrap();
-    let before = number(&database.store, "SELECT COUNT(*) FROM pair").await;
-    while number(&database.store, "SELECT COUNT(*) FROM pair").await <= before {
+    let before = query_i64(&database.store, "SELECT COUNT(*) FROM pair").await;
+    while query_i64(&database.store, "SELECT COUNT(*) FROM pair").await <= before {
         tokio::task::yield_now().await;
     }
     writing.abort();
     let url = format!("sqlite://{}", copy.display());
     let copied = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let rows = number(&copied, "SELECT COUNT(*) FROM pair").await;
+    let rows = query_i64(&copied, "SELECT COUNT(*) FROM pair").await;
     assert!((50..=before).contains(&rows), "{rows} of {before}");
-    assert_eq!(number(&copied, "SELECT MAX(n) FROM pair").await, rows - 1, "no row is missing");
+    assert_eq!(query_i64(&copied, "SELECT MAX(n) FROM pair").await, rows - 1, "no row is missing");
 }
 
 #[tokio::test]
@@ -219,9 +222,9 @@ async fn limits_are_set_in_the_session_and_not_as_startup_parameters() {
     let set = "SELECT COUNT(*) FROM pg_settings WHERE source = 'session' AND (name, setting) IN (\
                ('statement_timeout', '10000'), ('lock_timeout', '5000'), \
                ('idle_in_transaction_session_timeout', '20000'), ('default_transaction_read_only', 'on'))";
-    assert_eq!(number(&database.store, set).await, 4);
+    assert_eq!(query_i64(&database.store, set).await, 4);
     // PgBouncer passes on only these.
     let others = "SELECT COUNT(*) FROM pg_settings WHERE source = 'client' AND name NOT IN (\
                   'application_name', 'client_encoding', 'DateStyle', 'TimeZone')";
-    assert_eq!(number(&database.store, others).await, 0);
+    assert_eq!(query_i64(&database.store, others).await, 0);
 }

@@ -2,7 +2,7 @@
 use yunling_domain::sip_trace::{Direction, SipMessage, SipTrace, Transport};
 use yunling_domain::{AccountId, CallId, ConversationId, Micros};
 use yunling_store::sip_traces::{self, NewSipTrace};
-use yunling_store::trace_contexts::platform_side::{get, note, purge};
+use yunling_store::trace_contexts::platform_side::{get, insert, purge};
 use yunling_store::{Lane, Store, StoreError};
 
 use crate::database::TestDatabase;
@@ -22,39 +22,39 @@ fn trace(conversation: &str, at: i64, texts: &[&str]) -> SipTrace {
     SipTrace { conversation, messages: texts.iter().map(message).collect(), dropped: 3 }
 }
 
-async fn keep(store: &Store, traces: Vec<SipTrace>) -> Result<(), StoreError> {
+async fn save(store: &Store, traces: Vec<SipTrace>) -> Result<(), StoreError> {
     let pack = |trace| NewSipTrace::pack(AccountId::new("A"), &trace).unwrap();
     let packed: Vec<_> = traces.into_iter().filter_map(pack).collect();
     store
         .writer()
-        .write(Lane::Bulk, move |tx| Box::pin(async move { sip_traces::keep(tx, &packed).await }))
+        .write(Lane::Bulk, move |tx| Box::pin(async move { sip_traces::upsert(tx, &packed).await }))
         .await
 }
 
 #[tokio::test]
-async fn a_trace_is_kept_for_its_account_and_until_its_time() {
+async fn trace_is_stored_per_account_until_purged() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     let (account, other) = (AccountId::new("A"), AccountId::new("B"));
     let (old, new) = (trace("CV1", 1_000, &["一", "two"]), trace("CV2", 2_000, &["one"]));
-    keep(store, vec![old.clone(), new.clone(), trace("CV3", 0, &[])]).await.unwrap();
+    save(store, vec![old.clone(), new.clone(), trace("CV3", 0, &[])]).await.unwrap();
 
     let reader = store.reader();
-    for kept in [&old, &new] {
-        let id = &kept.conversation;
+    for stored in [&old, &new] {
+        let id = &stored.conversation;
         let found = sip_traces::get(reader, &account, id).await.unwrap();
-        assert_eq!(found.as_ref(), Some(kept));
-        assert!(sip_traces::is_kept(reader, &account, id).await.unwrap());
+        assert_eq!(found.as_ref(), Some(stored));
+        assert!(sip_traces::exists(reader, &account, id).await.unwrap());
         assert_eq!(sip_traces::get(reader, &other, id).await.unwrap(), None);
-        assert!(!sip_traces::is_kept(reader, &other, id).await.unwrap());
+        assert!(!sip_traces::exists(reader, &other, id).await.unwrap());
     }
     let empty = ConversationId::new("CV3");
     assert_eq!(sip_traces::get(reader, &account, &empty).await.unwrap(), None);
 
-    let again = trace("CV1", 1_500, &["again"]);
-    keep(store, vec![again.clone()]).await.unwrap();
-    let found = sip_traces::get(reader, &account, &again.conversation).await.unwrap();
-    assert_eq!(found, Some(again.clone()), "the later one takes its place");
+    let replacement = trace("CV1", 1_500, &["again"]);
+    save(store, vec![replacement.clone()]).await.unwrap();
+    let found = sip_traces::get(reader, &account, &replacement.conversation).await.unwrap();
+    assert_eq!(found, Some(replacement.clone()), "the later one takes its place");
 
     let purged = store
         .writer()
@@ -63,12 +63,12 @@ async fn a_trace_is_kept_for_its_account_and_until_its_time() {
         })
         .await;
     assert_eq!(purged.unwrap(), 1);
-    assert!(!sip_traces::is_kept(reader, &account, &again.conversation).await.unwrap());
-    assert!(sip_traces::is_kept(reader, &account, &new.conversation).await.unwrap());
+    assert!(!sip_traces::exists(reader, &account, &replacement.conversation).await.unwrap());
+    assert!(sip_traces::exists(reader, &account, &new.conversation).await.unwrap());
 }
 
 #[tokio::test]
-async fn the_first_trace_context_stays() {
+async fn first_trace_context_is_not_overwritten() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     for (key, traceparent, at) in
@@ -77,7 +77,7 @@ async fn the_first_trace_context_stays() {
         store
             .writer()
             .write(Lane::Live, move |tx| {
-                Box::pin(async move { note(tx, key, traceparent, Micros(at)).await })
+                Box::pin(async move { insert(tx, key, traceparent, Micros(at)).await })
             })
             .await
             .unwrap();

@@ -1,4 +1,4 @@
-//! The locks of a node that stops in the middle of a transaction. PostgreSQL only.
+//! Releasing the locks of a node that stalls in mid-transaction. PostgreSQL only.
 use std::time::Duration;
 
 use sqlx::postgres::PgConnectOptions;
@@ -6,7 +6,7 @@ use sqlx::{ConnectOptions as _, Executor as _, PgConnection};
 use yunling_store::cluster_state::ClusterState;
 use yunling_store::{OpenOptions, Store, test_database};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 async fn session(url: &str, application: &str, sql: &'static str) -> PgConnection {
     let options: PgConnectOptions = url.parse().unwrap();
@@ -18,9 +18,9 @@ async fn session(url: &str, application: &str, sql: &'static str) -> PgConnectio
 #[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
 #[tokio::test]
 async fn only_a_node_that_blocks_another_loses_its_transaction() {
-    let url = test_database::fresh_on(&std::env::var(test_database::VARIABLE).unwrap()).await;
+    let url = test_database::fresh_on(&std::env::var(test_database::SERVER_ENV_VAR).unwrap()).await;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let state = ClusterState::of(&store).unwrap();
+    let state = ClusterState::from_store(&store).unwrap();
     let mut harmless = session(&url, "yunling", "BEGIN; SELECT pg_advisory_xact_lock(1)").await;
     let shared = "BEGIN; SELECT pg_advisory_xact_lock_shared(2)";
     let mut migration = session(&url, "yunling migrate", shared).await;
@@ -35,5 +35,5 @@ async fn only_a_node_that_blocks_another_loses_its_transaction() {
         harmless.execute("COMMIT").await.unwrap();
         migration.execute("COMMIT").await.unwrap();
     };
-    tokio::time::timeout(PATIENCE, async { tokio::join!(waiting, releasing) }).await.unwrap();
+    tokio::time::timeout(TIMEOUT, async { tokio::join!(waiting, releasing) }).await.unwrap();
 }

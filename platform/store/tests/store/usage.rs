@@ -3,7 +3,7 @@ use yunling_domain::ApplicationId;
 use yunling_store::{
     OpenOptions, RequestKind, Store, TimeRange,
     attempts::finish_attempt,
-    call_counts::{self, Usage, UsageFilter, platform_side::add_up},
+    call_counts::{self, Usage, UsageFilter, platform_side::roll_up},
 };
 
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
     rows::{account, claimed, ending},
 };
 
-/// Schema 29, with one more call counted whose record was deleted.
+/// Statements that downgrade to schema 29, and count one extra call whose CDR was deleted.
 const DOWNGRADE: [&str; 10] = [
     "CREATE TABLE earlier AS SELECT account, at, CAST(SUM(calls) + 1 AS BIGINT) AS calls, \
      CAST(SUM(answered) + 1 AS BIGINT) AS answered, CAST(SUM(talk_s) + 70 AS BIGINT) AS talk_s \
@@ -53,7 +53,7 @@ async fn usage_is_counted_by_application_and_type_and_survives_the_migration() {
         leg.trunk = has_trunk.then(|| "carrier-a".to_owned());
         write!(store, |tx| finish_attempt(tx, &tenant, &end)).unwrap();
         if n < 2 {
-            write!(store, |tx| add_up(tx, 500)).unwrap();
+            write!(store, |tx| roll_up(tx, 500)).unwrap();
         }
     }
     let (tenant, all) =

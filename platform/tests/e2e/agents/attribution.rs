@@ -1,31 +1,33 @@
-//! Which call and which agent a command, a disposition or a second of talk belongs to.
+//! Attribution of commands, dispositions and talk time to the right call and agent.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
 use crate::support::agent::Agent;
-use crate::support::centre::{self, A, B, MUSIC, assert_has, call_in, customer, queue, report};
-use crate::support::ear::{Ear, connected};
+use crate::support::audio_receiver::{AudioReceiver, connected};
+use crate::support::centre::{
+    self, A, B, MUSIC, assert_has, call_in, customer_phone, queue, report_path,
+};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::CALLER_HZ;
 use crate::support::page::{PASSWORD, Page};
 use crate::support::records::text;
-use crate::support::talks::{Talk, TalkWorld};
 use crate::support::world::World;
 
-fn disposition(value: &str, talk: Option<&Talk<'_>>) -> Value {
-    json!({ "disposition": value, "conversationSid": talk.map(|talk| &talk.sid) })
+fn disposition(value: &str, conversation: Option<&Conversation<'_>>) -> Value {
+    json!({ "disposition": value, "conversationSid": conversation.map(|conversation| &conversation.sid) })
 }
 
-/// Each leg's disposition, newest first.
-async fn stored_dispositions(world: &World, talk: &Talk<'_>, expected: Value) {
+/// Waits until the legs' dispositions, newest first, equal `expected`.
+async fn wait_for_dispositions(world: &World, conversation: &Conversation<'_>, expected: Value) {
     let is_expected = |record: &Value| {
         let legs = record["cdrs"].as_array().into_iter().flatten();
         legs.map(|leg| leg["disposition"].clone()).collect::<Value>() == expected
     };
-    world.api.poll(&format!("/api/v1/cdrs/{}", talk.sid), is_expected).await;
+    world.api.poll(&format!("/api/v1/cdrs/{}", conversation.sid), is_expected).await;
 }
 
 #[tokio::test]
@@ -35,9 +37,9 @@ async fn each_agent_has_their_own_time_and_disposition() {
             queue(json!({ "dispositions": ["Passed on", "Solved"] })),
             queue(json!({ "name": "trade", "dispositions": ["Solved", "Complaint"] })),
         ],
-        "agents": [A.with(json!({ "queues": { "trade": 1 } })), B.with(json!({ "queues": null }))],
+        "agents": [A.document(json!({ "queues": { "trade": 1 } })), B.document(json!({ "queues": null }))],
     });
-    let TalkWorld { world, .. } = &mut centre::start(account).await;
+    let ConversationWorld { world, .. } = &mut centre::start(account).await;
     let (phone, colleague) = (A.answering_phone(world).await, B.answering_phone(world).await);
     let (mut a, mut b) = (Agent::login(world, A).await, Agent::login(world, B).await);
     assert_eq!(a.try_act("disposition", disposition("Solved", None)).await.status, 409);
@@ -60,11 +62,11 @@ async fn each_agent_has_their_own_time_and_disposition() {
         { "agentNo": A.number, "disposition": "Passed on" },
         { "disposition": null },
     ]);
-    assert_has(&first.record().await["cdrs"], legs);
+    assert_has(&first.wait_for_cdr().await["cdrs"], legs);
 
     let total = centre::queue_totals(world, |total| total["holdMs"].as_i64() > Some(0)).await;
-    let agents = world.api.get(&report("agents")).await.body["agents"].take();
-    let expected = [A, B].map(|seat| json!({ "agentNo": seat.number, "queueCalls": 1 }));
+    let agents = world.api.get(&report_path("agents")).await.body["agents"].take();
+    let expected = [A, B].map(|profile| json!({ "agentNo": profile.number, "queueCalls": 1 }));
     assert_has(&agents, json!(expected));
     // The customer was also on hold while the transfer rang.
     for field in ["talkMs", "holdMs"] {
@@ -73,33 +75,34 @@ async fn each_agent_has_their_own_time_and_disposition() {
         assert_eq!(total[field], shares.iter().sum::<i64>());
     }
 
-    let callee = customer(world, 1).await;
+    let callee = customer_phone(world, 1).await;
     let placed = a.act_with("callOut", json!({ "userNumber": callee.number })).await;
-    let second = Talk::of(world, text(&placed, "conversationSid"));
+    let second = Conversation::from_sid(world, text(&placed, "conversationSid"));
     callee.answer().await;
     let offered = a.expect("up/2° up/1").await["dispositions"].take();
     assert_eq!(offered, json!(["Passed on", "Solved", "Complaint"]));
     callee.hang_up().await;
-    second.record().await;
+    second.wait_for_cdr().await;
     a.act_with("disposition", disposition("Complaint", None)).await;
-    stored_dispositions(world, &second, json!([null, "Complaint"])).await;
+    wait_for_dispositions(world, &second, json!([null, "Complaint"])).await;
     assert_eq!(b.try_act("disposition", disposition("Solved", Some(&second))).await.status, 409);
-    let queues = world.api.get(&report("queues")).await.body;
+    let queues = world.api.get(&report_path("queues")).await.body;
     assert_eq!(queues["queues"][0]["dispositions"], json!({ "Passed on": 1, "Solved": 1 }));
 
     let sid = first.sid.clone();
     world.node.kill_9();
     world.node.restart().await;
-    let first = Talk::of(world, &sid);
+    let first = Conversation::from_sid(world, &sid);
     Agent::new(world, A).act_with("disposition", disposition("Solved", Some(&first))).await;
-    stored_dispositions(world, &first, json!(["Solved", "Solved", null])).await;
-    let queues = world.api.get(&report("queues")).await.body;
+    wait_for_dispositions(world, &first, json!(["Solved", "Solved", null])).await;
+    let queues = world.api.get(&report_path("queues")).await.body;
     assert_eq!(queues["queues"][0]["dispositions"], json!({ "Solved": 2 }));
 }
 
 #[tokio::test]
 async fn a_command_never_reaches_the_next_call() {
-    let TalkWorld { world, .. } = &centre::start(json!({ "agents": [A.with(json!({}))] })).await;
+    let ConversationWorld { world, .. } =
+        &centre::start(json!({ "agents": [A.document(json!({}))] })).await;
     let (phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
     let (_first, ended) = call_in(world, 0).await;
     agent.expect("up/2").await;
@@ -121,7 +124,7 @@ async fn a_command_never_reaches_the_next_call() {
     connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
     agent.act_with("hangup", json!({ "conversationSid": next.sid })).await;
     agent.expect("completed/2").await;
-    let record = next.record().await;
+    let record = next.wait_for_cdr().await;
     for leg in record["cdrs"].as_array().unwrap() {
         assert!(text(leg, "mos").parse::<f64>().unwrap() > 1.0, "{record}");
     }
@@ -131,13 +134,13 @@ async fn a_command_never_reaches_the_next_call() {
 async fn a_page_that_opens_later_gets_the_same_state() {
     let account = json!({
         "queues": [queue(json!({ "wrap_up_s": 300, "dispositions": ["Solved"] }))],
-        "agents": [A.with(json!({ "password": PASSWORD }))],
+        "agents": [A.document(json!({ "password": PASSWORD }))],
     });
-    let TalkWorld { world, .. } = &centre::start(account).await;
+    let ConversationWorld { world, .. } = &centre::start(account).await;
     let (_phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
     let (_, state) = Page::open(&world.node, A).await.unwrap();
     assert_has(&state, json!({ "wrapUpSeconds": null, "lastCall": null, "lastDisposition": null }));
-    let (caller, talk) = call_in(world, 0).await;
+    let (caller, conversation) = call_in(world, 0).await;
     agent.expect("up/2").await;
     agent.act_with("disposition", disposition("Solved", None)).await;
     let (mut page, state) = Page::open(&world.node, A).await.unwrap();
@@ -150,7 +153,7 @@ async fn a_page_that_opens_later_gets_the_same_state() {
     tokio::time::sleep(Duration::from_secs(1)).await;
     let mut masked = Page::connect(&world.node, "/cti").await.unwrap();
     let credential = json!({ "resumeToken": state["resumeToken"], "encryptNumber": true });
-    let state = masked.ask("auth", Page::auth(A, &credential)).await.unwrap();
+    let state = masked.request("auth", Page::auth(A, &credential)).await.unwrap();
     assert_has(&state, json!({ "pauseCause": "wrapup", "lastDisposition": "Solved" }));
     let seconds = |field| text(&state, field).parse::<u32>().unwrap();
     assert!(seconds("statusSeconds") >= 1, "{state}");
@@ -158,7 +161,7 @@ async fn a_page_that_opens_later_gets_the_same_state() {
         (300..=301).contains(&(seconds("statusSeconds") + seconds("wrapUpSeconds"))),
         "{state}"
     );
-    assert!(text(&state, "lastCall").contains(&talk.sid), "{state}");
+    assert!(text(&state, "lastCall").contains(&conversation.sid), "{state}");
     assert!(!text(&state, "lastCall").contains(&caller.number), "{state}");
 
     agent.act("pause").await;

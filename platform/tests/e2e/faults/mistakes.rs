@@ -1,11 +1,11 @@
-//! What operators get wrong in the two files of a small node, and what the refusal has to say.
+//! Mistakes in a small node's two configuration files, and the error that each must produce.
 
 use std::path::Path;
 
 use crate::support::ports::Ports;
 
-/// The smallest node.
-const YUNLING: &str = r#"node: "10000"
+/// Minimal node settings.
+const NODE_YAML: &str = r#"node: "10000"
 data_dir: ./data
 database: { url: "sqlite://./data/yunling.db" }
 http: { listen: "127.0.0.1:HTTP" }
@@ -14,8 +14,8 @@ rtp: { address: "127.0.0.1", ports: "RTP" }
 resources: ["./tenant.yaml"]
 "#;
 
-/// The smallest tenant.
-const TENANT: &str = r#"trunks:
+/// A minimal tenant document.
+const TENANT_YAML: &str = r#"trunks:
   - name: carrier-a
     uri: "sip:127.0.0.1:5070;transport=udp"
 accounts:
@@ -27,14 +27,14 @@ accounts:
         notice_url: "http://127.0.0.1:9000/cdr"
 "#;
 
-/// Writes both files with these ports, `change` being made in one of them.
+/// Writes both files with these ports, applying `change` to one of them.
 pub(super) fn write_configuration(folder: &Path, ports: &Ports, change: &Mistake) {
     let fill = |text: &str| {
         text.replace("HTTP", &ports.named(0).to_string())
             .replace("SIP", &ports.named(2).to_string())
             .replace("RTP", &ports.rtp())
     };
-    for (file, text) in [("yunling.yaml", YUNLING), ("tenant.yaml", TENANT)] {
+    for (file, text) in [("yunling.yaml", NODE_YAML), ("tenant.yaml", TENANT_YAML)] {
         let mut text = text.to_owned();
         if file == change.file {
             assert!(text.contains(change.from), "{:?} stands in {file}", change.from);
@@ -44,103 +44,109 @@ pub(super) fn write_configuration(folder: &Path, ports: &Ports, change: &Mistake
     }
 }
 
-/// Something that an operator got wrong.
+/// A configuration mistake: `from` is replaced with `to` in `file`.
 pub(super) struct Mistake {
     pub(super) file: &'static str,
     pub(super) from: &'static str,
     pub(super) to: &'static str,
-    /// Where the message has to point.
-    pub(super) place: &'static str,
-    /// What else it has to say: the field, what was expected.
-    pub(super) says: &'static [&'static str],
+    /// The location that the error must give.
+    pub(super) location: &'static str,
+    /// Other text that the error must contain, such as the field and the expected value.
+    pub(super) fragments: &'static [&'static str],
 }
 
 pub(super) const fn mistake(
-    place: &'static str,
+    location: &'static str,
     file: &'static str,
     from: &'static str,
     to: &'static str,
-    says: &'static [&'static str],
+    fragments: &'static [&'static str],
 ) -> Mistake {
-    Mistake { file, from, to, place, says }
+    Mistake { file, from, to, location, fragments }
 }
 
-const NODE: &str = "yunling.yaml";
-const DOCUMENT: &str = "tenant.yaml";
+const NODE_FILE: &str = "yunling.yaml";
+const TENANT_FILE: &str = "tenant.yaml";
 
 pub(super) const MISTAKES: &[Mistake] = &[
-    mistake("yunling.yaml:1:", NODE, r#""10000""#, "\"123\"", &["node", "exactly five digits"]),
-    mistake("yunling.yaml:4:", NODE, "http:", "htpp:", &["htpp", "expected one of"]),
+    mistake(
+        "yunling.yaml:1:",
+        NODE_FILE,
+        r#""10000""#,
+        "\"123\"",
+        &["node", "exactly five digits"],
+    ),
+    mistake("yunling.yaml:4:", NODE_FILE, "http:", "htpp:", &["htpp", "expected one of"]),
     mistake(
         "yunling.yaml:4:",
-        NODE,
+        NODE_FILE,
         "127.0.0.1:HTTP",
         "localhost",
         &["http.listen", "expected an address and a port"],
     ),
     mistake(
         "yunling.yaml:5:",
-        NODE,
+        NODE_FILE,
         "udp:127",
         "sctp:127",
         &["sip.listen[0]", "expected a listener"],
     ),
     mistake(
         "yunling.yaml:6:",
-        NODE,
+        NODE_FILE,
         "\"RTP\"",
         "\"20001-29999\"",
         &["rtp.ports", "expected ports such as"],
     ),
-    mistake("yunling.yaml:", NODE, "[\"./tenant.yaml\"]", "[\"./tenant.yaml\"", &["expected"]),
+    mistake("yunling.yaml:", NODE_FILE, "[\"./tenant.yaml\"]", "[\"./tenant.yaml\"", &["expected"]),
     mistake(
         "nowhere.yaml",
-        NODE,
+        NODE_FILE,
         "./tenant.yaml",
         "./nowhere.yaml",
         &["cannot be read", "No such file"],
     ),
     mistake(
         "tenant.yaml:7:",
-        DOCUMENT,
+        TENANT_FILE,
         "01080001001",
         "0108000100",
         &["accounts[0].caller_ids[0].number", "expected a mobile"],
     ),
     mistake(
         "tenant.yaml:7:",
-        DOCUMENT,
+        TENANT_FILE,
         "trunk: carrier-a",
         "trunk: carrier-b",
         &["accounts[0].caller_ids[0]", "carrier-b"],
     ),
     mistake(
         "tenant.yaml:3:",
-        DOCUMENT,
+        TENANT_FILE,
         "sip:127",
         "sip:user@127",
         &["trunks[0].uri", "expected a URI such as"],
     ),
     mistake(
         "tenant.yaml:6:",
-        DOCUMENT,
+        TENANT_FILE,
         "0123456789abcdef0123456789abcdef",
         "short",
         &["accounts[0].token", "expected 16 to 256"],
     ),
     mistake(
         "tenant.yaml:6:",
-        DOCUMENT,
+        TENANT_FILE,
         "token:",
         "tokn:",
         &["accounts[0]", "tokn", "expected one of"],
     ),
     mistake(
         "tenant.yaml:10:",
-        DOCUMENT,
+        TENANT_FILE,
         "http://127",
         "ftp://127",
         &["notice_url", "expected an http:// or https:// URL"],
     ),
-    mistake("tenant.yaml:", DOCUMENT, "carrier-a }]", "carrier-a }", &["expected"]),
+    mistake("tenant.yaml:", TENANT_FILE, "carrier-a }]", "carrier-a }", &["expected"]),
 ];

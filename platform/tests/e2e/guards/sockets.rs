@@ -1,20 +1,20 @@
-//! One client cannot take a node's connections.
+//! One client cannot exhaust a node's connections.
 
 use serde_json::json;
 use tokio_tungstenite::tungstenite::Error;
 
 use crate::support::centre::{self, A};
+use crate::support::conversations::ConversationWorld;
 use crate::support::page::{PASSWORD, Page};
 use crate::support::records::text;
-use crate::support::talks::TalkWorld;
 
-async fn office() -> TalkWorld {
-    centre::start(json!({ "agents": [A.with(json!({ "password": PASSWORD }))] })).await
+async fn start_centre() -> ConversationWorld {
+    centre::start(json!({ "agents": [A.document(json!({ "password": PASSWORD }))] })).await
 }
 
 #[tokio::test]
 async fn an_address_holds_few_sockets_that_have_not_authenticated() {
-    let TalkWorld { world, .. } = &office().await;
+    let ConversationWorld { world, .. } = &start_centre().await;
     let (mut page, _) = Page::open(&world.node, A).await.unwrap();
     let mut silent = Vec::new();
     let refusal = loop {
@@ -26,17 +26,17 @@ async fn an_address_holds_few_sockets_that_have_not_authenticated() {
     };
     assert!(matches!(&refusal, Error::Http(reply) if reply.status() == 429), "{refusal}");
     assert!(silent.len() >= 128, "an authenticated socket does not count");
-    page.ask("ping", json!({})).await.unwrap();
+    page.request("ping", json!({})).await.unwrap();
     assert_eq!(world.api.get("/api/v1/wallboard").await.status, 200);
 
     let mut last = silent.pop().unwrap();
-    last.ask("auth", Page::auth(A, &json!({ "pwd": PASSWORD }))).await.unwrap();
+    last.request("auth", Page::auth(A, &json!({ "pwd": PASSWORD }))).await.unwrap();
     Page::connect(&world.node, "/cti").await.expect("its slot is free again");
 }
 
 #[tokio::test]
 async fn a_new_sip_socket_replaces_the_pages_old_one() {
-    let TalkWorld { world, .. } = &office().await;
+    let ConversationWorld { world, .. } = &start_centre().await;
     let (mut page, state) = Page::open(&world.node, A).await.unwrap();
     let address = text(&state, "wsAddr");
     let path = &address[address.find("/sip/").unwrap()..];

@@ -2,33 +2,33 @@
 
 use serde_json::json;
 
+use crate::support::audio_receiver::{AudioReceiver, connected};
+use crate::support::carrier_calls::carrier_calls;
 use crate::support::centre::{
-    self, A, CUSTOMERS, HOTLINE, MENUS, PROMPT, assert_has, call_in, conversation, customer, flow,
-    menu, queue, queue_totals, say,
+    self, A, CUSTOMERS, HOTLINE, MENUS, PROMPT, assert_has, call_in, customer_phone, flow, menu,
+    queue, queue_totals, say, wait_for_conversation,
 };
-use crate::support::ear::{Ear, connected};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::CALLER_HZ;
-use crate::support::phones::phones;
-use crate::support::talks::{Talk, TalkWorld};
 use crate::support::world::World;
 
-/// Leaves four customers talking, promised a call-back, waiting and in the menu, in that order.
-async fn fill(world: &World) -> Vec<String> {
+/// Sets up four customers, in this order: talking, promised a call-back, queued and in the menu.
+async fn set_up_calls(world: &World) -> Vec<String> {
     let agent = A.answering_phone(world).await;
     let mut conversations = Vec::new();
     for (index, next_hz) in
         [Some(A.hz), Some(PROMPT.hz), Some(PROMPT.hz), None].into_iter().enumerate()
     {
-        let (caller, talk) = call_in(world, index).await;
+        let (caller, conversation) = call_in(world, index).await;
         caller.has_heard(MENUS[0].hz).await;
         if let Some(hz) = next_hz {
-            caller.tell(json!({ "press": "1" })).await;
+            caller.command(json!({ "press": "1" })).await;
             caller.has_heard(hz).await;
         }
-        conversations.push(talk.sid);
+        conversations.push(conversation.sid);
     }
     agent.has_heard(CALLER_HZ).await;
-    world.carrier().tell(CUSTOMERS[1], &json!({ "press": "9" })).await;
+    world.carrier().command(CUSTOMERS[1], &json!({ "press": "9" })).await;
     world.api.poll("/api/v1/queue-calls", |pending| pending["calls"][0].is_object()).await;
     queue_totals(world, |total| total["callBacks"] == 1).await;
     conversations
@@ -43,8 +43,8 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
     });
     let support = queue(json!({ "call_back": { "after_s": 0, "say": say(PROMPT), "key": "9" } }));
     let account = json!({ "flows": [flow(steps)], "queues": [support], "agents": [A.off_duty()] });
-    let TalkWorld { world, .. } = &mut centre::start(account).await;
-    let conversations = fill(world).await;
+    let ConversationWorld { world, .. } = &mut centre::start(account).await;
+    let conversations = set_up_calls(world).await;
     world.node.kill_9();
     world.node.restart().await;
 
@@ -57,19 +57,19 @@ async fn a_restart_ends_each_call_once_and_places_the_promised_call_back() {
         } else {
             json!({ "callType": "inbound", "result": "1", "cdrs": [caller] })
         };
-        assert_has(&Talk::of(world, sid).record().await, expected);
+        assert_has(&Conversation::from_sid(world, sid).wait_for_cdr().await, expected);
     }
 
-    let (promised, agent) = (customer(world, 1).await, A.answering_phone(world).await);
+    let (promised, agent) = (customer_phone(world, 1).await, A.answering_phone(world).await);
     promised.answer().await;
     connected((&promised, CALLER_HZ), (&agent, A.hz)).await;
     promised.hang_up().await;
-    conversation(world, "to", &promised.number).await.record().await;
+    wait_for_conversation(world, "to", &promised.number).await.wait_for_cdr().await;
 
     let dialled: Vec<_> =
-        phones(&world.carrier().events()).into_iter().map(|call| call.to).collect();
+        carrier_calls(&world.carrier().events()).into_iter().map(|call| call.to).collect();
     assert_eq!(dialled, [A.pstn, CUSTOMERS[1], A.pstn]);
-    assert!(conversations.iter().all(|sid| Talk::of(world, sid).records() == 1));
+    assert!(conversations.iter().all(|sid| Conversation::from_sid(world, sid).cdr_count() == 1));
     let stored = world.api.get("/api/v1/cdrs?callType=inbound").await.body;
     let expected = conversations.iter().rev().map(|sid| json!({ "conversationSid": sid }));
     assert_has(&stored["cdrs"], expected.collect());

@@ -7,22 +7,24 @@ use yunling_assets::Packs;
 use yunling_domain::Lang;
 
 use crate::support::agent::Agent;
+use crate::support::audio_receiver::{AudioReceiver, connected};
 use crate::support::centre::{
-    self, A, B, MUSIC, PROMPT, assert_has, call_in, conversation, customer, merged, queue,
-    queue_totals, report, say,
+    self, A, B, MUSIC, PROMPT, assert_has, call_in, customer_phone, merged, queue, queue_totals,
+    report_path, say, wait_for_conversation,
 };
-use crate::support::ear::{Ear, connected};
+use crate::support::conversations::{Conversation, ConversationWorld};
 use crate::support::handsets::{CALLER_HZ, Handset};
 use crate::support::records::text;
 use crate::support::sound::Law;
-use crate::support::talks::{Talk, TalkWorld};
 
 /// Waits until the caller has heard the middle of this recording, sample for sample.
 async fn hears_speech(caller: &Handset<'_>, name: &str, alaw: &[u8]) {
     let wanted = Law::Pcma.decode(&alaw[alaw.len() / 2..][..40]);
     assert!(wanted.iter().any(|sample| *sample != wanted[0]), "{name} is silent there");
     caller
-        .listen(name, |frames| frames.concat().windows(wanted.len()).any(|part| part == wanted))
+        .wait_for_audio(name, |frames| {
+            frames.concat().windows(wanted.len()).any(|window| window == wanted)
+        })
         .await;
 }
 
@@ -31,8 +33,8 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
     let announcement =
         json!({ "after_s": 1, "say": [{ "type": "number", "content": "{position}" }] });
     let support = queue(json!({ "welcome": say(PROMPT), "announcements": [announcement] }));
-    let account = json!({ "queues": [support], "agents": [A.with(json!({}))] });
-    let TalkWorld { world, .. } = &centre::start(account).await;
+    let account = json!({ "queues": [support], "agents": [A.document(json!({}))] });
+    let ConversationWorld { world, .. } = &centre::start(account).await;
     let (first, answered) = call_in(world, 0).await;
     first.has_heard(MUSIC.hz).await;
     let (second, abandoned) = call_in(world, 1).await;
@@ -48,14 +50,14 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
     Agent::login(world, A).await;
     connected((&first, CALLER_HZ), (&phone, A.hz)).await;
     second.hang_up().await;
-    assert_eq!(abandoned.record().await["byeType"], "1");
+    assert_eq!(abandoned.wait_for_cdr().await["byeType"], "1");
     first.hang_up().await;
-    assert_eq!(answered.record().await["byeType"], "3");
+    assert_eq!(answered.wait_for_cdr().await["byeType"], "3");
 
     let total = queue_totals(world, |total| total["talkMs"].as_i64() > Some(0)).await;
     assert_has(&total, json!({ "offered": 2, "answered": 1, "abandoned": 1 }));
     assert!(total["averageSpeedOfAnswerMs"].as_f64() > Some(1_000.0), "{total}");
-    let agents = world.api.get(&report("agents")).await.body;
+    let agents = world.api.get(&report_path("agents")).await.body;
     assert_has(&agents["agents"], json!([{ "agentNo": A.number, "calls": 1, "queueCalls": 1 }]));
 }
 
@@ -63,7 +65,7 @@ async fn waiting_callers_hear_music_and_their_position_and_are_reported() {
 async fn ring_all_cancels_the_other_phones_with_cause_200() {
     let support = queue(json!({ "strategy": "ring_all" }));
     let account = json!({ "queues": [support], "agents": [A.off_duty(), B.off_duty()] });
-    let TalkWorld { world, .. } = &centre::start(account).await;
+    let ConversationWorld { world, .. } = &centre::start(account).await;
     let (a, b) = (A.phone(world).await, B.phone(world).await);
     let (caller, _) = call_in(world, 0).await;
     a.wait_for("ringing").await;
@@ -82,40 +84,40 @@ async fn a_customer_who_returns_a_click_to_call_reaches_the_same_agent() {
     let second_tier = merged(B.off_duty(), &json!({ "queues": { "support": 2 } }));
     let support = queue(json!({ "same_agent_days": 7 }));
     let account = json!({ "queues": [support], "agents": [A.off_duty(), second_tier] });
-    let TalkWorld { world, .. } = &centre::start(account).await;
-    let (agent, callee) = (B.answering_phone(world).await, customer(world, 0).await);
-    let click = Talk::start(world, &agent, &callee, &json!({})).await;
+    let ConversationWorld { world, .. } = &centre::start(account).await;
+    let (agent, callee) = (B.answering_phone(world).await, customer_phone(world, 0).await);
+    let click_to_call = Conversation::start(world, &agent, &callee, &json!({})).await;
     callee.wait_for("ringing").await;
     agent.hang_up().await;
-    click.record().await;
+    click_to_call.wait_for_cdr().await;
     callee.wait_for("ended").await;
 
-    let (caller, talk) = call_in(world, 0).await;
+    let (caller, conversation) = call_in(world, 0).await;
     connected((&caller, CALLER_HZ), (&agent, B.hz)).await;
     caller.hang_up().await;
-    talk.record().await;
+    conversation.wait_for_cdr().await;
     assert_has(
-        &talk.timeline("routed").await.into(),
+        &conversation.timeline("routed").await.into(),
         json!([{ "agents": [B.number], "reason": "last_call" }]),
     );
 }
 
 #[tokio::test]
-async fn a_call_back_keeps_its_place() {
+async fn a_call_back_retains_its_queue_position() {
     let support = queue(json!({ "call_back": { "after_s": 0, "say": say(PROMPT), "key": "9" } }));
-    let account = json!({ "queues": [support], "agents": [A.with(json!({}))] });
-    let TalkWorld { world, .. } = &centre::start(account).await;
-    let (first, talk) = call_in(world, 0).await;
+    let account = json!({ "queues": [support], "agents": [A.document(json!({}))] });
+    let ConversationWorld { world, .. } = &centre::start(account).await;
+    let (first, conversation) = call_in(world, 0).await;
     first.has_heard(PROMPT.hz).await;
     let (second, _) = call_in(world, 1).await;
     second.has_heard(PROMPT.hz).await;
-    first.tell(json!({ "press": "9" })).await;
-    assert_eq!(talk.record().await["byeType"], "2");
+    first.command(json!({ "press": "9" })).await;
+    assert_eq!(conversation.wait_for_cdr().await["byeType"], "2");
     let pending = world.api.get("/api/v1/queue-calls").await.body;
     assert_has(&pending["calls"], json!([{ "to": first.number, "isCallBack": true }]));
     // A call-back is not due for 2 s after the hang-up, and no state shows when it is.
-    let before = second.heard().frames().len();
-    second.listen("3 s of music", |frames| frames.len() >= before + 150).await;
+    let before = second.received_audio().frames().len();
+    second.wait_for_audio("3 s of music", |frames| frames.len() >= before + 150).await;
 
     let phone = A.answering_phone(world).await;
     let mut agent = Agent::login(world, A).await;
@@ -124,7 +126,7 @@ async fn a_call_back_keeps_its_place() {
     connected((&first, CALLER_HZ), (&phone, A.hz)).await;
     second.hears_only(&[MUSIC.hz]).await;
     first.hang_up().await;
-    let record = conversation(world, "to", &first.number).await.record().await;
+    let record = wait_for_conversation(world, "to", &first.number).await.wait_for_cdr().await;
     assert_has(&record, json!({ "callType": "queue", "result": "0" }));
     connected((&second, CALLER_HZ), (&phone, A.hz)).await;
     world.api.poll("/api/v1/queue-calls", |pending| pending["calls"] == json!([])).await;

@@ -1,11 +1,11 @@
-//! An agent as a back end sees one: REST actions, and events as callbacks to `agent_url`.
+//! An agent from a back end's point of view: REST actions, and event callbacks to `agent_url`.
 
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use super::api::Reply;
-use super::centre::{AGENT_PATH, Seat, merged};
+use super::centre::{AGENT_PATH, AgentFixture, merged};
 use super::records::text;
 use super::world::World;
 
@@ -17,13 +17,13 @@ pub(crate) struct Agent<'a> {
 }
 
 impl<'a> Agent<'a> {
-    pub(crate) fn new(world: &'a World, seat: Seat) -> Self {
-        Self { world, number: seat.number, seq: 0 }
+    pub(crate) fn new(world: &'a World, fixture: AgentFixture) -> Self {
+        Self { world, number: fixture.number, seq: 0 }
     }
 
     /// Signs in, ready, on the phone that the agent's document names.
-    pub(crate) async fn login(world: &'a World, seat: Seat) -> Self {
-        let mut agent = Self::new(world, seat);
+    pub(crate) async fn login(world: &'a World, fixture: AgentFixture) -> Self {
+        let mut agent = Self::new(world, fixture);
         agent.act("login").await;
         agent.expect("login").await;
         agent
@@ -71,13 +71,14 @@ impl<'a> Agent<'a> {
 
     async fn next_event(&mut self, name: &str) -> Value {
         self.seq += 1;
-        let found = self.world.customer.wait_until(name, PATIENCE, |callbacks| {
+        let found = self.world.customer.wait_until(name, TIMEOUT, |callbacks| {
             callbacks
                 .iter()
                 .rev()
-                .filter(|one| one.path == AGENT_PATH)
-                .find(|one| {
-                    one.field("seq") == self.seq.to_string() && one.field("agentNo") == self.number
+                .filter(|callback| callback.path == AGENT_PATH)
+                .find(|callback| {
+                    callback.field("seq") == self.seq.to_string()
+                        && callback.field("agentNo") == self.number
                 })
                 .cloned()
         });

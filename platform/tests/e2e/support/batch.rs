@@ -1,4 +1,4 @@
-//! A batch: its request, what became of each number, and how far the interface says it is.
+//! Batch helpers: requests, per-number results and progress.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::time::{Duration, Instant};
@@ -7,19 +7,18 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::api::{Api, notice_body};
+use super::carrier_calls::{assert_all_hung_up, assert_no_number_called_twice, carrier_calls};
 use super::customer::Callback;
 use super::node::merge;
-use super::phones::{assert_no_handset_was_left, assert_nobody_was_called_twice, phones};
 use super::tenant::ACCOUNT;
 use super::world::World;
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// The path of batches.
 pub(crate) fn path() -> String {
     format!("/Accounts/{ACCOUNT}/BatchVoiceNotices")
 }
 
-/// A batch to these entries: one play of a short text, with `fields` merged over it.
+/// Builds a batch request that plays a short text once, with `fields` merged over it.
 pub(crate) fn body(to: &[String], fields: &Value) -> Value {
     let short = json!({ "contents": [{ "type": "digits", "content": "12" }], "times": 1 });
     let mut body = notice_body(&to.join(","), &json!({}));
@@ -29,7 +28,7 @@ pub(crate) fn body(to: &[String], fields: &Value) -> Value {
     body
 }
 
-/// Sends a batch that has to be accepted; gives its `requestid`.
+/// Submits a batch that must be accepted, and returns its `requestid`.
 pub(crate) async fn send(api: &Api, to: &[String], fields: &Value) -> String {
     let reply = api.send(Method::POST, &path(), Some(&body(to, fields))).await;
     assert_eq!(reply.body["statusCode"], "0", "the batch was refused: {reply:?}");
@@ -37,8 +36,8 @@ pub(crate) async fn send(api: &Api, to: &[String], fields: &Value) -> String {
     reply.body["requestid"].as_str().unwrap().to_owned()
 }
 
-/// How far a batch is.
-pub(crate) async fn read(api: &Api, id: &str) -> Value {
+/// Returns a batch's progress.
+pub(crate) async fn progress(api: &Api, id: &str) -> Value {
     let reply = api.get(&format!("/api/v1/batches/{id}")).await;
     assert_eq!(reply.status, 200, "{reply:?}");
     let counts = reply.body["counts"].as_object().unwrap();
@@ -48,37 +47,37 @@ pub(crate) async fn read(api: &Api, id: &str) -> Value {
 }
 
 /// Pauses, resumes or cancels a batch.
-pub(crate) async fn change(api: &Api, id: &str, verb: &str) -> Value {
-    let reply = api.send(Method::POST, &format!("/api/v1/batches/{id}/{verb}"), None).await;
-    assert_eq!(reply.status, 200, "{verb}: {reply:?}");
+pub(crate) async fn change(api: &Api, id: &str, action: &str) -> Value {
+    let reply = api.send(Method::POST, &format!("/api/v1/batches/{id}/{action}"), None).await;
+    assert_eq!(reply.status, 200, "{action}: {reply:?}");
     reply.body
 }
 
-/// Waits until the interface says so of a batch; `name` is for the one who reads the failure.
+/// Polls until the batch's progress satisfies `condition`. `name` appears in the failure message.
 pub(crate) async fn wait_until(
     api: &Api,
     id: &str,
     name: &str,
-    patience: Duration,
-    is_so: impl Fn(&Value) -> bool,
+    timeout: Duration,
+    condition: impl Fn(&Value) -> bool,
 ) -> Value {
-    let deadline = Instant::now() + patience;
+    let deadline = Instant::now() + timeout;
     loop {
-        let batch = read(api, id).await;
-        if is_so(&batch) {
+        let batch = progress(api, id).await;
+        if condition(&batch) {
             return batch;
         }
-        assert!(Instant::now() < deadline, "not {name} within {patience:?}: {batch}");
-        tokio::time::sleep(LOOK * 5).await;
+        assert!(Instant::now() < deadline, "not {name} within {timeout:?}: {batch}");
+        tokio::time::sleep(POLL_INTERVAL * 5).await;
     }
 }
 
-/// One result for each number of a batch, by `to`. Fails where a signature is wrong, a repeat is not
-/// the same to the byte, or a number has two events.
+/// Returns a batch's results by `to`. Panics if a signature is wrong, a repeated callback differs,
+/// or a number has two events.
 pub(crate) fn by_number(callbacks: &[Callback], request: &str) -> BTreeMap<String, Value> {
     let mut events: HashMap<&str, &Callback> = HashMap::new();
     let mut results = BTreeMap::new();
-    for callback in callbacks.iter().filter(|one| one.field("requestid") == request) {
+    for callback in callbacks.iter().filter(|candidate| candidate.field("requestid") == request) {
         if let Err(error) = callback.verify() {
             panic!("the signature of {} is wrong: {error}", callback.id());
         }
@@ -94,15 +93,17 @@ pub(crate) fn by_number(callbacks: &[Callback], request: &str) -> BTreeMap<Strin
     results
 }
 
-/// Waits until a batch to these entries is finished, and judges it: each entry has one result event,
-/// the counts say the same, nobody was called twice and no telephone was left off the hook. Gives what
-/// the interface says of it.
-pub(crate) async fn all_done(world: &World, id: &str, to: &[String]) -> Value {
+/// Waits for a batch to finish and returns its progress. Asserts that each entry has one result
+/// event, the counts agree, no number was called twice and every call was hung up.
+pub(crate) async fn wait_and_verify(world: &World, id: &str, to: &[String]) -> Value {
     let is_finished = |batch: &Value| batch["state"] == "finished";
-    let done = wait_until(&world.api, id, "finished", 10 * PATIENCE, is_finished).await;
-    let results = world.customer.wait_until("result of every number", 2 * PATIENCE, |callbacks| {
-        let events: HashSet<&str> =
-            callbacks.iter().filter(|one| one.field("requestid") == id).map(Callback::id).collect();
+    let done = wait_until(&world.api, id, "finished", 10 * TIMEOUT, is_finished).await;
+    let results = world.customer.wait_until("result of every number", 2 * TIMEOUT, |callbacks| {
+        let events: HashSet<&str> = callbacks
+            .iter()
+            .filter(|callback| callback.field("requestid") == id)
+            .map(Callback::id)
+            .collect();
         (events.len() >= to.len()).then(|| by_number(callbacks, id))
     });
     let results = results.await;
@@ -113,16 +114,16 @@ pub(crate) async fn all_done(world: &World, id: &str, to: &[String]) -> Value {
 
     world
         .carrier()
-        .wait_until("end of every call", PATIENCE, |events| {
-            phones(events).iter().all(|phone| phone.ended_by.is_some()).then_some(())
+        .wait_until("end of every call", TIMEOUT, |events| {
+            carrier_calls(events).iter().all(|call| call.ended_by.is_some()).then_some(())
         })
         .await;
-    let phones = phones(&world.carrier().events());
-    assert_nobody_was_called_twice(&phones);
-    assert_no_handset_was_left(&phones);
-    for phone in &phones {
-        let is_reached = results.get(&phone.to).is_some_and(|result| result["result"] == "0");
-        assert!(!is_reached || phone.answered_us.is_some(), "{phone:?}");
+    let calls = carrier_calls(&world.carrier().events());
+    assert_no_number_called_twice(&calls);
+    assert_all_hung_up(&calls);
+    for call in &calls {
+        let is_reached = results.get(&call.to).is_some_and(|result| result["result"] == "0");
+        assert!(!is_reached || call.answered_us.is_some(), "{call:?}");
     }
     done
 }

@@ -1,4 +1,4 @@
-//! A WebSocket server for media streams, which does what a test tells it.
+//! A test-controlled WebSocket server for media streams.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,11 +15,11 @@ use tokio::task::JoinHandle;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::handshake::server::Request;
 
-use super::hearing::{AUDIBLE, amplitude};
+use super::received_audio::{MIN_AMPLITUDE, amplitude};
 use super::sound::{Law, RATE_HZ};
 use super::until;
 
-/// What a bot says.
+/// The tone that a bot sends.
 pub(crate) const BOT_HZ: u16 = 1_250;
 
 pub(crate) struct Bot {
@@ -74,12 +74,12 @@ impl Drop for Bot {
 #[expect(clippy::result_large_err, reason = "tungstenite defines the callback's result")]
 async fn serve(stream: TcpStream, sessions: Arc<Mutex<Vec<Session>>>) {
     let mut headers = HeaderMap::new();
-    let keep_headers = |request: &Request, response| {
+    let save_headers = |request: &Request, response| {
         headers = request.headers().clone();
         Ok(response)
     };
-    let mut socket = tokio_tungstenite::accept_hdr_async(stream, keep_headers).await.unwrap();
-    let ((outgoing, mut orders), received) = (mpsc::unbounded_channel(), Arc::default());
+    let mut socket = tokio_tungstenite::accept_hdr_async(stream, save_headers).await.unwrap();
+    let ((outgoing, mut queued), received) = (mpsc::unbounded_channel(), Arc::default());
     sessions.lock().push(Session { headers, received: Arc::clone(&received), outgoing });
     loop {
         tokio::select! {
@@ -90,7 +90,7 @@ async fn serve(stream: TcpStream, sessions: Arc<Mutex<Vec<Session>>>) {
                 Some(Ok(_)) => {}
                 _ => return,
             },
-            order = orders.recv() => match order.flatten() {
+            next = queued.recv() => match next.flatten() {
                 Some(message) => drop(socket.send(message).await),
                 None => return,
             },
@@ -107,10 +107,11 @@ impl Session {
         self.outgoing.send(message).unwrap();
     }
 
-    /// Queues so many seconds of [`BOT_HZ`], followed by a mark.
-    pub(crate) fn say(&self, seconds: usize, mark: &str) {
+    /// Queues `seconds` of [`BOT_HZ`], followed by a mark.
+    pub(crate) fn send_tone(&self, seconds: usize, mark: &str) {
         let step = std::f32::consts::TAU * f32::from(BOT_HZ) / RATE_HZ as f32;
-        let tone = (0..RATE_HZ).map(|n| Law::Pcmu.code((8_000.0 * (step * n as f32).sin()) as i16));
+        let tone =
+            (0..RATE_HZ).map(|n| Law::Pcmu.encode((8_000.0 * (step * n as f32).sin()) as i16));
         let payload = STANDARD.encode(tone.collect::<Vec<u8>>());
         for _ in 0..seconds {
             self.send(json!({ "event": "media", "media": { "payload": payload } }));
@@ -119,15 +120,19 @@ impl Session {
     }
 
     /// The bodies of the messages of one kind so far.
-    pub(crate) fn all(&self, event: &str) -> Vec<Value> {
+    pub(crate) fn messages(&self, event: &str) -> Vec<Value> {
         let received = self.received.lock();
-        received.iter().filter(|one| one["event"] == event).map(|one| one[event].clone()).collect()
+        received
+            .iter()
+            .filter(|message| message["event"] == event)
+            .map(|message| message[event].clone())
+            .collect()
     }
 
     /// Waits for a message of one kind, counted from 0, and returns its body.
     pub(crate) async fn wait_for(&self, event: &str, index: usize) -> Value {
-        until(event, || self.all(event).len() > index).await;
-        self.all(event).swap_remove(index)
+        until(event, || self.messages(event).len() > index).await;
+        self.messages(event).swap_remove(index)
     }
 
     /// Waits for five frames of a tone on a track.
@@ -135,17 +140,18 @@ impl Session {
         let has_tone = |media: &&Value| {
             let frame = STANDARD.decode(media["payload"].as_str().unwrap()).unwrap();
             assert_eq!(frame.len(), 160);
-            media["track"] == track && amplitude(&Law::Pcmu.decode(&frame), hz) >= AUDIBLE
+            media["track"] == track && amplitude(&Law::Pcmu.decode(&frame), hz) >= MIN_AMPLITUDE
         };
         let name = format!("{hz} Hz on the {track} track");
-        until(&name, || self.all("media").iter().filter(has_tone).count() >= 5).await;
+        until(&name, || self.messages("media").iter().filter(has_tone).count() >= 5).await;
     }
 
     /// Whether the messages after `connected` are numbered from 1 without a gap.
-    pub(crate) fn is_numbered(&self) -> bool {
+    pub(crate) fn has_consecutive_numbers(&self) -> bool {
         let received = self.received.lock();
         let mut numbered = received.iter().zip(0_u32..).skip(1);
         received[0]["event"] == "connected"
-            && numbered.all(|(one, number)| one["sequenceNumber"] == number.to_string().as_str())
+            && numbered
+                .all(|(message, number)| message["sequenceNumber"] == number.to_string().as_str())
     }
 }

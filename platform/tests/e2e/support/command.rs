@@ -1,29 +1,28 @@
-//! A command of the product's that ends by itself.
+//! Runs short-lived `yunling` subcommands.
 
 use std::process::{Command, Stdio};
 
-/// How it ended and what it said.
 #[derive(Debug)]
-pub(crate) struct Said {
+pub(crate) struct CommandOutput {
     pub(crate) success: bool,
     pub(crate) stdout: Vec<u8>,
     pub(crate) stderr: String,
 }
 
-impl Said {
-    /// Standard output as a text.
+impl CommandOutput {
+    /// Standard output as text.
     pub(crate) fn text(&self) -> String {
         String::from_utf8_lossy(&self.stdout).into_owned()
     }
 }
 
-/// Runs it to its end, off the test's runtime.
-pub(crate) async fn run(arguments: &[&str]) -> Said {
+/// Runs a subcommand to completion on a blocking thread.
+pub(crate) async fn run(arguments: &[&str]) -> CommandOutput {
     run_with(arguments, &[]).await
 }
 
-/// The same with these environment variables.
-pub(crate) async fn run_with(arguments: &[&str], env: &[(&str, &str)]) -> Said {
+/// As [`run`], with these environment variables.
+pub(crate) async fn run_with(arguments: &[&str], env: &[(&str, &str)]) -> CommandOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_yunling"));
     command
         .args(arguments)
@@ -32,7 +31,7 @@ pub(crate) async fn run_with(arguments: &[&str], env: &[(&str, &str)]) -> Said {
         .stdin(Stdio::null());
     let output = tokio::task::spawn_blocking(move || command.output());
     let output = output.await.unwrap().expect("cargo built the binary before its tests");
-    Said {
+    CommandOutput {
         success: output.status.success(),
         stdout: output.stdout,
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),

@@ -1,5 +1,5 @@
-//! A customer's HTTP server that collects callbacks, and whose answer can be changed in mid-test.
-//! A little HTTP/1.1 by hand, because it has to misbehave in ways that a server's library forbids.
+//! A customer's HTTP server that collects callbacks, and whose response can change during a test.
+//! HTTP/1.1 is written by hand, because the server must misbehave in ways that a library forbids.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -14,31 +14,30 @@ use tokio::task::JoinHandle;
 use yunling_domain::Micros;
 use yunling_workers::signature;
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use super::tenant::SECRET;
 
-/// What the server does with a callback that it has read.
+/// How the server responds to a callback.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Answer {
-    /// Answers with this status.
+pub(crate) enum ResponseMode {
     Status(u16),
     /// 200 with this body.
     Body(String),
-    /// Answers with this status and `Retry-After`, seconds.
+    /// This status with `Retry-After`, in seconds.
     RetryAfter(u16, u32),
-    /// Says nothing until the other side gives up.
+    /// No response until the client gives up.
     Hang,
     /// Resets the connection.
     Reset,
     /// 302 to another address.
     Redirect(String),
-    /// 200, after a while.
+    /// 200 after this delay.
     Slow(Duration),
     /// 200, but a byte at a time with this pause after each.
     Drip(Duration),
 }
 
-/// One callback as it came.
+/// A received callback.
 #[derive(Debug, Clone)]
 pub(crate) struct Callback {
     pub(crate) method: String,
@@ -47,34 +46,33 @@ pub(crate) struct Callback {
     pub(crate) headers: Vec<(String, String)>,
     pub(crate) body: Vec<u8>,
     pub(crate) at: Instant,
-    /// By the wall clock, for the signature.
+    /// Wall-clock time, for verifying the signature.
     received_at: Micros,
-    /// What it was answered.
-    pub(crate) answer: Answer,
+    /// How the server responded.
+    pub(crate) response: ResponseMode,
 }
 
 impl Callback {
-    /// A header's value, `""` where it is not there.
+    /// Returns a header's value, or `""` if it is absent.
     pub(crate) fn header(&self, name: &str) -> &str {
-        self.headers.iter().find(|(known, _)| known == name).map_or("", |(_, value)| value)
+        self.headers.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
     }
 
-    /// The event's identifier: the same in every repeat.
+    /// The event ID, which is the same in every retry.
     pub(crate) fn id(&self) -> &str {
         self.header("webhook-id")
     }
 
-    /// The body.
     pub(crate) fn json(&self) -> Value {
         serde_json::from_slice(&self.body).expect("a callback's body is JSON")
     }
 
-    /// A field of the body as text, `""` where it is not there.
+    /// Returns a string field of the body, or `""` if it is absent.
     pub(crate) fn field(&self, name: &str) -> String {
         self.json()[name].as_str().unwrap_or_default().to_owned()
     }
 
-    /// Checks the signature as a customer has to, with the sample application's secret.
+    /// Verifies the signature as a customer would, with the sample application's secret.
     pub(crate) fn verify(&self) -> Result<(), signature::SignatureError> {
         signature::verify(
             &SECRET.parse().unwrap(),
@@ -88,63 +86,62 @@ impl Callback {
 }
 
 /// The server; stops when dropped.
-pub(crate) struct Customer {
+pub(crate) struct CustomerServer {
     address: SocketAddr,
     shared: Arc<Shared>,
     server: JoinHandle<()>,
 }
 
 struct Shared {
-    answer: Mutex<Answer>,
+    mode: Mutex<ResponseMode>,
     callbacks: Mutex<Vec<Callback>>,
-    /// Their number.
+    /// The number of callbacks received.
     count: watch::Sender<usize>,
-    /// Whether anybody listens.
-    open: watch::Sender<bool>,
+    is_listening: watch::Sender<bool>,
 }
 
-impl Customer {
-    /// Starts one on a free port; it answers 200.
+impl CustomerServer {
+    /// Starts a server on a free port. It responds with 200.
     pub(crate) async fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let shared = Arc::new(Shared {
-            answer: Mutex::new(Answer::Status(200)),
+            mode: Mutex::new(ResponseMode::Status(200)),
             callbacks: Mutex::new(Vec::new()),
             count: watch::Sender::new(0),
-            open: watch::Sender::new(true),
+            is_listening: watch::Sender::new(true),
         });
         let server = tokio::spawn(serve(listener, address, Arc::clone(&shared)));
         Self { address, shared, server }
     }
 
-    /// An address of its; `path` begins with `/`.
+    /// Returns the URL of `path`, which begins with `/`.
     pub(crate) fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.address)
     }
 
-    /// Answers so from now on.
-    pub(crate) fn answer(&self, answer: Answer) {
-        *self.shared.answer.lock() = answer;
+    /// Sets the response for all later callbacks.
+    pub(crate) fn respond_with(&self, mode: ResponseMode) {
+        *self.shared.mode.lock() = mode;
     }
 
-    /// Closes the port and every connection: nobody is there.
-    pub(crate) fn go_down(&self) {
-        self.shared.open.send_replace(false);
+    /// Closes the port and every connection.
+    pub(crate) fn stop_listening(&self) {
+        self.shared.is_listening.send_replace(false);
     }
 
     /// Listens again on the same port.
-    pub(crate) fn come_up(&self) {
-        self.shared.open.send_replace(true);
+    pub(crate) fn resume_listening(&self) {
+        self.shared.is_listening.send_replace(true);
     }
 
-    /// Every callback so far, repeats too.
+    /// Every callback so far, including retries.
     pub(crate) fn callbacks(&self) -> Vec<Callback> {
         self.shared.callbacks.lock().clone()
     }
 
-    /// Those whose body says so, such as `("callid", …)`.
-    pub(crate) fn with(&self, field: &str, value: &str) -> Vec<Callback> {
+    /// The callbacks whose body has this field value, such as `("callid", …)`.
+    pub(crate) fn callbacks_with(&self, field: &str, value: &str) -> Vec<Callback> {
         let mut callbacks = self.callbacks();
         callbacks.retain(|callback| callback.field(field) == value);
         callbacks
@@ -152,57 +149,58 @@ impl Customer {
 
     /// Waits for the first callback of a request.
     pub(crate) async fn wait_for_result(&self, request_id: &str) -> Callback {
-        self.wait_until(&format!("callback of {request_id}"), PATIENCE, |callbacks| {
+        self.wait_until(&format!("callback of {request_id}"), TIMEOUT, |callbacks| {
             callbacks.iter().find(|callback| callback.field("requestid") == request_id).cloned()
         })
         .await
     }
 
-    /// Waits for so many callbacks, repeats too.
-    pub(crate) async fn wait_for_count(&self, count: usize, patience: Duration) -> Vec<Callback> {
-        self.wait_until(&format!("{count} callbacks"), patience, |callbacks| {
+    /// Waits for `count` callbacks, including retries.
+    pub(crate) async fn wait_for_count(&self, count: usize, timeout: Duration) -> Vec<Callback> {
+        self.wait_until(&format!("{count} callbacks"), timeout, |callbacks| {
             (callbacks.len() >= count).then(|| callbacks.to_vec())
         })
         .await
     }
 
-    /// Waits until `look` finds something in the callbacks so far.
+    /// Waits until `find` returns a value for the callbacks so far.
     pub(crate) async fn wait_until<T>(
         &self,
         name: &str,
-        patience: Duration,
-        mut look: impl FnMut(&[Callback]) -> Option<T>,
+        timeout: Duration,
+        mut find: impl FnMut(&[Callback]) -> Option<T>,
     ) -> T {
         let mut count = self.shared.count.subscribe();
-        let deadline = tokio::time::Instant::now() + patience;
+        let deadline = tokio::time::Instant::now() + timeout;
         loop {
-            if let Some(found) = look(&self.shared.callbacks.lock()) {
+            if let Some(found) = find(&self.shared.callbacks.lock()) {
                 return found;
             }
             if tokio::time::timeout_at(deadline, count.changed()).await.is_err() {
                 let callbacks = self.callbacks();
-                let bodies = callbacks.iter().map(|one| String::from_utf8_lossy(&one.body));
-                panic!("no {name} within {patience:?}; came: {:#?}", bodies.collect::<Vec<_>>());
+                let bodies =
+                    callbacks.iter().map(|callback| String::from_utf8_lossy(&callback.body));
+                panic!("no {name} within {timeout:?}; came: {:#?}", bodies.collect::<Vec<_>>());
             }
         }
     }
 }
 
-impl Drop for Customer {
+impl Drop for CustomerServer {
     fn drop(&mut self) {
         self.server.abort();
-        self.go_down();
+        self.stop_listening();
     }
 }
 
 async fn serve(listener: TcpListener, address: SocketAddr, shared: Arc<Shared>) {
-    let mut open = shared.open.subscribe();
+    let mut is_listening = shared.is_listening.subscribe();
     let mut listener = Some(listener);
     loop {
-        if !*open.borrow_and_update() {
+        if !*is_listening.borrow_and_update() {
             listener = None;
             // The sender lives in `shared`, which this task holds.
-            let _ = open.changed().await;
+            let _ = is_listening.changed().await;
             continue;
         }
         if listener.is_none() {
@@ -210,14 +208,14 @@ async fn serve(listener: TcpListener, address: SocketAddr, shared: Arc<Shared>) 
         }
         let Some(listening) = &listener else { continue };
         tokio::select! {
-            _ = open.changed() => {}
+            _ = is_listening.changed() => {}
             accepted = listening.accept() => {
                 let (stream, _) = accepted.expect("a listener accepts");
-                let (shared, mut open) = (Arc::clone(&shared), open.clone());
+                let (shared, mut is_listening) = (Arc::clone(&shared), is_listening.clone());
                 tokio::spawn(async move {
                     tokio::select! {
-                        () = converse(stream, &shared) => {}
-                        _ = open.wait_for(|open| !open) => {}
+                        () = serve_connection(stream, &shared) => {}
+                        _ = is_listening.wait_for(|is_listening| !is_listening) => {}
                     }
                 });
             }
@@ -225,39 +223,41 @@ async fn serve(listener: TcpListener, address: SocketAddr, shared: Arc<Shared>) 
     }
 }
 
-/// Reads requests from one connection, and answers them, until it is closed.
-async fn converse(mut stream: TcpStream, shared: &Shared) {
+/// Serves requests on one connection until it closes.
+async fn serve_connection(mut stream: TcpStream, shared: &Shared) {
     let mut buffer = Vec::new();
     while let Some(mut callback) = read_request(&mut stream, &mut buffer).await {
-        let answer = shared.answer.lock().clone();
-        callback.answer = answer.clone();
+        let mode = shared.mode.lock().clone();
+        callback.response = mode.clone();
         let count = {
             let mut callbacks = shared.callbacks.lock();
             callbacks.push(callback);
             callbacks.len()
         };
         shared.count.send_replace(count);
-        let sent = match answer {
-            Answer::Status(status) => respond(&mut stream, status, "").await,
-            Answer::RetryAfter(status, seconds) => {
+        let sent = match mode {
+            ResponseMode::Status(status) => respond(&mut stream, status, "").await,
+            ResponseMode::RetryAfter(status, seconds) => {
                 respond(&mut stream, status, &format!("Retry-After: {seconds}\r\n")).await
             }
-            Answer::Redirect(to) => respond(&mut stream, 302, &format!("Location: {to}\r\n")).await,
-            Answer::Slow(time) => {
+            ResponseMode::Redirect(to) => {
+                respond(&mut stream, 302, &format!("Location: {to}\r\n")).await
+            }
+            ResponseMode::Slow(time) => {
                 tokio::time::sleep(time).await;
                 respond(&mut stream, 200, "").await
             }
-            Answer::Body(body) => {
+            ResponseMode::Body(body) => {
                 let head = format!("HTTP/1.1 200 Test\r\nContent-Length: {}\r\n\r\n", body.len());
                 stream.write_all((head + &body).as_bytes()).await
             }
-            Answer::Drip(pause) => drip(&mut stream, pause).await,
-            Answer::Hang => {
-                // Nothing more comes from a client that waits: this ends when it gives up.
+            ResponseMode::Drip(pause) => drip(&mut stream, pause).await,
+            ResponseMode::Hang => {
+                // A waiting client sends nothing more, so this read ends when it gives up.
                 let _ = stream.read(&mut [0; 64]).await;
                 return;
             }
-            Answer::Reset => {
+            ResponseMode::Reset => {
                 // Closing without lingering sends RST.
                 let _ = stream.set_zero_linger();
                 return;
@@ -270,8 +270,8 @@ async fn converse(mut stream: TcpStream, shared: &Shared) {
 }
 
 async fn respond(stream: &mut TcpStream, status: u16, headers: &str) -> std::io::Result<()> {
-    let answer = format!("HTTP/1.1 {status} Test\r\n{headers}Content-Length: 0\r\n\r\n");
-    stream.write_all(answer.as_bytes()).await
+    let response = format!("HTTP/1.1 {status} Test\r\n{headers}Content-Length: 0\r\n\r\n");
+    stream.write_all(response.as_bytes()).await
 }
 
 async fn drip(stream: &mut TcpStream, pause: Duration) -> std::io::Result<()> {
@@ -282,13 +282,13 @@ async fn drip(stream: &mut TcpStream, pause: Duration) -> std::io::Result<()> {
     Ok(())
 }
 
-/// The next request; none once the connection is closed.
-#[expect(clippy::disallowed_methods, reason = "the customer's clock is not the platform's")]
+/// Reads the next request. Returns `None` once the connection is closed.
+#[expect(clippy::disallowed_methods, reason = "a test server has no Clock port")]
 async fn read_request(stream: &mut TcpStream, buffer: &mut Vec<u8>) -> Option<Callback> {
-    const END: &[u8] = b"\r\n\r\n";
+    const HEAD_END: &[u8] = b"\r\n\r\n";
     let head_length = loop {
-        if let Some(at) = buffer.windows(END.len()).position(|window| window == END) {
-            break at + END.len();
+        if let Some(at) = buffer.windows(HEAD_END.len()).position(|window| window == HEAD_END) {
+            break at + HEAD_END.len();
         }
         read_more(stream, buffer).await?;
     };
@@ -316,7 +316,7 @@ async fn read_request(stream: &mut TcpStream, buffer: &mut Vec<u8>) -> Option<Ca
         body,
         at: Instant::now(),
         received_at: Micros(i64::try_from(wall.as_micros()).unwrap()),
-        answer: Answer::Status(200),
+        response: ResponseMode::Status(200),
     })
 }
 

@@ -1,17 +1,18 @@
-//! Callback deliveries as the tenant sees them by the API.
+//! Callback deliveries, read through the tenant's API.
 
 use std::time::{Duration, Instant};
 
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::LOOK;
+use super::POLL_INTERVAL;
 use super::api::Api;
 
 const PATH: &str = "/api/v1/callback-deliveries";
 
-/// The delivery of a request's result callback, with its attempts; none before the call has ended.
-pub(crate) async fn of_request(api: &Api, request_id: &str) -> Option<Value> {
+/// Returns the delivery of a request's result callback, with its attempts, or `None` before the
+/// call has ended.
+pub(crate) async fn for_request(api: &Api, request_id: &str) -> Option<Value> {
     let page = api.get(&format!("{PATH}?limit=500")).await;
     assert_eq!(page.status, 200, "deliveries are listed: {page:?}");
     let deliveries = page.body["deliveries"].as_array().expect("a page has deliveries");
@@ -21,46 +22,45 @@ pub(crate) async fn of_request(api: &Api, request_id: &str) -> Option<Value> {
         body["requestid"] == request_id
     })?;
     let id = found["id"].as_str().expect("a delivery has an id");
-    let one = api.get(&format!("{PATH}/{id}")).await;
-    assert_eq!(one.status, 200, "a delivery is shown: {one:?}");
-    Some(one.body)
+    let detail = api.get(&format!("{PATH}/{id}")).await;
+    assert_eq!(detail.status, 200, "a delivery is shown: {detail:?}");
+    Some(detail.body)
 }
 
-/// Waits until the delivery of a request's result callback is as `look` wants it.
+/// Polls until the delivery of a request's result callback satisfies `condition`.
 pub(crate) async fn wait_for(
     api: &Api,
     request_id: &str,
     name: &str,
-    patience: Duration,
-    mut look: impl FnMut(&Value) -> bool,
+    timeout: Duration,
+    mut condition: impl FnMut(&Value) -> bool,
 ) -> Value {
-    let deadline = Instant::now() + patience;
+    let deadline = Instant::now() + timeout;
     loop {
-        let delivery = of_request(api, request_id).await;
-        if let Some(delivery) = delivery.as_ref().filter(|delivery| look(delivery)) {
+        let delivery = for_request(api, request_id).await;
+        if let Some(delivery) = delivery.as_ref().filter(|delivery| condition(delivery)) {
             return delivery.clone();
         }
         assert!(
             Instant::now() < deadline,
-            "no {name} of {request_id} within {patience:?}: {delivery:#?}"
+            "no {name} of {request_id} within {timeout:?}: {delivery:#?}"
         );
-        tokio::time::sleep(LOOK * 10).await;
+        tokio::time::sleep(POLL_INTERVAL * 10).await;
     }
 }
 
-/// Its attempts, oldest first.
+/// A delivery's attempts, oldest first.
 pub(crate) fn attempts(delivery: &Value) -> &[Value] {
     delivery["attempts"].as_array().map_or(&[], Vec::as_slice)
 }
 
-/// Sends one again.
 pub(crate) async fn resend(api: &Api, delivery: &Value) {
     let id = delivery["id"].as_str().expect("a delivery has an id");
     let reply = api.send(Method::POST, &format!("{PATH}/{id}/resend"), None).await;
     assert_eq!((reply.status, &reply.body["resent"]), (200, &json!(1)), "{reply:?}");
 }
 
-/// Sends all in this state again; says how many.
+/// Resends all deliveries in this state and returns their number.
 pub(crate) async fn resend_all(api: &Api, state: &str) -> u64 {
     let range = json!({ "since": "2020-01-01T00:00:00Z", "state": state });
     let reply = api.send(Method::POST, &format!("{PATH}/resend"), Some(&range)).await;

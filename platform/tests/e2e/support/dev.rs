@@ -6,10 +6,10 @@ use std::time::Instant;
 use tempfile::TempDir;
 
 use super::process::Process;
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// How the banner of `yunling dev` names where it is.
-const ADDRESS: &str = "http://127.0.0.1:";
+/// The start of the URL in the banner of `yunling dev`.
+const URL_PREFIX: &str = "http://127.0.0.1:";
 
 /// A running demo server; stopped when dropped.
 pub(crate) struct Dev {
@@ -24,18 +24,18 @@ impl Dev {
         Self::start_with(&[])
     }
 
-    /// The same with more options.
+    /// As [`start`](Self::start), with extra options.
     pub(crate) fn start_with(options: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
         let arguments = ["dev", "--http", "127.0.0.1:0", "--data", data.to_str().unwrap()];
         let arguments = [&arguments[..], options].concat();
-        // Two that start at once would both find port 5060 free.
-        let starting =
+        // Two servers that start at once would both find port 5060 free.
+        let lock_file =
             std::fs::File::create(Path::new(env!("CARGO_TARGET_TMPDIR")).join("dev.lock")).unwrap();
-        starting.lock().unwrap();
+        lock_file.lock().unwrap();
         let mut process = Process::start("yunling dev", &arguments, &folder.path().join("output"));
-        Self { url: address(&mut process), process, _folder: folder }
+        Self { url: wait_for_url(&mut process), process, _folder: folder }
     }
 }
 
@@ -45,29 +45,29 @@ impl Drop for Dev {
         if self.process.exited().is_none() {
             self.process.signal("TERM");
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.process.exited().is_none() && Instant::now() < deadline {
-            std::thread::sleep(LOOK);
+            std::thread::sleep(POLL_INTERVAL);
         }
         let has_stopped = self.process.exited().is_some();
         assert!(has_stopped || std::thread::panicking(), "`yunling dev` ignored SIGTERM");
     }
 }
 
-/// Where the product says that it is.
-fn address(product: &mut Process) -> String {
-    let patience = Instant::now() + PATIENCE;
+/// Waits for the banner and returns its URL.
+fn wait_for_url(process: &mut Process) -> String {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
-        product.assert_running();
-        let output = product.output();
-        if let Some((_, behind)) = output.split_once(ADDRESS) {
-            let port: String = behind.chars().take_while(char::is_ascii_digit).collect();
-            // The whole number is there once something stands behind it.
-            if port.len() < behind.len() {
-                return format!("{ADDRESS}{port}");
+        process.assert_running();
+        let output = process.output();
+        if let Some((_, rest)) = output.split_once(URL_PREFIX) {
+            let port: String = rest.chars().take_while(char::is_ascii_digit).collect();
+            // The port is complete once another character follows it.
+            if port.len() < rest.len() {
+                return format!("{URL_PREFIX}{port}");
             }
         }
-        assert!(Instant::now() < patience, "`yunling dev` does not say where it is: {output}");
-        std::thread::sleep(LOOK);
+        assert!(Instant::now() < deadline, "`yunling dev` does not say where it is: {output}");
+        std::thread::sleep(POLL_INTERVAL);
     }
 }

@@ -1,4 +1,4 @@
-//! A small disk that can be full: a tmpfs of its own. Mounting needs root, as in CI's container.
+//! A small tmpfs that a test can fill. Mounting needs root, as in CI's container.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -6,8 +6,8 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-/// Written at a time while it is filled.
-const CHUNK: usize = 64 * 1024;
+/// The size of each write when filling the disk.
+const CHUNK_BYTES: usize = 64 * 1024;
 
 /// A mounted tmpfs; unmounted when dropped.
 pub(crate) struct Disk {
@@ -15,7 +15,6 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// Mounts one of so many mebibytes.
     pub(crate) fn mount(mebibytes: u32) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let options = format!("size={mebibytes}m");
@@ -32,18 +31,18 @@ impl Disk {
         Self { folder }
     }
 
-    /// Where it is mounted.
+    /// The mount point.
     pub(crate) fn path(&self) -> &Path {
         self.folder.path()
     }
 
-    /// Takes every byte that is free, until the guard is dropped.
-    pub(crate) fn fill(&self) -> Full {
+    /// Fills the disk until the guard is dropped.
+    pub(crate) fn fill(&self) -> FullDiskGuard {
         let path = self.path().join("ballast");
         let mut file = std::fs::File::create(&path).unwrap();
-        let chunk = vec![0; CHUNK];
-        // A write that fits in part is repeated with less, down to the last byte.
-        let mut size = CHUNK;
+        let chunk = vec![0; CHUNK_BYTES];
+        // Retry with smaller writes until the last byte is used.
+        let mut size = CHUNK_BYTES;
         while size > 0 {
             match file.write(&chunk[..size]) {
                 Ok(_) => {}
@@ -51,21 +50,21 @@ impl Disk {
                 Err(error) => panic!("the disk cannot be filled: {error}"),
             }
         }
-        Full(path)
+        FullDiskGuard(path)
     }
 }
 
 impl Drop for Disk {
     fn drop(&mut self) {
-        // Lazily: a process that is about to be killed may still have files open on it.
+        // Unmount lazily, because a process that is about to be killed may still have files open.
         let _ = Command::new("umount").arg("-l").arg(self.folder.path()).status();
     }
 }
 
-/// While it lives, nothing more goes onto the disk.
-pub(crate) struct Full(PathBuf);
+/// Keeps the disk full until dropped.
+pub(crate) struct FullDiskGuard(PathBuf);
 
-impl Drop for Full {
+impl Drop for FullDiskGuard {
     fn drop(&mut self) {
         std::fs::remove_file(&self.0).unwrap();
     }

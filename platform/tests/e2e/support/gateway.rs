@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use tokio::net::UdpSocket;
 
-use super::PATIENCE;
+use super::TIMEOUT;
 
 pub(crate) const SDP: &str = "Content-Type: application/sdp\r\n";
 
@@ -33,7 +33,7 @@ impl Received {
     }
 }
 
-/// A description of A-law and telephone-event at a port.
+/// Returns SDP with A-law and telephone-event on this port.
 pub(crate) fn sdp(port: u16, version: u32) -> String {
     format!(
         "v=0\r\no=- 1 {version} IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\
@@ -62,7 +62,7 @@ impl Gateway {
                 }
             }
         };
-        tokio::time::timeout(PATIENCE, wanted).await.unwrap_or_else(|_| panic!("no {start} came"))
+        tokio::time::timeout(TIMEOUT, wanted).await.unwrap_or_else(|_| panic!("no {start} came"))
     }
 
     pub(crate) async fn send(&self, message: impl AsRef<[u8]>, to: SocketAddr) {
@@ -119,7 +119,7 @@ impl Gateway {
         }
     }
 
-    /// Answers the next request of this method with 200.
+    /// Responds to the next request of this method with 200.
     pub(crate) async fn confirm(&self, method: &str) {
         self.respond(&self.receive(method).await, 200, "", "").await;
     }

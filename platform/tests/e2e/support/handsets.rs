@@ -1,5 +1,5 @@
-//! Telephones of the fake network that do as a test says (switch/carrier-sim/src/orders.rs), and what
-//! they have heard.
+//! Simulator handsets that a test controls (switch/carrier-sim/src/commands.rs), and the audio they
+//! receive.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -8,63 +8,62 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use super::carrier::Carrier;
-use super::hearing::Heard;
 use super::node::merge;
+use super::received_audio::ReceivedAudio;
 use super::sound::Law;
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// What callers say: a tone of their own.
+/// The tone that callers send.
 pub(crate) const CALLER_HZ: u16 = 650;
-/// What callees say.
+/// The tone that callees send.
 pub(crate) const CALLEE_HZ: u16 = 850;
-/// What third parties say.
+/// The tone that third parties send.
 pub(crate) const THIRD_HZ: u16 = 1_050;
-/// What a callee's network says before it is picked up.
+/// The tone of a callee's early media.
 pub(crate) const EARLY_HZ: u16 = 1_450;
 
-/// One telephone.
 #[derive(Clone)]
 pub(crate) struct Handset<'a> {
     carrier: &'a Carrier,
-    /// Its number, as a trunk of the tests calls it.
+    /// The number, in the format that the test trunks dial.
     pub(crate) number: String,
     law: Law,
-    /// Whether it gives a sign before it is picked up.
+    /// Whether the handset sends 180 or 183 before answering.
     rings: bool,
 }
 
 impl<'a> Handset<'a> {
-    /// A telephone with this tone that rings (180) until it is told to do something; `behaviour` is
-    /// merged over that.
+    /// Creates a handset that sends this tone and rings (180) until it gets a command. `behaviour`
+    /// is merged over those defaults.
     pub(crate) async fn new(
         carrier: &'a Carrier,
         number: impl Into<String>,
-        voice_hz: u16,
+        tone_hz: u16,
         behaviour: Value,
     ) -> Self {
         let number = number.into();
-        let mut whole = json!({ "voice_hz": voice_hz, "early_hz": EARLY_HZ });
-        merge(&mut whole, &behaviour);
-        let law = if whole["codec"] == "pcmu" { Law::Pcmu } else { Law::Pcma };
-        let rings = whole["ring"] != "nothing";
-        carrier.tell(&number, &json!({ "behave": whole })).await;
+        let mut merged = json!({ "voice_hz": tone_hz, "early_hz": EARLY_HZ });
+        merge(&mut merged, &behaviour);
+        let law = if merged["codec"] == "pcmu" { Law::Pcmu } else { Law::Pcma };
+        let rings = merged["ring"] != "nothing";
+        carrier.command(&number, &json!({ "behave": merged })).await;
         Self { carrier, number, law, rings }
     }
 
-    /// Tells it what to do: it is in a call that allows it.
-    pub(crate) async fn tell(&self, order: Value) {
-        self.carrier.tell(&self.number, &order).await;
+    /// Sends a command, which must be valid in the call's current state.
+    pub(crate) async fn command(&self, command: Value) {
+        self.carrier.command(&self.number, &command).await;
     }
 
-    /// Picks up, after its first sign if it gives one.
+    /// Answers the call, after ringing if the handset rings.
     pub(crate) async fn answer(&self) {
         self.wait_for(if self.rings { "ringing" } else { "invite" }).await;
-        self.tell(json!("answer")).await;
+        self.command(json!("answer")).await;
     }
 
     /// Hangs up, or cancels the call that it is placing.
     pub(crate) async fn hang_up(&self) {
-        self.tell(json!("hang_up")).await;
+        self.command(json!("hang_up")).await;
     }
 
     /// Waits for the first event of this kind.
@@ -72,49 +71,49 @@ impl<'a> Handset<'a> {
         self.carrier.wait_for(&self.number, kind).await
     }
 
-    /// How many events of this kind there were.
+    /// Counts the events of this kind.
     pub(crate) fn count(&self, kind: &str) -> usize {
         self.carrier.count(&self.number, kind)
     }
 
-    /// When the first event of this kind happened: microseconds since the Unix epoch.
+    /// Returns the time of the first event of this kind, in microseconds since the Unix epoch.
     pub(crate) async fn time_of(&self, kind: &str) -> i64 {
         self.wait_for(kind).await["at_us"].as_i64().expect("an event has a time")
     }
 
-    /// What it has heard so far.
-    pub(crate) fn heard(&self) -> Heard {
-        self.notes().map_or_else(Heard::default, |notes| Heard::read(&notes, self.law))
+    pub(crate) fn received_audio(&self) -> ReceivedAudio {
+        self.packet_log_path().map_or_else(ReceivedAudio::default, |path| {
+            ReceivedAudio::from_packet_log(&path, self.law)
+        })
     }
 
-    /// Waits until it hears this tone now, and gives back since when: microseconds since the Unix
-    /// epoch.
+    /// Waits for this tone and returns when it first started, in microseconds since the Unix epoch.
     pub(crate) async fn hears(&self, hz: u16) -> i64 {
         self.hears_after(hz, 0).await
     }
 
-    /// As [`hears`](Self::hears), for a stretch that began later than that.
+    /// As [`hears`](Self::hears), for a tone that starts after `after_us`.
     pub(crate) async fn hears_after(&self, hz: u16, after_us: i64) -> i64 {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
-            let stretches = self.heard().stretches(hz);
-            if let Some(stretch) = stretches.iter().find(|stretch| stretch.start > after_us) {
-                return stretch.start;
+            let spans = self.received_audio().tone_spans(hz);
+            if let Some(span) = spans.iter().find(|span| span.start > after_us) {
+                return span.start;
             }
             assert!(
                 Instant::now() < deadline,
-                "{} does not hear {hz} Hz within {PATIENCE:?}; it hears {:?}; its story is {:?}",
+                "{} does not hear {hz} Hz within {TIMEOUT:?}; it hears {:?}; its story is {:?}",
                 self.number,
-                self.heard().summary(),
-                self.carrier.story(&self.number),
+                self.received_audio().summary(),
+                self.carrier.event_kinds(&self.number),
             );
-            tokio::time::sleep(LOOK * 5).await;
+            tokio::time::sleep(POLL_INTERVAL * 5).await;
         }
     }
 
-    /// The file of what it heard in its last call.
-    fn notes(&self) -> Option<PathBuf> {
-        let events = self.carrier.of(&self.number);
+    /// The packet log of the latest call.
+    fn packet_log_path(&self) -> Option<PathBuf> {
+        let events = self.carrier.events_for(&self.number);
         let is_invite =
             |event: &&Value| event["kind"] == "invite" || event["kind"] == "invite_sent";
         let call = events.iter().rfind(is_invite)?["call"].as_str()?;
@@ -123,5 +122,5 @@ impl<'a> Handset<'a> {
     }
 }
 
-/// Telephones by the names that a table of steps uses.
+/// Handsets by the names used in a table of steps.
 pub(crate) type Handsets<'a> = HashMap<&'static str, Handset<'a>>;

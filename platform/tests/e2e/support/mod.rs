@@ -1,31 +1,30 @@
-//! What the end-to-end tests stand on: a node, a fake telephone network and a customer's receiver,
-//! each a real process or a real socket on loopback.
+//! End-to-end test support: a node, a carrier simulator and a customer's callback server, each a
+//! real process or socket on loopback.
 //!
-//! A [`world::World`] starts all three and wires them; a test that needs another arrangement
-//! (several carriers, a second receiver, a node that is killed and started again) builds it of the
-//! parts. Everything is waited for by state, and everything that was started ends with the test.
+//! [`world::World`] starts and connects all three. Tests that need another setup (several carriers,
+//! a second callback server, a node that is killed and restarted) assemble it themselves. All waits
+//! are on state, and everything that a test starts ends with it.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 pub(crate) mod agent;
 pub(crate) mod api;
-pub(crate) mod bare_loop;
+pub(crate) mod audio_receiver;
 pub(crate) mod batch;
 pub(crate) mod bot;
 pub(crate) mod campaign;
 pub(crate) mod carrier;
+pub(crate) mod carrier_calls;
 pub(crate) mod centre;
 pub(crate) mod command;
+pub(crate) mod conversations;
 pub(crate) mod customer;
 pub(crate) mod deliveries;
 pub(crate) mod dev;
-pub(crate) mod dice;
 pub(crate) mod disk;
-pub(crate) mod ear;
-pub(crate) mod earpiece;
 pub(crate) mod gateway;
 pub(crate) mod handsets;
-pub(crate) mod hearing;
+pub(crate) mod jitter_probe;
 pub(crate) mod legs;
 pub(crate) mod lock;
 pub(crate) mod media;
@@ -33,14 +32,16 @@ pub(crate) mod nginx;
 pub(crate) mod node;
 pub(crate) mod operator;
 pub(crate) mod page;
-pub(crate) mod phones;
 pub(crate) mod postgres;
 pub(crate) mod process;
+pub(crate) mod received_audio;
 pub(crate) mod records;
 pub(crate) mod refused_start;
 pub(crate) mod relay;
 pub(crate) mod results;
+pub(crate) mod rng;
 pub(crate) mod round_trips;
+pub(crate) mod rtp_endpoint;
 pub(crate) mod sipp;
 pub(crate) mod softphone;
 pub(crate) mod sound;
@@ -48,9 +49,8 @@ pub(crate) mod speech;
 pub(crate) mod states;
 pub(crate) mod steps;
 pub(crate) mod stereo;
-pub(crate) mod talks;
 pub(crate) mod tenant;
-pub(crate) mod voices;
+pub(crate) mod tone_prompts;
 pub(crate) mod worker;
 pub(crate) mod world;
 
@@ -58,17 +58,17 @@ use std::time::Duration;
 
 pub(crate) use yunling_test_ports as ports;
 
-/// Longest wait for anything that takes no time by itself; reached only by a test that fails.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+/// The timeout for anything that should happen promptly. Only a failing test reaches it.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Waits until something is so that nothing tells of; `name` is for the one who reads the failure.
-pub(crate) async fn until(name: &str, mut is_so: impl FnMut() -> bool) {
-    let deadline = std::time::Instant::now() + PATIENCE;
-    while !is_so() {
-        assert!(std::time::Instant::now() < deadline, "not within {PATIENCE:?}: {name}");
-        tokio::time::sleep(LOOK * 5).await;
+/// Polls until `condition` holds. `name` appears in the failure message.
+pub(crate) async fn until(name: &str, mut condition: impl FnMut() -> bool) {
+    let deadline = std::time::Instant::now() + TIMEOUT;
+    while !condition() {
+        assert!(std::time::Instant::now() < deadline, "not within {TIMEOUT:?}: {name}");
+        tokio::time::sleep(POLL_INTERVAL * 5).await;
     }
 }
 
-/// How often a state is looked at that cannot be waited for otherwise.
-pub(crate) const LOOK: Duration = Duration::from_millis(10);
+/// The polling interval for state that has no notification.
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(10);

@@ -9,11 +9,12 @@ use tempfile::TempDir;
 
 use super::node::Node;
 use super::process::Process;
-use super::{PATIENCE, until};
+use super::{TIMEOUT, until};
 
-const SAMPLE: &str = include_str!("../../../../deploy/nginx.conf");
+const SAMPLE_CONFIG: &str = include_str!("../../../../deploy/nginx.conf");
 /// One process that writes only to its own folder.
-const MAIN: &str = "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+const MAIN_CONFIG: &str =
+    "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
 http {
     access_log off;
     client_body_temp_path body; proxy_temp_path proxy;
@@ -33,9 +34,9 @@ impl Nginx {
     /// Proxies `prefix` on `port` to the node, editing only what an operator would.
     pub(crate) async fn start(port: u16, prefix: &str, node: &Node) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-        let certificate = own.cert.pem();
-        let mut site = SAMPLE.to_owned();
+        let self_signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let certificate = self_signed.cert.pem();
+        let mut site = SAMPLE_CONFIG.to_owned();
         for (from, to) in [
             ("listen 443", format!("listen 127.0.0.1:{port}")),
             ("server 127.0.0.1:8080", node.url().replace("http://", "server ")),
@@ -47,14 +48,14 @@ impl Nginx {
             site = site.replace(from, &to);
         }
         for (name, text) in [
-            ("nginx.conf", MAIN),
+            ("nginx.conf", MAIN_CONFIG),
             ("yunling.conf", site.as_str()),
             ("yunling.pem", certificate.as_str()),
-            ("yunling.key", own.signing_key.serialize_pem().as_str()),
+            ("yunling.key", self_signed.signing_key.serialize_pem().as_str()),
         ] {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
-        // Debian's is not on an ordinary user's PATH.
+        // Debian's nginx is not on an ordinary user's PATH.
         let debian = "/usr/sbin/nginx";
         let mut command = Command::new(if Path::new(debian).exists() { debian } else { "nginx" });
         command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(folder.path());
@@ -68,7 +69,7 @@ impl Nginx {
             .no_proxy()
             .tls_certs_only([Certificate::from_pem(certificate.as_bytes()).unwrap()])
             .redirect(redirect::Policy::none())
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .build()
             .unwrap();
         Self { client, _process: process, _folder: folder }

@@ -1,4 +1,4 @@
-//! A node: `yunling serve` as a process of its own, in a folder of its own.
+//! A node: a `yunling serve` process in its own directory.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
@@ -11,15 +11,14 @@ use yunling_store::test_database;
 use super::api::Api;
 use super::ports::Ports;
 use super::process::Process;
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// One look at `/healthz`.
-const HEALTH_LOOK: Duration = Duration::from_secs(5);
+const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A node that runs, or that has been killed and can be started again on the same folder and ports.
-/// Killed when dropped.
+/// A node, which can be killed and restarted with the same directory and ports. Killed when
+/// dropped.
 pub(crate) struct Node {
-    /// Before the folder, in which its output is.
+    /// Dropped before `folder`, which holds its output.
     process: Process,
     /// `--roles`
     pub(crate) roles: &'static str,
@@ -34,25 +33,25 @@ impl Node {
     pub(crate) async fn start(settings: &Value, tenant: &Value) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let url = test_database::fresh(&folder.path().join("data")).await;
-        Self::start_in(folder, ALL, &url, settings, tenant).await
+        Self::start_in(folder, ALL_ROLES, &url, settings, tenant).await
     }
 
-    /// As [`start`](Self::start), on the database that the settings name, with some of the roles; the
-    /// first is `api`.
+    /// As [`start`](Self::start), with only these roles (`api` first) and the database named in the
+    /// settings.
     pub(crate) async fn start_as(roles: &'static str, settings: &Value, tenant: &Value) -> Self {
         let folder = tempfile::tempdir().unwrap();
         Self::start_in(folder, roles, "", settings, tenant).await
     }
 
-    /// As [`start`](Self::start), under another number on the database of a node that runs.
+    /// As [`start`](Self::start), with another node number, on a running node's database.
     pub(crate) async fn start_beside(other: &Self, number: &str, tenant: &Value) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
         std::fs::create_dir(&data).unwrap();
-        // Nodes on one database have one key.
+        // Nodes that share a database share the key.
         std::fs::copy(other.data_dir().join("secret.key"), data.join("secret.key")).unwrap();
         let url = other.settings()["database"]["url"].as_str().unwrap().to_owned();
-        Self::start_in(folder, ALL, &url, &json!({ "node": number }), tenant).await
+        Self::start_in(folder, ALL_ROLES, &url, &json!({ "node": number }), tenant).await
     }
 
     /// Starts node 10001 with this node's resources, and waits until this one has noticed it.
@@ -60,10 +59,10 @@ impl Node {
         let tenant = std::fs::read(self.folder().join("tenant.yaml")).unwrap();
         let second =
             Self::start_beside(self, "10001", &serde_json::from_slice(&tenant).unwrap()).await;
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while !self.metrics().await.contains("yunling_dialling_nodes 2") {
             assert!(Instant::now() < deadline, "the second node was not noticed");
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         second
     }
@@ -76,9 +75,9 @@ impl Node {
         tenant: &Value,
     ) -> Self {
         let ports = Ports::claim();
-        let mut whole = generated_settings(&ports, url);
-        merge(&mut whole, settings);
-        write(&folder.path().join("yunling.yaml"), &whole);
+        let mut merged = generated_settings(&ports, url);
+        merge(&mut merged, settings);
+        write(&folder.path().join("yunling.yaml"), &merged);
         write(&folder.path().join("tenant.yaml"), tenant);
         let process = spawn(folder.path(), roles);
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
@@ -87,61 +86,60 @@ impl Node {
         node
     }
 
-    /// Its settings, as they are in their file.
+    /// Reads the settings file.
     pub(crate) fn settings(&self) -> Value {
         serde_json::from_slice(&std::fs::read(self.config()).unwrap()).unwrap()
     }
 
-    /// Changes its settings for the next start.
-    pub(crate) fn change_settings(&self, over: &Value) {
+    /// Changes the settings for the next start.
+    pub(crate) fn change_settings(&self, overrides: &Value) {
         let mut settings = self.settings();
-        merge(&mut settings, over);
+        merge(&mut settings, overrides);
         write(&self.config(), &settings);
     }
 
-    /// SIGKILL.
     pub(crate) fn kill_9(&mut self) {
         self.process.kill_9();
     }
 
-    /// SIGTERM, and waits for the end.
+    /// Sends SIGTERM and waits for the exit.
     pub(crate) async fn terminate(&mut self) -> ExitStatus {
         self.process.terminate().await
     }
 
-    /// Starts again what has ended, and waits until it can take calls.
+    /// Restarts a stopped node and waits until it can take calls.
     pub(crate) async fn restart(&mut self) {
-        self.start_again();
+        self.respawn();
         self.wait_until_healthy().await;
     }
 
-    /// Starts again what has ended, and waits for nothing.
-    pub(crate) fn start_again(&mut self) {
+    /// Restarts a stopped node without waiting.
+    pub(crate) fn respawn(&mut self) {
         assert!(self.process.exited().is_some(), "the node still runs");
         self.process = spawn(self.folder.path(), self.roles);
     }
 
-    /// Waits until `/healthz` answers 200.
+    /// Waits until `/healthz` returns 200.
     pub(crate) async fn wait_until_healthy(&mut self) {
-        let patience = Instant::now() + PATIENCE;
-        let mut said = String::new();
-        while Instant::now() < patience {
+        let deadline = Instant::now() + TIMEOUT;
+        let mut last_response = String::new();
+        while Instant::now() < deadline {
             self.process.assert_running();
             match self.healthz().await {
                 Some((200, _)) => return,
-                Some((status, body)) => said = format!("{status} {body}"),
+                Some((status, body)) => last_response = format!("{status} {body}"),
                 None => {}
             }
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
-        panic!("the node was not healthy within {PATIENCE:?}; it last said {said:?}");
+        panic!("the node was not healthy within {TIMEOUT:?}; it last said {last_response:?}");
     }
 
-    /// What `/healthz` answers now: its status and body; none where nobody listens.
+    /// Returns the status and body of `/healthz`, or `None` if there is no response.
     pub(crate) async fn healthz(&self) -> Option<(u16, String)> {
         let url = format!("{}/healthz", self.url());
-        let answer = self.client.get(url).timeout(HEALTH_LOOK).send().await.ok()?;
-        Some((answer.status().as_u16(), answer.text().await.ok()?))
+        let response = self.client.get(url).timeout(HEALTH_CHECK_TIMEOUT).send().await.ok()?;
+        Some((response.status().as_u16(), response.text().await.ok()?))
     }
 
     /// The text of `/metrics`.
@@ -157,7 +155,7 @@ impl Node {
         metrics.lines().find_map(value).unwrap_or(0.0)
     }
 
-    /// Whether it has ended, and how.
+    /// The exit status, if the node has exited.
     pub(crate) fn exited(&mut self) -> Option<ExitStatus> {
         self.process.exited()
     }
@@ -167,46 +165,44 @@ impl Node {
         &self.process
     }
 
-    /// The base of its HTTP addresses.
+    /// The base HTTP URL.
     pub(crate) fn url(&self) -> String {
-        format!("http://127.0.0.1:{}", self.ports.named(HTTP))
+        format!("http://127.0.0.1:{}", self.ports.named(HTTP_PORT_INDEX))
     }
 
-    /// Its SIP address, for UDP and TCP.
+    /// The SIP address, for UDP and TCP.
     pub(crate) fn sip(&self) -> std::net::SocketAddr {
-        ([127, 0, 0, 1], self.ports.named(SIP)).into()
+        ([127, 0, 0, 1], self.ports.named(SIP_PORT_INDEX)).into()
     }
 
-    /// The tenant's side of its interfaces, with the sample account's credentials.
+    /// An API client with the sample account's credentials.
     pub(crate) fn api(&self) -> Api {
         Api::new(&self.url())
     }
 
-    /// The folder of its settings and documents.
+    /// The directory of settings and documents.
     pub(crate) fn folder(&self) -> &Path {
         self.folder.path()
     }
 
-    /// The file of its settings.
+    /// The settings file.
     pub(crate) fn config(&self) -> PathBuf {
         self.folder.path().join("yunling.yaml")
     }
 
-    /// The folder of its data.
     pub(crate) fn data_dir(&self) -> PathBuf {
         self.folder.path().join("data")
     }
 
-    /// Everything that it has logged since it was first started.
+    /// All log output since the first start.
     pub(crate) fn log(&self) -> String {
         self.process.output()
     }
 }
 
-/// Every role.
-const ALL: &str = "api,calls,workers";
-const HTTP: u16 = 0;
-const SIP: u16 = 2;
+const ALL_ROLES: &str = "api,calls,workers";
+const HTTP_PORT_INDEX: u16 = 0;
+const SIP_PORT_INDEX: u16 = 2;
 
 fn spawn(folder: &Path, roles: &str) -> Process {
     let config = folder.join("yunling.yaml");
@@ -215,7 +211,7 @@ fn spawn(folder: &Path, roles: &str) -> Process {
 }
 
 fn generated_settings(ports: &Ports, database: &str) -> Value {
-    let (http, sip) = (ports.named(HTTP), ports.named(SIP));
+    let (http, sip) = (ports.named(HTTP_PORT_INDEX), ports.named(SIP_PORT_INDEX));
     json!({
         "node": "10000",
         "data_dir": "./data",
@@ -231,19 +227,19 @@ fn generated_settings(ports: &Ports, database: &str) -> Value {
     })
 }
 
-/// Puts `over` on `base`: objects key by key, all else replaced.
-pub(crate) fn merge(base: &mut Value, over: &Value) {
-    match (base, over) {
-        (Value::Object(base), Value::Object(over)) => {
-            for (key, value) in over {
+/// Merges `overrides` into `base`: objects key by key, all else replaced.
+pub(crate) fn merge(base: &mut Value, overrides: &Value) {
+    match (base, overrides) {
+        (Value::Object(base), Value::Object(overrides)) => {
+            for (key, value) in overrides {
                 merge(base.entry(key.clone()).or_insert(Value::Null), value);
             }
         }
-        (base, over) => *base = over.clone(),
+        (base, overrides) => *base = overrides.clone(),
     }
 }
 
-/// Writes a document; JSON is YAML.
+/// Writes a document as JSON, which is valid YAML.
 pub(crate) fn write(path: &Path, document: &Value) {
     std::fs::write(path, serde_json::to_string_pretty(document).unwrap()).unwrap();
 }

@@ -7,8 +7,8 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
-use super::PATIENCE;
-use super::centre::{Seat, merged};
+use super::TIMEOUT;
+use super::centre::{AgentFixture, merged};
 use super::node::Node;
 use super::tenant::APPID;
 
@@ -25,35 +25,35 @@ impl Page {
         Ok(Self(tokio_tungstenite::connect_async(request).await?.0))
     }
 
-    /// Authenticates with [`PASSWORD`]. Returns the page and the reply's data, or nothing if the node
-    /// closes the socket.
-    pub(crate) async fn open(node: &Node, seat: Seat) -> Option<(Self, Value)> {
+    /// Authenticates with [`PASSWORD`]. Returns the page and the reply's data, or `None` if the
+    /// node closes the socket.
+    pub(crate) async fn open(node: &Node, agent: AgentFixture) -> Option<(Self, Value)> {
         let mut page = Self::connect(node, "/cti").await.ok()?;
-        let reply = page.ask("auth", Self::auth(seat, &json!({ "pwd": PASSWORD }))).await?;
+        let reply = page.request("auth", Self::auth(agent, &json!({ "pwd": PASSWORD }))).await?;
         Some((page, reply))
     }
 
     /// The parameters of `auth`.
-    pub(crate) fn auth(seat: Seat, credential: &Value) -> Value {
-        merged(json!({ "appSid": APPID, "agentNo": seat.number, "page": "page-0001" }), credential)
+    pub(crate) fn auth(agent: AgentFixture, credential: &Value) -> Value {
+        merged(json!({ "appSid": APPID, "agentNo": agent.number, "page": "page-0001" }), credential)
     }
 
     /// Sends a request that must succeed, and returns the reply's data.
-    pub(crate) async fn ask(&mut self, op: &str, params: Value) -> Option<Value> {
-        let reply = self.try_ask(op, params).await?;
+    pub(crate) async fn request(&mut self, op: &str, params: Value) -> Option<Value> {
+        let reply = self.try_request(op, params).await?;
         assert_eq!(reply["statusCode"], "00000", "{op}: {reply}");
         Some(reply["data"].clone())
     }
 
-    pub(crate) async fn try_ask(&mut self, op: &str, params: Value) -> Option<Value> {
+    pub(crate) async fn try_request(&mut self, op: &str, params: Value) -> Option<Value> {
         let request = json!({ "id": 1, "op": op, "params": params });
         self.0.send(Message::text(request.to_string())).await.ok()?;
         self.until(|frame| frame["type"] == "reply" && frame["id"] == 1).await
     }
 
-    /// Returns nothing if the socket closes first.
+    /// Waits for a matching frame. Returns `None` if the socket closes first.
     pub(crate) async fn until(&mut self, is_wanted: impl Fn(&Value) -> bool) -> Option<Value> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         loop {
             let message = tokio::time::timeout_at(deadline, self.0.next()).await.unwrap()?.ok()?;
             let frame: Value = serde_json::from_slice(&message.into_data()).unwrap_or_default();

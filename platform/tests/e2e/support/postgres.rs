@@ -1,4 +1,4 @@
-//! A PostgreSQL server that a test may mistreat: in a folder of its own, on a port of its own.
+//! A private PostgreSQL server, with its own directory and port, for fault injection.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -8,23 +8,23 @@ use std::time::Instant;
 use tempfile::TempDir;
 use yunling_store::test_database;
 
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// The server's superuser, and the system's user that runs it where we are root.
+/// The database superuser, and the system user that runs the server when tests run as root.
 const USER: &str = "postgres";
-/// Where Debian keeps its programs.
-const VERSIONS: &str = "/usr/lib/postgresql";
+/// Debian's installation directory.
+const VERSIONS_DIR: &str = "/usr/lib/postgresql";
 
-/// How it is told to stop (postgres(1)).
+/// A shutdown mode (postgres(1)).
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Stop {
-    /// Transactions under way are undone, and everybody is disconnected in order.
+pub(crate) enum StopMode {
+    /// Rolls back open transactions and disconnects clients cleanly.
     Fast,
-    /// As a crash: the next start recovers.
+    /// Like a crash: the next start runs recovery.
     Immediate,
 }
 
-/// A server that runs or can be started again. Stopped when dropped.
+/// A server that can be stopped and restarted. Stopped when dropped.
 pub(crate) struct Server {
     folder: TempDir,
     port: u16,
@@ -32,7 +32,7 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Makes one and waits until it answers.
+    /// Creates a server and waits until it responds.
     pub(crate) async fn start() -> Self {
         let mut init = as_owner("initdb");
         init.args(["-U", USER, "-A", "trust", "-E", "UTF8"]);
@@ -50,16 +50,16 @@ impl Server {
         standby
     }
 
-    /// Starts a server on the data folder that `fill` creates.
-    async fn create(mut fill: Command) -> Self {
+    /// Starts a server on the data directory that `init` creates.
+    async fn create(mut init: Command) -> Self {
         let folder = tempfile::tempdir().unwrap();
         if is_root() {
-            must(Command::new("chown").arg(USER).arg(folder.path()));
+            run_checked(Command::new("chown").arg(USER).arg(folder.path()));
         }
-        must(fill.arg("--no-sync").arg("-D").arg(folder.path().join("data")));
+        run_checked(init.arg("--no-sync").arg("-D").arg(folder.path().join("data")));
         let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let mut server = Self { folder, port, process: None };
-        server.start_again().await;
+        server.restart().await;
         server
     }
 
@@ -69,22 +69,22 @@ impl Server {
 
     /// Runs a statement that must succeed.
     pub(crate) fn run(&self, sql: &str) {
-        must(&mut self.sql(sql));
+        run_checked(&mut self.sql(sql));
     }
 
-    /// Waits until the server answers and an SQL condition holds.
+    /// Waits until the server responds and an SQL condition holds.
     pub(crate) async fn wait_until(&self, condition: &str) {
         let sql = format!("DO $$ BEGIN ASSERT {condition}; END $$");
         super::until(condition, || self.sql(&sql).status().unwrap().success()).await;
     }
 
-    /// Starts what was stopped, and waits until it answers.
-    pub(crate) async fn start_again(&mut self) {
+    /// Starts a stopped server and waits until it responds.
+    pub(crate) async fn restart(&mut self) {
         assert!(self.process.is_none(), "the server runs");
         let mut serve = as_owner("postgres");
         serve.arg("-D").arg(self.data()).args(["-p", &self.port.to_string()]);
         serve.arg("-k").arg(self.folder.path());
-        // Synced: it is to survive being stopped at once.
+        // fsync stays on, so that data survives an immediate stop.
         serve.args(["-c", "listen_addresses=127.0.0.1", "-c", "max_connections=200"]);
         let mut log = std::fs::File::options();
         let log = log.create(true).append(true).open(self.folder.path().join("log")).unwrap();
@@ -98,46 +98,46 @@ impl Server {
         self.wait_until("true").await;
     }
 
-    /// Stops it and waits for its end.
-    pub(crate) async fn stop(&mut self, how: Stop) {
-        let signal = match how {
-            Stop::Fast => "INT",
-            Stop::Immediate => "QUIT",
+    /// Stops the server and waits for it to exit.
+    pub(crate) async fn stop(&mut self, mode: StopMode) {
+        let signal = match mode {
+            StopMode::Fast => "INT",
+            StopMode::Immediate => "QUIT",
         };
-        must(Command::new("kill").args(["-s", signal, &self.postmaster()]));
+        run_checked(Command::new("kill").args(["-s", signal, &self.postmaster()]));
         let mut process = self.process.take().expect("the server runs");
-        let patience = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while process.try_wait().unwrap().is_none() {
-            assert!(Instant::now() < patience, "the server does not stop");
-            tokio::time::sleep(LOOK).await;
+            assert!(Instant::now() < deadline, "the server does not stop");
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
-    /// It stands still, with every connection open, until it is thawed.
+    /// Suspends the server, with its connections open, until it is thawed.
     pub(crate) fn freeze(&self) {
-        // The first one last, so that it cannot start others meanwhile.
+        // The postmaster is stopped last.
         for pid in self.processes() {
-            // One may have ended by itself meanwhile.
+            // The process may have exited already.
             let _ = Command::new("kill").args(["-s", "STOP", &pid]).status();
         }
     }
 
-    /// It goes on. So does `runuser`, which stops when its child does.
+    /// Resumes the server and `runuser`, which stops when its child does.
     pub(crate) fn thaw(&self) {
-        let starter = self.process.as_ref().map(|process| process.id().to_string());
-        for pid in self.processes().into_iter().chain(starter) {
+        let launcher = self.process.as_ref().map(|process| process.id().to_string());
+        for pid in self.processes().into_iter().chain(launcher) {
             let _ = Command::new("kill").args(["-s", "CONT", &pid]).status();
         }
     }
 
-    /// Ends every connection but the one that says so.
-    pub(crate) fn disconnect_everybody(&self) {
+    /// Terminates all other connections.
+    pub(crate) fn disconnect_all(&self) {
         let sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                    WHERE pid <> pg_backend_pid() AND datname IS NOT NULL";
         self.run(sql);
     }
 
-    /// The address of a fresh database.
+    /// Creates a database and returns its URL.
     pub(crate) async fn database(&self) -> String {
         test_database::fresh_on(&self.url("postgres")).await
     }
@@ -162,11 +162,11 @@ impl Server {
         file.lines().next().expect("its first line is the process id").to_owned()
     }
 
-    /// Its processes, the first one last.
+    /// The server's process IDs, with the postmaster last.
     fn processes(&self) -> Vec<String> {
         let postmaster = self.postmaster();
-        let everybody = std::fs::read_dir("/proc").unwrap().flatten();
-        let mut processes: Vec<String> = everybody
+        let entries = std::fs::read_dir("/proc").unwrap().flatten();
+        let mut processes: Vec<String> = entries
             .filter_map(|entry| {
                 let stat = std::fs::read_to_string(entry.path().join("stat")).ok()?;
                 // PID (NAME) STATE PARENT …, where the name may hold anything (proc_pid_stat(5)).
@@ -194,7 +194,7 @@ impl Drop for Server {
 }
 
 fn as_owner(program: &str) -> Command {
-    let program = find(program);
+    let program = find_program(program);
     if !is_root() {
         return Command::new(program);
     }
@@ -203,9 +203,9 @@ fn as_owner(program: &str) -> Command {
     command
 }
 
-/// The newest version's.
-pub(crate) fn find(program: &str) -> PathBuf {
-    let versions = std::fs::read_dir(VERSIONS).into_iter().flatten().flatten();
+/// Returns the program's path in the newest installed version.
+pub(crate) fn find_program(program: &str) -> PathBuf {
+    let versions = std::fs::read_dir(VERSIONS_DIR).into_iter().flatten().flatten();
     let mut found: Vec<PathBuf> =
         versions.map(|version| version.path().join("bin").join(program)).collect();
     found.retain(|file| file.exists());
@@ -218,7 +218,7 @@ fn is_root() -> bool {
     id.stdout.trim_ascii() == b"0"
 }
 
-fn must(command: &mut Command) {
+fn run_checked(command: &mut Command) {
     let output = command.output().unwrap();
     assert!(output.status.success(), "{command:?}: {output:?}");
 }

@@ -5,10 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::Instant;
 
-use super::{LOOK, PATIENCE};
+use super::{POLL_INTERVAL, TIMEOUT};
 
-/// So many lines of the output are shown.
-const SHOWN: usize = 120;
+const MAX_SHOWN_LINES: usize = 120;
 
 /// A running child.
 pub(crate) struct Process {
@@ -34,29 +33,27 @@ impl Process {
         Self { name, child, output: output.to_owned() }
     }
 
-    /// Its process id.
     pub(crate) fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// Everything that it has printed, also before it was started again.
+    /// All output, including that of earlier runs.
     pub(crate) fn output(&self) -> String {
         std::fs::read_to_string(&self.output).unwrap_or_default()
     }
 
-    /// How it ended, if it has.
+    /// The exit status, if the process has exited.
     pub(crate) fn exited(&mut self) -> Option<ExitStatus> {
         self.child.try_wait().unwrap()
     }
 
-    /// Fails the test if it has ended.
     pub(crate) fn assert_running(&mut self) {
         if let Some(status) = self.exited() {
             panic!("{} ended by itself: {status}", self.name);
         }
     }
 
-    /// SIGKILL: nothing is tidied up.
+    /// Sends SIGKILL, so no clean-up runs.
     pub(crate) fn kill_9(&mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();
@@ -69,29 +66,29 @@ impl Process {
         assert!(sent.success(), "{name} could not be sent to {}", self.name);
     }
 
-    /// SIGTERM, and waits for the end.
+    /// Sends SIGTERM and waits for the exit.
     pub(crate) async fn terminate(&mut self) -> ExitStatus {
         self.signal("TERM");
-        let patience = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             if let Some(status) = self.exited() {
                 return status;
             }
-            assert!(Instant::now() < patience, "{} does not end at SIGTERM", self.name);
-            tokio::time::sleep(LOOK).await;
+            assert!(Instant::now() < deadline, "{} does not end at SIGTERM", self.name);
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // It may have ended before; there is nothing else to be done then.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
         if std::thread::panicking() {
             let output = self.output();
             let lines: Vec<&str> = output.lines().collect();
-            let shown = &lines[lines.len().saturating_sub(SHOWN)..];
+            let shown = &lines[lines.len().saturating_sub(MAX_SHOWN_LINES)..];
             eprintln!("--- {} ({} lines, the last {}) ---", self.name, lines.len(), shown.len());
             eprintln!("{}", shown.join("\n"));
         }

@@ -1,15 +1,15 @@
-//! What every status callback and every record of a click-to-call has to be like, whatever happened
-//! (docs/spec/RESOLUTIONS.md, rows "status callback" and "CDR").
+//! Invariants of every click-to-call status callback and CDR (docs/spec/RESOLUTIONS.md, rows
+//! "status callback" and "CDR").
 
 use serde_json::Value;
 
 use super::api::SOFT_VERSION;
+use super::conversations::Conversation;
 use super::handsets::Handset;
-use super::talks::Talk;
 use super::tenant::{ACCOUNT, APPID, CALLER_ID};
 
 /// The fields of the published status callback.
-const STATUS: [&str; 12] = [
+const STATUS_FIELDS: [&str; 12] = [
     "conversationSid",
     "callSid",
     "apiVersion",
@@ -23,8 +23,8 @@ const STATUS: [&str; 12] = [
     "callCause",
     "userData",
 ];
-/// The fields of the published record, but for its list of legs.
-const RECORD: [&str; 7] = [
+/// The fields of the published CDR, except its list of legs.
+const CDR_FIELDS: [&str; 7] = [
     "conversationSid",
     "accountSid",
     "appSid",
@@ -33,8 +33,8 @@ const RECORD: [&str; 7] = [
     "userData",
     "byeType",
 ];
-/// The fields of a leg in it.
-const LEG: [&str; 10] = [
+/// The fields of a leg in the CDR.
+const LEG_FIELDS: [&str; 10] = [
     "callSeq",
     "callSid",
     "from",
@@ -47,25 +47,25 @@ const LEG: [&str; 10] = [
     "cause",
 ];
 
-/// A field, which has to be a string.
+/// Returns a field that must be a string.
 pub(crate) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
     value[field].as_str().unwrap_or_else(|| panic!("{field} is no string in {value:#}"))
 }
 
-/// Checks all that was told of a conversation that is over, against who was dialled, in the order of
-/// their calls. `user_data` is what the request gave.
+/// Checks all callbacks of an ended conversation. `dialled` lists the parties in call order, and
+/// `user_data` is the request's value.
 pub(crate) fn check(
     name: &str,
-    talk: &Talk<'_>,
+    conversation: &Conversation<'_>,
     record: &Value,
     dialled: &[&Handset<'_>],
     user_data: &str,
 ) {
-    check_statuses(name, talk, user_data);
-    for field in RECORD {
+    check_statuses(name, conversation, user_data);
+    for field in CDR_FIELDS {
         text(record, field);
     }
-    assert_eq!(text(record, "conversationSid"), talk.sid, "{name}");
+    assert_eq!(text(record, "conversationSid"), conversation.sid, "{name}");
     assert_eq!(
         (text(record, "accountSid"), text(record, "appSid"), text(record, "userData")),
         (ACCOUNT, APPID, user_data),
@@ -77,22 +77,22 @@ pub(crate) fn check(
         // Newest first.
         let leg = &legs[legs.len() - 1 - seq];
         assert_eq!(text(leg, "callSeq"), seq.to_string(), "{name}: {record:#}");
-        check_leg(name, talk, leg, handset);
+        check_leg(name, conversation, leg, handset);
     }
 }
 
-fn check_statuses(name: &str, talk: &Talk<'_>, user_data: &str) {
-    let statuses = talk.statuses();
+fn check_statuses(name: &str, conversation: &Conversation<'_>, user_data: &str) {
+    let statuses = conversation.statuses();
     let mut last = None;
     for status in &statuses {
-        for field in STATUS {
+        for field in STATUS_FIELDS {
             text(status, field);
         }
         let seq: u32 = text(status, "seq").parse().unwrap();
         assert!(last.is_none_or(|last| seq > last), "{name}: seq does not rise: {statuses:#?}");
         last = Some(seq);
         for (field, expected) in [
-            ("conversationSid", talk.sid.as_str()),
+            ("conversationSid", conversation.sid.as_str()),
             ("accountSid", ACCOUNT),
             ("appSid", APPID),
             ("apiVersion", SOFT_VERSION),
@@ -102,22 +102,22 @@ fn check_statuses(name: &str, talk: &Talk<'_>, user_data: &str) {
         ] {
             assert_eq!(text(status, field), expected, "{name}: {field} of {status:#}");
         }
-        assert_stamp(name, text(status, "timestamp"));
-        let is_over = text(status, "callStatus") == "completed";
-        assert_eq!(!text(status, "callCause").is_empty(), is_over, "{name}: {status:#}");
+        assert_timestamp(name, text(status, "timestamp"));
+        let is_completed = text(status, "callStatus") == "completed";
+        assert_eq!(!text(status, "callCause").is_empty(), is_completed, "{name}: {status:#}");
     }
 }
 
-fn check_leg(name: &str, talk: &Talk<'_>, leg: &Value, handset: &Handset<'_>) {
-    for field in LEG {
+fn check_leg(name: &str, conversation: &Conversation<'_>, leg: &Value, handset: &Handset<'_>) {
+    for field in LEG_FIELDS {
         text(leg, field);
     }
     assert_eq!((text(leg, "from"), text(leg, "to")), (CALLER_ID, &*handset.number), "{name}");
     assert_sid(name, "CA", text(leg, "callSid"));
-    let mut statuses = talk.statuses();
+    let mut statuses = conversation.statuses();
     statuses.retain(|status| status["callSid"] == leg["callSid"]);
-    let stamp = |status: &str| {
-        let found = statuses.iter().find(|one| one["callStatus"] == status);
+    let timestamp = |status: &str| {
+        let found = statuses.iter().find(|entry| entry["callStatus"] == status);
         found.map_or("", |status| text(status, "timestamp"))
     };
     for (field, status) in [
@@ -126,34 +126,38 @@ fn check_leg(name: &str, talk: &Talk<'_>, leg: &Value, handset: &Handset<'_>) {
         ("answerTime", "answered"),
         ("stopTime", "completed"),
     ] {
-        assert_eq!(text(leg, field), stamp(status), "{name}: {field} of {leg:#} in {statuses:#?}");
+        assert_eq!(
+            text(leg, field),
+            timestamp(status),
+            "{name}: {field} of {leg:#} in {statuses:#?}"
+        );
     }
-    let completed = statuses.iter().find(|one| one["callStatus"] == "completed");
+    let completed = statuses.iter().find(|entry| entry["callStatus"] == "completed");
     let cause = completed.map_or("", |status| text(status, "callCause"));
     assert_eq!(text(leg, "cause"), cause, "{name}: {leg:#}");
-    let talked_s = match text(leg, "answerTime") {
+    let duration_s = match text(leg, "answerTime") {
         "" => 0,
-        answered => seconds(text(leg, "stopTime")) - seconds(answered),
+        answered => seconds_of_day(text(leg, "stopTime")) - seconds_of_day(answered),
     };
-    // Midnight may lie between.
-    let talked_s = talked_s.rem_euclid(86_400);
-    assert_eq!(text(leg, "duration"), talked_s.to_string(), "{name}: {leg:#}");
+    // The call may span midnight.
+    let duration_s = duration_s.rem_euclid(86_400);
+    assert_eq!(text(leg, "duration"), duration_s.to_string(), "{name}: {leg:#}");
 }
 
-/// 34 characters: a prefix, the node, and digits.
+/// Asserts that a SID has 34 characters: a prefix, the node number and digits.
 pub(crate) fn assert_sid(name: &str, prefix: &str, sid: &str) {
     let digits =
         sid.strip_prefix(prefix).is_some_and(|rest| rest.bytes().all(|b| b.is_ascii_digit()));
     assert!(digits && sid.len() == 34, "{name}: {sid:?} is no {prefix}…");
 }
 
-fn assert_stamp(name: &str, stamp: &str) {
-    let digits = stamp.bytes().all(|byte| byte.is_ascii_digit());
-    assert!(digits && stamp.len() == 14, "{name}: {stamp:?} is no time");
+fn assert_timestamp(name: &str, timestamp: &str) {
+    let digits = timestamp.bytes().all(|byte| byte.is_ascii_digit());
+    assert!(digits && timestamp.len() == 14, "{name}: {timestamp:?} is no time");
 }
 
-/// Seconds since midnight of a stamp of 14 digits.
-pub(crate) fn seconds(stamp: &str) -> i64 {
-    let part = |at: usize| stamp[at..at + 2].parse::<i64>().unwrap();
-    part(8) * 3_600 + part(10) * 60 + part(12)
+/// Converts a 14-digit timestamp to seconds since midnight.
+pub(crate) fn seconds_of_day(timestamp: &str) -> i64 {
+    let two_digits = |at: usize| timestamp[at..at + 2].parse::<i64>().unwrap();
+    two_digits(8) * 3_600 + two_digits(10) * 60 + two_digits(12)
 }

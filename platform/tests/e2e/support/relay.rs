@@ -14,7 +14,7 @@ pub(crate) struct Relay {
 }
 
 impl Relay {
-    pub(crate) async fn to(port: u16) -> Self {
+    pub(crate) async fn start(port: u16) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (target, port) =
             (Arc::new(AtomicU16::new(port)), listener.local_addr().unwrap().port());
@@ -28,7 +28,7 @@ impl Relay {
         Self { port, target, task }
     }
 
-    /// Open connections stay where they are.
+    /// Changes the target of new connections only.
     pub(crate) fn point_at(&self, port: u16) {
         self.target.store(port, Ordering::Relaxed);
     }

@@ -1,5 +1,5 @@
-//! What a careful customer makes of its callbacks: it checks each signature, drops repeats by
-//! `webhook-id`, and has one result for each request.
+//! Handles callbacks as a careful customer would: verifies each signature, drops duplicates by
+//! `webhook-id`, and expects one result per request.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use super::customer::Callback;
 
-/// One result for each request, by `requestid`. Fails where a signature is wrong, a repeat is not
-/// the same to the byte, or a request has two events.
+/// Returns the results by `requestid`. Panics if a signature is wrong, a repeated callback differs,
+/// or a request has two events.
 pub(crate) fn by_request(callbacks: &[Callback]) -> BTreeMap<String, Value> {
     let mut events: HashMap<&str, &Callback> = HashMap::new();
     let mut results = BTreeMap::new();
@@ -28,7 +28,7 @@ pub(crate) fn by_request(callbacks: &[Callback]) -> BTreeMap<String, Value> {
     results
 }
 
-/// How many different events there are.
-pub(crate) fn events(callbacks: &[Callback]) -> usize {
+/// Counts distinct events.
+pub(crate) fn count_events(callbacks: &[Callback]) -> usize {
     callbacks.iter().map(Callback::id).collect::<HashSet<_>>().len()
 }

@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 
 /// Only the writer's connection sends this.
-const WRITER: &[u8] = b"commit_receipt (token";
+const WRITER_MARKER: &[u8] = b"commit_receipt (token";
 
 #[derive(Default)]
 pub(crate) struct RoundTrips {
@@ -17,7 +17,7 @@ pub(crate) struct RoundTrips {
 
 impl RoundTrips {
     /// Returns the counters, and the URL that leads to `database` through the relay.
-    pub(crate) async fn of(database: &str) -> (Arc<Self>, String) {
+    pub(crate) async fn start(database: &str) -> (Arc<Self>, String) {
         let mut url = reqwest::Url::parse(database).unwrap();
         let server = format!("{}:{}", url.host_str().unwrap(), url.port().unwrap_or(5_432));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -35,19 +35,20 @@ impl RoundTrips {
         (counts, url.into())
     }
 
-    /// Counts each time that the client sends after the server has answered.
+    /// Counts each time that the client sends after the server has responded.
     async fn relay(self: Arc<Self>, mut client: TcpStream, mut server: TcpStream) {
         client.set_nodelay(true).unwrap();
         server.set_nodelay(true).unwrap();
         let ((mut from_client, mut to_client), (mut from_server, mut to_server)) =
             (client.split(), server.split());
-        let is_answered = AtomicBool::new(true);
+        let has_response = AtomicBool::new(true);
         let requests = async {
             let (mut buffer, mut is_writer) = (vec![0; 65_536], false);
             while let count @ 1.. = from_client.read(&mut buffer).await? {
                 let sent = &buffer[..count];
-                is_writer = is_writer || sent.windows(WRITER.len()).any(|part| part == WRITER);
-                if is_answered.swap(false, Ordering::Relaxed) {
+                is_writer = is_writer
+                    || sent.windows(WRITER_MARKER.len()).any(|window| window == WRITER_MARKER);
+                if has_response.swap(false, Ordering::Relaxed) {
                     if is_writer { &self.writer } else { &self.others }
                         .fetch_add(1, Ordering::Relaxed);
                 }
@@ -55,10 +56,10 @@ impl RoundTrips {
             }
             std::io::Result::Ok(())
         };
-        let answers = async {
+        let responses = async {
             let mut buffer = vec![0; 65_536];
             while let count @ 1.. = from_server.read(&mut buffer).await? {
-                is_answered.store(true, Ordering::Relaxed);
+                has_response.store(true, Ordering::Relaxed);
                 to_client.write_all(&buffer[..count]).await?;
             }
             std::io::Result::Ok(())
@@ -66,7 +67,7 @@ impl RoundTrips {
         // Either side may close.
         tokio::select! {
             _ = requests => {}
-            _ = answers => {}
+            _ = responses => {}
         }
     }
 }

@@ -1,6 +1,5 @@
-//! sipp, an independent user agent, as one side of a call: a ladder of steps, each of which
-//! must come as it is written. Its media are somebody else's ([`super::earpiece`]): sipp says where
-//! they are to go, and takes no part in them.
+//! sipp, an independent user agent, as one side of a call. It follows a strict sequence of steps.
+//! Its SDP points at a separate [`super::rtp_endpoint`], so sipp handles no media.
 
 use std::fmt::Write as _;
 use std::net::UdpSocket;
@@ -10,63 +9,64 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use tokio::process::{Child, Command};
 
-use super::earpiece::KEYS_TYPE;
+use super::rtp_endpoint::DTMF_PAYLOAD_TYPE;
 
-/// One step of a ladder, as sipp sees it.
+/// One step of a scenario, from sipp's point of view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Rung {
-    /// We call `to`, get the final response `code`, and acknowledge it.
-    Call { from: &'static str, to: &'static str, code: u16 },
-    /// The INVITE comes.
-    Invite,
-    /// A provisional or final response without a body.
-    Reply(u16),
-    /// The same with a description of media.
-    Describe(u16),
-    /// A refusal, with this Reason header (RFC 3326).
+pub(crate) enum SippStep {
+    /// Calls `to`, expects the final response `code`, and acknowledges it.
+    Call {
+        from: &'static str,
+        to: &'static str,
+        code: u16,
+    },
+    ReceiveInvite,
+    /// Sends a provisional or final response without a body.
+    Respond(u16),
+    /// Sends a response with SDP.
+    RespondWithSdp(u16),
+    /// Refuses the call with this Reason header (RFC 3326).
     Refuse(u16, &'static str),
-    /// The ACK comes.
-    Ack,
-    /// CANCEL comes; it is answered, the INVITE gets 487, whose ACK comes.
-    Cancelled,
-    /// We hang up, and our BYE is answered.
+    ReceiveAck,
+    /// Expects CANCEL, responds to it, sends 487 for the INVITE, and expects the ACK.
+    ReceiveCancel,
+    /// Sends BYE and expects 200.
     Bye,
-    /// BYE comes, and is answered.
-    ByeComes,
-    /// Our re-INVITE with a body that has this direction; answered by 200 whose body has that one.
-    Change(&'static str, &'static str),
-    /// Both offer at once (RFC 3261 §14.2): our re-INVITE wants an offer, and before we take that we
-    /// make one of our own by UPDATE. It is refused with 491, and taken when it comes again.
+    /// Expects BYE and responds with 200.
+    ReceiveBye,
+    /// Sends a re-INVITE with the first direction, and expects a 200 with the second.
+    Reinvite(&'static str, &'static str),
+    /// Causes glare (RFC 3261 §14.2): sends a re-INVITE without an offer, then an UPDATE with one
+    /// before the ACK. Expects 491 for the UPDATE, and 200 for its retry.
     Glare,
-    /// Our INFO with a key, as gateways send it; answered by 200.
+    /// Sends a DTMF key by INFO, as gateways do, and expects 200.
     Info(char),
-    /// The test says that it is time ([`Sipp::cue`]).
+    /// Waits for [`Sipp::cue`].
     Cue,
     /// Milliseconds.
     Pause(u32),
 }
 
-/// The description of its media at this port.
-fn body(port: u16, direction: &str, version: u32) -> String {
+fn sdp_body(port: u16, direction: &str, version: u32) -> String {
     format!(
         "v=0\no=sipp 1 {version} IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
-         m=audio {port} RTP/AVP 8 {KEYS_TYPE}\na=rtpmap:{KEYS_TYPE} telephone-event/8000\n\
+         m=audio {port} RTP/AVP 8 {DTMF_PAYLOAD_TYPE}\na=rtpmap:{DTMF_PAYLOAD_TYPE} telephone-event/8000\n\
          a={direction}\n"
     )
 }
 
-/// To the INVITE, whatever has come since; `extra` are headers of its own.
-fn answer(code: u16, extra: &str, body: &str) -> String {
-    respond(code, "Via: [$6]\nFrom: [$4]", "[$7]", extra, body)
+/// Responds to the initial INVITE, regardless of later requests. `extra` holds additional headers.
+fn respond_to_invite(code: u16, extra: &str, body: &str) -> String {
+    send_response(code, "Via: [$6]\nFrom: [$4]", "[$7]", extra, body)
 }
 
-/// To the request that has just come; `method` is its name in CSeq.
-fn response(code: u16, method: &str) -> String {
+/// Responds to the last request received. `method` goes into CSeq.
+fn respond_to_last(code: u16, method: &str) -> String {
     let cseq = format!("[last_cseq_number] {method}");
-    respond(code, "[last_Via:]\n[last_From:]", &cseq, "", "")
+    send_response(code, "[last_Via:]\n[last_From:]", &cseq, "", "")
 }
 
-fn respond(code: u16, head: &str, cseq: &str, extra: &str, body: &str) -> String {
+fn send_response(code: u16, head: &str, cseq: &str, extra: &str, body: &str) -> String {
     let content = if body.is_empty() { "" } else { SDP };
     format!(
         "<send><![CDATA[\n\nSIP/2.0 {code} Test\n{head}\nTo: [$3];tag=[call_number]\n\
@@ -78,7 +78,7 @@ fn respond(code: u16, head: &str, cseq: &str, extra: &str, body: &str) -> String
 
 const SDP: &str = "Content-Type: application/sdp\n";
 
-/// A request of ours within the dialog.
+/// Sends an in-dialog request.
 fn request(method: &str, cseq: u32, body: &str) -> String {
     request_with(method, cseq, if body.is_empty() { "" } else { SDP }, body)
 }
@@ -94,8 +94,8 @@ fn request_with(method: &str, cseq: u32, content: &str, body: &str) -> String {
     )
 }
 
-/// What is kept of the INVITE: the caller's Contact, To, From, Via and CSeq.
-const INVITE: &str = "<recv request=\"INVITE\"><action>
+/// Receives the INVITE and saves its Contact, To, From, Via and CSeq.
+const RECEIVE_INVITE: &str = "<recv request=\"INVITE\"><action>
 <ereg regexp=\"&lt;(.*)&gt;\" search_in=\"hdr\" header=\"Contact:\" assign_to=\"1,2\"/>
 <ereg regexp=\"[^ ].*\" search_in=\"hdr\" header=\"To:\" assign_to=\"3\"/>
 <ereg regexp=\"[^ ].*\" search_in=\"hdr\" header=\"From:\" assign_to=\"4\"/>
@@ -104,10 +104,10 @@ const INVITE: &str = "<recv request=\"INVITE\"><action>
 <log message=\"[call_id]\"/>
 </action></recv>\n<Reference variables=\"1,2,3,4,6,7\"/>\n";
 
-/// Places a call, and keeps the dialog in the same variables as [`INVITE`].
+/// Places a call, and saves the dialog in the same variables as [`RECEIVE_INVITE`].
 fn call(from: &str, to: &str, code: u16, media: u16) -> String {
     let uri = format!("sip:{to}@[remote_ip]:[remote_port]");
-    let invite = request("INVITE", 1, &body(media, "sendrecv", 1))
+    let invite = request("INVITE", 1, &sdp_body(media, "sendrecv", 1))
         .replace("[$2]", &uri)
         .replace("[$3]", &format!("<sip:{from}@[local_ip]>"))
         .replace("[$4]", &format!("<{uri}>"))
@@ -130,38 +130,44 @@ fn call(from: &str, to: &str, code: u16, media: u16) -> String {
     )
 }
 
-/// Something has to be answered so.
-fn answered(code: u16) -> String {
+/// Expects this response, optionally after a 100.
+fn expect_response(code: u16) -> String {
     format!("<recv response=\"100\" optional=\"true\"/>\n<recv response=\"{code}\"/>\n")
 }
 
-fn scenario(ladder: &[Rung], media: u16) -> String {
+fn scenario(steps: &[SippStep], media: u16) -> String {
     let mut xml =
         String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<scenario name=\"ladder\">\n");
     let mut cseq = 0;
-    for rung in ladder {
-        let part = match rung {
-            Rung::Call { from, to, code } => {
+    for step in steps {
+        let fragment = match step {
+            SippStep::Call { from, to, code } => {
                 cseq += 1;
                 call(from, to, *code, media)
             }
-            Rung::Invite => INVITE.to_owned(),
-            Rung::Reply(code) => answer(*code, "", ""),
-            Rung::Describe(code) => answer(*code, "", &body(media, "sendrecv", 1)),
-            Rung::Refuse(code, reason) => answer(*code, &format!("Reason: {reason}\n"), ""),
-            Rung::Ack => "<recv request=\"ACK\"/>\n".to_owned(),
-            Rung::Cancelled => {
-                let (ok, end) = (response(200, "CANCEL"), answer(487, "", ""));
+            SippStep::ReceiveInvite => RECEIVE_INVITE.to_owned(),
+            SippStep::Respond(code) => respond_to_invite(*code, "", ""),
+            SippStep::RespondWithSdp(code) => {
+                respond_to_invite(*code, "", &sdp_body(media, "sendrecv", 1))
+            }
+            SippStep::Refuse(code, reason) => {
+                respond_to_invite(*code, &format!("Reason: {reason}\n"), "")
+            }
+            SippStep::ReceiveAck => "<recv request=\"ACK\"/>\n".to_owned(),
+            SippStep::ReceiveCancel => {
+                let (ok, end) = (respond_to_last(200, "CANCEL"), respond_to_invite(487, "", ""));
                 format!("<recv request=\"CANCEL\"/>\n{ok}{end}<recv request=\"ACK\"/>\n")
             }
-            Rung::Bye => {
+            SippStep::Bye => {
                 cseq += 1;
-                request("BYE", cseq, "") + &answered(200)
+                request("BYE", cseq, "") + &expect_response(200)
             }
-            Rung::ByeComes => "<recv request=\"BYE\"/>\n".to_owned() + &response(200, "BYE"),
-            Rung::Change(ours, theirs) => {
+            SippStep::ReceiveBye => {
+                "<recv request=\"BYE\"/>\n".to_owned() + &respond_to_last(200, "BYE")
+            }
+            SippStep::Reinvite(ours, theirs) => {
                 cseq += 1;
-                let offer = request("INVITE", cseq, &body(media, ours, cseq + 1));
+                let offer = request("INVITE", cseq, &sdp_body(media, ours, cseq + 1));
                 let ack = request("ACK", cseq, "");
                 format!(
                     "{offer}<recv response=\"100\" optional=\"true\"/>\n<recv response=\"200\">\
@@ -169,89 +175,88 @@ fn scenario(ladder: &[Rung], media: u16) -> String {
                      assign_to=\"5\"/></action></recv>\n<Reference variables=\"5\"/>\n{ack}"
                 )
             }
-            Rung::Glare => {
+            SippStep::Glare => {
                 let first = cseq + 1;
                 cseq += 3;
-                let ours = body(media, "sendrecv", cseq);
+                let ours = sdp_body(media, "sendrecv", cseq);
                 [
-                    request("INVITE", first, "") + &answered(200),
-                    request("UPDATE", first + 1, &ours) + &answered(491),
+                    request("INVITE", first, "") + &expect_response(200),
+                    request("UPDATE", first + 1, &ours) + &expect_response(491),
                     request("ACK", first, &ours),
-                    request("UPDATE", cseq, &body(media, "sendrecv", cseq + 1)) + &answered(200),
+                    request("UPDATE", cseq, &sdp_body(media, "sendrecv", cseq + 1))
+                        + &expect_response(200),
                 ]
                 .concat()
             }
-            Rung::Info(key) => {
+            SippStep::Info(key) => {
                 cseq += 1;
                 let content = "Content-Type: application/dtmf-relay\n";
                 let body = format!("Signal={key}\nDuration=160\n");
-                request_with("INFO", cseq, content, &body) + &answered(200)
+                request_with("INFO", cseq, content, &body) + &expect_response(200)
             }
-            Rung::Cue => "<nop><action><log message=\"waits\"/></action></nop>\n\
+            SippStep::Cue => "<nop><action><log message=\"waits\"/></action></nop>\n\
                           <recv request=\"MESSAGE\"/>\n"
                 .to_owned(),
-            Rung::Pause(ms) => format!("<pause milliseconds=\"{ms}\"/>\n"),
+            SippStep::Pause(ms) => format!("<pause milliseconds=\"{ms}\"/>\n"),
         };
-        write!(xml, "{part}").unwrap();
+        write!(xml, "{fragment}").unwrap();
     }
     xml.push_str("</scenario>\n");
     xml
 }
 
-/// Whether somebody has bound this UDP port of 127.0.0.1. Not found out by binding it, which would
-/// be in the way of who is about to.
-fn listens(port: u16) -> bool {
+/// Whether this UDP port of 127.0.0.1 is bound. A trial bind could make sipp's own bind fail.
+fn is_udp_bound(port: u16) -> bool {
     let sockets = std::fs::read_to_string("/proc/net/udp").unwrap();
     sockets.contains(&format!(": 0100007F:{port:04X} "))
 }
 
-/// A sipp that runs; killed when dropped.
+/// A running sipp; killed when dropped.
 pub(crate) struct Sipp {
     name: String,
     child: Child,
     port: u16,
-    /// Where it notes its Call-ID, and each cue that it waits for.
+    /// The file where sipp logs its Call-ID and each cue that it waits for.
     log: PathBuf,
     cues: AtomicU32,
 }
 
 impl Sipp {
-    /// Listens on this port (UDP) for one call that goes so, whose media are at the port `media`;
-    /// its files go into `folder`. It takes the five ports after its own too, for its control and
-    /// media of its own that it insists on: of the usual ones there are enough for 50 processes.
+    /// Starts sipp on a UDP port, for one call with RTP at the port `media`. Its files go into
+    /// `folder`. sipp also takes the next five ports for control and its own mandatory media
+    /// sockets, because its default ports suffice for only 50 processes.
     ///
-    /// It listens when this returns: an INVITE to a port where nobody listens yet is refused by the
-    /// system.
+    /// Returns once sipp is listening, because the system rejects an INVITE to a closed port.
     pub(crate) async fn start(
         name: &str,
         folder: &Path,
         port: u16,
         media: u16,
-        ladder: &[Rung],
+        steps: &[SippStep],
     ) -> Self {
-        let sipp = Self::spawn(name, folder, port, media, ladder, &["-i", "127.0.0.1", "-t", "u1"]);
-        super::until(&format!("{name} listens"), || listens(port)).await;
+        let sipp = Self::spawn(name, folder, port, media, steps, &["-i", "127.0.0.1", "-t", "u1"]);
+        super::until(&format!("{name} listens"), || is_udp_bound(port)).await;
         sipp
     }
 
-    /// Starts sipp without waiting. `network` has its options for local address and transport, and
-    /// for a ladder that begins with [`Rung::Call`], the address to call.
+    /// Starts sipp without waiting. `network_args` sets the local address and transport and, if the
+    /// steps begin with [`SippStep::Call`], the address to call.
     pub(crate) fn spawn(
         name: &str,
         folder: &Path,
         port: u16,
         media: u16,
-        ladder: &[Rung],
-        network: &[&str],
+        steps: &[SippStep],
+        network_args: &[&str],
     ) -> Self {
         let file = folder.join(format!("{name}.xml"));
-        std::fs::write(&file, scenario(ladder, media)).unwrap();
+        std::fs::write(&file, scenario(steps, media)).unwrap();
         let log = folder.join(format!("{name}.log"));
         let child = Command::new("sipp")
             .current_dir(folder)
             .arg("-sf")
             .arg(&file)
-            .args(network)
+            .args(network_args)
             .args(["-p", &port.to_string(), "-m", "1"])
             .args(["-cp", &(port + 1).to_string(), "-mp", &(port + 2).to_string()])
             .args(["-timeout", "60s", "-timeout_error", "-nostdin", "-trace_err"])
@@ -266,8 +271,8 @@ impl Sipp {
         Self { name: name.to_owned(), child, port, log, cues: AtomicU32::new(0) }
     }
 
-    /// Waits until it has come to [`Rung::Cue`], and lets it go on: by a MESSAGE within its call,
-    /// which nobody answers.
+    /// Waits until sipp reaches [`SippStep::Cue`], and releases it with a MESSAGE in its call,
+    /// which gets no response.
     pub(crate) async fn cue(&self) {
         let cseq = self.cues.fetch_add(1, Ordering::Relaxed) + 1;
         let name = format!("{} waits for cue {cseq}", self.name);
@@ -284,10 +289,10 @@ impl Sipp {
         socket.send_to(message.as_bytes(), ("127.0.0.1", self.port)).unwrap();
     }
 
-    /// Waits for its end; the call has to have gone as written.
+    /// Waits for sipp to exit, and asserts that the scenario succeeded.
     pub(crate) async fn finish(self) {
         let output = self.child.wait_with_output().await.unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{}: sipp said {}\n{said}", self.name, output.status);
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{}: sipp said {}\n{stderr}", self.name, output.status);
     }
 }

@@ -8,13 +8,13 @@ use std::process::{Command, Stdio};
 use serde_json::json;
 use tempfile::TempDir;
 
-use super::centre::{SIP_PASSWORD, Seat};
-use super::ear::Ear;
-use super::hearing::Heard;
+use super::audio_receiver::AudioReceiver;
+use super::centre::{AgentFixture, SIP_PASSWORD};
 use super::ports::Ports;
 use super::process::Process;
+use super::received_audio::ReceivedAudio;
 use super::tenant::ACCOUNT;
-use super::voices::{self, Voice};
+use super::tone_prompts::{self, TonePrompt};
 
 /// 20 ms of 16-bit samples at 8 kHz.
 const FRAME_BYTES: usize = 320;
@@ -35,7 +35,7 @@ enum Control {
 impl Softphone {
     /// Starts baresip with this line in its `accounts` file.
     pub(crate) async fn baresip(account: &str, hz: u16) -> Self {
-        let (folder, ports) = (home(hz), Ports::claim());
+        let (folder, ports) = (create_home(hz), Ports::claim());
         let (path, sip, control) = (folder.path(), ports.named(0), ports.named(2));
         let config = format!(
             "sip_listen 127.0.0.1:{sip}\nnet_interface 127.0.0.1\nrtp_ports {}\n\
@@ -62,9 +62,9 @@ impl Softphone {
     }
 
     /// Starts Twinkle, which registers as `AGENT.ACCOUNT` with the node's address as its domain.
-    pub(crate) fn twinkle(node: SocketAddr, seat: Seat) -> Self {
-        let (folder, ports) = (home(seat.hz), Ports::claim());
-        let (path, user) = (folder.path(), format!("{}.{ACCOUNT}", seat.number));
+    pub(crate) fn twinkle(node: SocketAddr, agent: AgentFixture) -> Self {
+        let (folder, ports) = (create_home(agent.hz), Ports::claim());
+        let (path, user) = (folder.path(), format!("{}.{ACCOUNT}", agent.number));
         let devices = r#"
             pcm.ear { type file; slave.pcm null; file "heard/raw"; truncate false }
             pcm.mic { type file; slave.pcm null; file "/dev/null"; infile "tone.wav" }
@@ -95,24 +95,24 @@ impl Softphone {
     /// Starts baresip with the account's sid as its domain, and the node as its outbound proxy.
     pub(crate) async fn baresip_at(
         node: SocketAddr,
-        (seat, password): (Seat, &str),
+        (agent, password): (AgentFixture, &str),
         transport: &str,
         answer_mode: &str,
     ) -> Self {
         let account = format!(
             "<sip:{}@{ACCOUNT}>;auth_pass={password};answermode={answer_mode};\
              outbound=\"sip:{node};transport={transport}\"",
-            seat.number
+            agent.number
         );
-        Self::baresip(&account, seat.hz).await
+        Self::baresip(&account, agent.hz).await
     }
 
-    /// What it has printed.
+    /// The program's output so far.
     pub(crate) fn output(&self) -> String {
         self.process.output()
     }
 
-    /// Its SIP port.
+    /// The SIP port.
     pub(crate) fn port(&self) -> u16 {
         self.ports.named(0)
     }
@@ -130,28 +130,28 @@ impl Softphone {
     }
 }
 
-impl Ear for Softphone {
-    fn audio(&self) -> Heard {
+impl AudioReceiver for Softphone {
+    fn audio(&self) -> ReceivedAudio {
         // There is one file per media session. baresip also writes what it sends.
         let files = fs::read_dir(self.folder.path().join("heard")).unwrap();
         let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();
         files.retain(|file| !file.to_string_lossy().ends_with("-enc.wav"));
         files.sort();
         let bytes: Vec<u8> = files.iter().flat_map(|file| fs::read(file).unwrap()).collect();
-        let mut heard = Heard::default();
+        let mut audio = ReceivedAudio::default();
         for (index, frame) in (0..).zip(bytes.chunks_exact(FRAME_BYTES)) {
             let samples = frame.as_chunks().0.iter().copied().map(i16::from_le_bytes);
-            heard.packet(index * 20_000, samples.collect());
+            audio.push(index * 20_000, samples.collect());
         }
-        heard
+        audio
     }
 }
 
-fn home(hz: u16) -> TempDir {
+fn create_home(hz: u16) -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     // baresip hangs up at the end of the file.
-    let tone = Voice { name: "tone.wav", hz, ms: 90_000 };
-    voices::write(&folder.path().join(tone.name), &tone);
+    let tone = TonePrompt { name: "tone.wav", hz, ms: 90_000 };
+    tone_prompts::write(&folder.path().join(tone.name), &tone);
     fs::create_dir(folder.path().join("heard")).unwrap();
     folder
 }

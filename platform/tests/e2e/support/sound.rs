@@ -1,16 +1,16 @@
-//! What a test needs to judge sound: G.711 by its table's arithmetic, a studio's recordings at the
-//! telephone's rate, and the likeness of two stretches. Nothing of it is shared with the product.
+//! Audio analysis for tests: G.711, downsampling of studio recordings, and cross-correlation. No
+//! code is shared with the product.
 
 use std::ops::Range;
 use std::path::Path;
 
-/// The telephone's sample rate.
+/// The telephony sample rate.
 pub(crate) const RATE_HZ: usize = 8_000;
 
-/// Samples of a packet of 20 ms.
-const PACKET: usize = RATE_HZ / 50;
+/// Samples in a 20 ms packet.
+const PACKET_SAMPLES: usize = RATE_HZ / 50;
 
-/// A law of G.711.
+/// A G.711 companding law.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Law {
     Pcma,
@@ -18,26 +18,26 @@ pub(crate) enum Law {
 }
 
 impl Law {
-    /// Samples of these codes (ITU-T G.711, tables 1 and 2, at 16 bits).
+    /// Decodes to 16-bit samples (ITU-T G.711, tables 1 and 2).
     pub(crate) fn decode(self, codes: &[u8]) -> Vec<i16> {
-        codes.iter().map(|code| self.sample(*code)).collect()
+        codes.iter().map(|code| self.decode_one(*code)).collect()
     }
 
-    /// The code that is nearest to this sample.
-    pub(crate) fn code(self, sample: i16) -> u8 {
-        let far = |code: &u8| self.sample(*code).abs_diff(sample);
-        (0..=u8::MAX).min_by_key(far).expect("there are codes")
+    /// Returns the code nearest to this sample.
+    pub(crate) fn encode(self, sample: i16) -> u8 {
+        let distance = |code: &u8| self.decode_one(*code).abs_diff(sample);
+        (0..=u8::MAX).min_by_key(distance).expect("there are codes")
     }
 
-    /// What a quiet line sounds like.
+    /// The decoded value of the silence code.
     pub(crate) fn silence(self) -> i16 {
         match self {
-            Self::Pcma => self.sample(0xD5),
-            Self::Pcmu => self.sample(0xFF),
+            Self::Pcma => self.decode_one(0xD5),
+            Self::Pcmu => self.decode_one(0xFF),
         }
     }
 
-    fn sample(self, code: u8) -> i16 {
+    fn decode_one(self, code: u8) -> i16 {
         match self {
             Self::Pcma => {
                 let code = code ^ 0x55;
@@ -57,76 +57,76 @@ impl Law {
     }
 }
 
-/// Samples as numbers to reckon with.
-pub(crate) fn floats(samples: &[i16]) -> Vec<f32> {
+pub(crate) fn to_floats(samples: &[i16]) -> Vec<f32> {
     samples.iter().map(|sample| f32::from(*sample)).collect()
 }
 
-/// The speech of a recording at 16 kHz as the telephone can carry it: half its rate, and without
-/// the silence around it.
+/// Reads a 16 kHz recording, downsamples it to 8 kHz and trims the silence around it.
 pub(crate) fn studio_recording(path: &Path) -> Vec<f32> {
     let mut reader = hound::WavReader::open(path).unwrap();
     assert_eq!((reader.spec().sample_rate, reader.spec().channels), (16_000, 1), "{path:?}");
     let samples: Vec<i16> = reader.samples().map(Result::unwrap).collect();
-    loud_part(&halved(&floats(&samples)))
+    trim_silence(&downsample_by_two(&to_floats(&samples)))
 }
 
-/// Every second sample, after a low pass at the new half rate (a windowed sinc of 63 taps).
-fn halved(samples: &[f32]) -> Vec<f32> {
-    const REACH: i32 = 31;
+/// Low-pass filters at the new Nyquist frequency (a 63-tap windowed sinc) and takes every second
+/// sample.
+fn downsample_by_two(samples: &[f32]) -> Vec<f32> {
+    const HALF_TAPS: i32 = 31;
     let tap = |n: i32| {
         let x = n as f32 * std::f32::consts::FRAC_PI_2;
         let sinc = if n == 0 { 0.5 } else { x.sin() / (x * 2.0) };
-        let turn = std::f32::consts::PI * n as f32 / (REACH + 1) as f32;
-        sinc * (0.5 + 0.5 * turn.cos())
+        let phase = std::f32::consts::PI * n as f32 / (HALF_TAPS + 1) as f32;
+        sinc * (0.5 + 0.5 * phase.cos())
     };
-    let taps: Vec<f32> = (-REACH..=REACH).map(tap).collect();
-    let reach = REACH as usize;
+    let taps: Vec<f32> = (-HALF_TAPS..=HALF_TAPS).map(tap).collect();
+    let half_taps = HALF_TAPS as usize;
     (0..samples.len())
         .step_by(2)
         .map(|at| {
-            let from = at.saturating_sub(reach);
-            let to = (at + reach + 1).min(samples.len());
-            let taps = &taps[from + reach - at..];
+            let from = at.saturating_sub(half_taps);
+            let to = (at + half_taps + 1).min(samples.len());
+            let taps = &taps[from + half_taps - at..];
             samples[from..to].iter().zip(taps).map(|(sample, tap)| sample * tap).sum()
         })
         .collect()
 }
 
-/// From the first to the last 10 ms that are within 30 dB of the loudest.
-fn loud_part(samples: &[f32]) -> Vec<f32> {
+/// Returns the span from the first to the last 10 ms frame within 30 dB of the loudest.
+fn trim_silence(samples: &[f32]) -> Vec<f32> {
     const FRAME: usize = RATE_HZ / 100;
     let energy = |frame: &[f32]| frame.iter().map(|sample| sample * sample).sum::<f32>();
     let energies: Vec<f32> = samples.chunks(FRAME).map(energy).collect();
-    let least = energies.iter().copied().fold(0.0, f32::max) / 1_000.0;
-    let first = energies.iter().position(|energy| *energy > least).unwrap_or(0);
-    let last = energies.iter().rposition(|energy| *energy > least).unwrap_or(0);
+    let threshold = energies.iter().copied().fold(0.0, f32::max) / 1_000.0;
+    let first = energies.iter().position(|energy| *energy > threshold).unwrap_or(0);
+    let last = energies.iter().rposition(|energy| *energy > threshold).unwrap_or(0);
     samples[first * FRAME..((last + 1) * FRAME).min(samples.len())].to_vec()
 }
 
-/// Where something was found, and how alike it is.
+/// The best match of one signal within another.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Found {
-    /// Its first sample's place.
+pub(crate) struct Match {
+    /// The index of the first sample.
     pub(crate) at: usize,
     /// Normalised cross-correlation, at most 1.
-    pub(crate) likeness: f32,
+    pub(crate) correlation: f32,
 }
 
-/// The place within `starts` where `heard` is most like `wanted`.
-pub(crate) fn find(wanted: &[f32], heard: &[f32], starts: Range<usize>) -> Found {
-    let own = dot(wanted, wanted);
-    let mut best = Found { at: starts.start, likeness: -1.0 };
+/// Finds the offset within `starts` at which `heard` best matches `wanted`.
+pub(crate) fn find(wanted: &[f32], heard: &[f32], starts: Range<usize>) -> Match {
+    let wanted_energy = dot(wanted, wanted);
+    let mut best = Match { at: starts.start, correlation: -1.0 };
     for at in starts {
-        let Some(stretch) = heard.get(at..at + wanted.len()) else { break };
-        let product = dot(stretch, wanted);
-        // Only a positive product can become the best, and the energy costs as much again.
-        if product < 0.0 && best.likeness >= 0.0 {
+        let Some(window) = heard.get(at..at + wanted.len()) else { break };
+        let product = dot(window, wanted);
+        // Only a positive product can be the best, so skip the energy, which would double the cost.
+        if product < 0.0 && best.correlation >= 0.0 {
             continue;
         }
-        let likeness = product / (own * dot(stretch, stretch)).sqrt().max(f32::MIN_POSITIVE);
-        if likeness > best.likeness {
-            best = Found { at, likeness };
+        let correlation =
+            product / (wanted_energy * dot(window, window)).sqrt().max(f32::MIN_POSITIVE);
+        if correlation > best.correlation {
+            best = Match { at, correlation };
         }
     }
     best
@@ -142,88 +142,96 @@ fn dot(a: &[f32], b: &[f32]) -> f32 {
     sum
 }
 
-/// How alike the two are where anything came: a packet that was lost is a run of one value.
-pub(crate) fn likeness_of_what_came(wanted: &[f32], heard: &[f32]) -> f32 {
-    const LOST: usize = RATE_HZ / 100;
-    let mut came = vec![true; heard.len()];
+/// Correlates two signals, skipping lost packets, which appear as runs of one value.
+pub(crate) fn correlation_ignoring_loss(wanted: &[f32], heard: &[f32]) -> f32 {
+    const MIN_LOST_SAMPLES: usize = RATE_HZ / 100;
+    let mut received = vec![true; heard.len()];
     let mut from = 0;
     for run in heard.chunk_by(|a, b| a == b) {
-        if run.len() >= LOST {
-            came[from..from + run.len()].fill(false);
+        if run.len() >= MIN_LOST_SAMPLES {
+            received[from..from + run.len()].fill(false);
         }
         from += run.len();
     }
-    let [mut product, mut own, mut other] = [0.0_f32; 3];
-    for ((a, b), _) in wanted.iter().zip(heard).zip(came).filter(|(_, came)| *came) {
-        (product, own, other) = (product + a * b, own + a * a, other + b * b);
+    let [mut product, mut wanted_energy, mut heard_energy] = [0.0_f32; 3];
+    for ((a, b), _) in wanted.iter().zip(heard).zip(received).filter(|(_, received)| *received) {
+        (product, wanted_energy, heard_energy) =
+            (product + a * b, wanted_energy + a * a, heard_energy + b * b);
     }
-    product / (own * other).sqrt().max(f32::MIN_POSITIVE)
+    product / (wanted_energy * heard_energy).sqrt().max(f32::MIN_POSITIVE)
 }
 
-/// A place in a recording, for people.
-pub(crate) fn seconds(samples: usize) -> String {
+/// Formats a sample offset for failure messages.
+pub(crate) fn format_seconds(samples: usize) -> String {
     format!("{:.3} s", samples as f64 / RATE_HZ as f64)
 }
 
-/// Reads a recording from its beginning: silence, and stretches whose every sample is known.
-pub(crate) struct Listener<'a> {
+/// Checks a recording in order, as silence and segments that must match sample for sample.
+pub(crate) struct RecordingCursor<'a> {
     heard: &'a [i16],
     silence: i16,
-    at: usize,
+    position: usize,
 }
 
-impl<'a> Listener<'a> {
+impl<'a> RecordingCursor<'a> {
     pub(crate) fn new(heard: &'a [i16], law: Law) -> Self {
-        Self { heard, silence: law.silence(), at: 0 }
+        Self { heard, silence: law.silence(), position: 0 }
     }
 
-    /// Where it stands.
-    pub(crate) fn at(&self) -> usize {
-        self.at
+    pub(crate) fn position(&self) -> usize {
+        self.position
     }
 
-    /// Passes over silence, and then has to hear all of `wanted`, sample by sample. Gives the place
-    /// of its first sample.
+    /// Skips silence, then expects all of `wanted`, sample for sample. Returns the index of its
+    /// first sample.
     pub(crate) fn expect(&mut self, name: &str, wanted: &[i16]) -> usize {
-        let (start, length) = self.common(name, wanted);
+        let (start, length) = self.match_prefix(name, wanted);
         assert!(
             length == wanted.len(),
             "{name}: heard as expected from {} on for {} of {}, then {:?} instead of {:?}",
-            seconds(start),
-            seconds(length),
-            seconds(wanted.len()),
+            format_seconds(start),
+            format_seconds(length),
+            format_seconds(wanted.len()),
             self.heard[start + length..].iter().take(8).collect::<Vec<_>>(),
             wanted[length..].iter().take(8).collect::<Vec<_>>(),
         );
-        self.at = start + length;
+        self.position = start + length;
         start
     }
 
-    /// Passes over silence, and then has to hear the beginning of `wanted`, which was cut between
-    /// two packets. Gives the places of its first sample and of the first one after it.
+    /// Skips silence, then expects a prefix of `wanted` that ends at a packet boundary. Returns its
+    /// range.
     pub(crate) fn expect_cut(&mut self, name: &str, wanted: &[i16]) -> Range<usize> {
-        let (start, length) = self.common(name, wanted);
+        let (start, length) = self.match_prefix(name, wanted);
         assert!(length < wanted.len(), "{name}: not cut, but heard as a whole");
-        // What follows may go on alike for a few samples.
-        self.at = (start + length) / PACKET * PACKET;
-        assert!(self.at > start, "{name}: not heard at all");
-        start..self.at
+        // The following audio may match by chance for a few samples.
+        self.position = (start + length) / PACKET_SAMPLES * PACKET_SAMPLES;
+        assert!(self.position > start, "{name}: not heard at all");
+        start..self.position
     }
 
-    /// Only silence may be left.
+    /// Asserts that only silence is left.
     pub(crate) fn expect_end(&self) {
-        let more = self.heard[self.at..].iter().position(|sample| *sample != self.silence);
-        assert_eq!(more.map(|n| seconds(self.at + n)), None, "something is heard after the end");
+        let more = self.heard[self.position..].iter().position(|sample| *sample != self.silence);
+        assert_eq!(
+            more.map(|n| format_seconds(self.position + n)),
+            None,
+            "something is heard after the end"
+        );
     }
 
-    /// How long what comes next is `wanted`, after silence: its start, and the samples in common.
-    fn common(&self, name: &str, wanted: &[i16]) -> (usize, usize) {
+    /// Skips silence, and returns the start and length of the audio that matches `wanted`.
+    fn match_prefix(&self, name: &str, wanted: &[i16]) -> (usize, usize) {
         let loud = |sample: &i16| *sample != self.silence;
         let lead = wanted.iter().position(loud).expect("what is wanted is not silent");
-        let quiet = self.heard[self.at..].iter().position(loud);
+        let quiet = self.heard[self.position..].iter().position(loud);
         let quiet = quiet.unwrap_or_else(|| panic!("{name}: nothing more is heard"));
-        assert!(quiet >= lead, "{name}: begins too early, at {}", seconds(self.at + quiet));
-        let start = self.at + quiet - lead;
+        assert!(
+            quiet >= lead,
+            "{name}: begins too early, at {}",
+            format_seconds(self.position + quiet)
+        );
+        let start = self.position + quiet - lead;
         let pairs = self.heard[start..].iter().zip(wanted);
         (start, pairs.take_while(|(heard, wanted)| heard == wanted).count())
     }

@@ -1,4 +1,4 @@
-//! Text-to-speech providers that answer with tones, so that a test can tell which text was heard.
+//! Text-to-speech providers that return tones, so that a test can identify which text was played.
 
 use std::f64::consts::TAU;
 use std::io::Cursor;
@@ -20,7 +20,7 @@ pub(crate) const OTHER_HZ: u16 = 1_050;
 pub(crate) const FAILS: &str = "故障";
 /// A text with this word gets a 400.
 pub(crate) const REJECTED: &str = "违禁";
-/// A text with this word gets no answer.
+/// A text with this word gets no response.
 pub(crate) const HANGS: &str = "卡住";
 /// A text with this word gets silence.
 pub(crate) const SILENT: &str = "无声";
@@ -47,8 +47,8 @@ impl HttpProvider {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/v1/audio/speech", listener.local_addr().unwrap());
         let state = Arc::<Mutex<State>>::default();
-        let noted = Arc::clone(&state);
-        let endpoint = poem::endpoint::make(move |request| answer(request, Arc::clone(&noted)));
+        let shared = Arc::clone(&state);
+        let endpoint = poem::endpoint::make(move |request| respond(request, Arc::clone(&shared)));
         let routes = Route::new().at("/v1/audio/speech", poem::post(endpoint));
         let server = Server::new_with_acceptor(TcpAcceptor::from_tokio(listener).unwrap());
         Self { url, state, server: tokio::spawn(server.run(routes)) }
@@ -63,17 +63,16 @@ impl HttpProvider {
         self.state.lock().requests.iter().map(|(_, body)| body.clone()).collect()
     }
 
-    /// When each request came.
-    pub(crate) fn times(&self) -> Vec<Instant> {
+    pub(crate) fn request_times(&self) -> Vec<Instant> {
         self.state.lock().requests.iter().map(|(at, _)| *at).collect()
     }
 
-    /// Answers every request with this status from now on, or as usual.
+    /// Responds to every later request with this status, or normally if `None`.
     pub(crate) fn refuse(&self, status: Option<StatusCode>) {
         self.state.lock().refusal = status;
     }
 
-    /// The texts that it was sent, in order.
+    /// The texts received, in order.
     pub(crate) fn texts(&self) -> Vec<String> {
         self.requests().iter().map(|body| body["input"].as_str().unwrap().to_owned()).collect()
     }
@@ -85,7 +84,7 @@ impl Drop for HttpProvider {
     }
 }
 
-async fn answer(request: Request, state: Arc<Mutex<State>>) -> Response {
+async fn respond(request: Request, state: Arc<Mutex<State>>) -> Response {
     if request.header("authorization") != Some(format!("Bearer {KEY}").as_str()) {
         return StatusCode::UNAUTHORIZED.into();
     }

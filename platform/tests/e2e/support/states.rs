@@ -1,19 +1,19 @@
-//! Waiting for how far a call is, as the interface tells it.
+//! Waits for a call state through the API.
 
 use std::time::Instant;
 
-use super::api::{Accepted, Api};
-use super::{LOOK, PATIENCE};
+use super::api::{AcceptedNotice, Api};
+use super::{POLL_INTERVAL, TIMEOUT};
 
 /// Waits until the call is `queued`, `dialing`, `ringing`, `answered` or `ended`, and stored as such.
-pub(crate) async fn wait_for_state(api: &Api, call: &Accepted, state: &str) {
-    let deadline = Instant::now() + PATIENCE;
+pub(crate) async fn wait_for_state(api: &Api, call: &AcceptedNotice, state: &str) {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let record = api.call(&call.call_id).await;
         if record["state"] == state {
             return;
         }
-        assert!(Instant::now() < deadline, "not {state} within {PATIENCE:?}: {record}");
-        tokio::time::sleep(LOOK).await;
+        assert!(Instant::now() < deadline, "not {state} within {TIMEOUT:?}: {record}");
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -1,4 +1,5 @@
-//! The tenant's document: the published document's own sample account, application and numbers.
+//! The tenant's document, with the sample account, application and numbers of the published
+//! specification.
 
 use std::net::SocketAddr;
 
@@ -6,25 +7,25 @@ use serde_json::{Value, json};
 
 use super::media;
 
-/// The sample account of the published document.
+/// The specification's sample account.
 pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-/// Its token; the document names none.
+/// The account's token, for which the specification has no sample.
 pub(crate) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
-/// The sample application of the published document.
+/// The specification's sample application.
 pub(crate) const APPID: &str = "11111111111111111111111111111111";
-/// The sample line number of the published document.
+/// The specification's sample caller ID.
 pub(crate) const CALLER_ID: &str = "01080001001";
-/// What the application's callbacks are signed with.
+/// The application's callback signing secret.
 pub(crate) const SECRET: &str = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3";
 
-/// The line number that goes over this carrier alone.
-pub(crate) fn line(carrier: usize) -> String {
+/// Returns the caller ID that is routed over this carrier only.
+pub(crate) fn carrier_caller_id(carrier: usize) -> String {
     format!("010800011{carrier:02}")
 }
 
-/// The document for these carriers, tried in this order (`carrier-a`, `carrier-b`, …), with result
-/// callbacks to `notice_url`. Tests change what they are about, by index: `["trunks"][0]`.
-/// The sample's line goes over all of them; each has a [`line`] of its own besides.
+/// Builds the document for these carriers, tried in this order (`carrier-a`, `carrier-b`, …), with
+/// result callbacks to `notice_url`. Tests edit it by index: `["trunks"][0]`. The sample caller ID
+/// uses all carriers, and each also has its own [`carrier_caller_id`].
 pub(crate) fn document(carriers: &[SocketAddr], notice_url: &str) -> Value {
     let name =
         |index: usize| format!("carrier-{}", char::from(b'a' + u8::try_from(index).unwrap()));
@@ -44,7 +45,8 @@ pub(crate) fn document(carriers: &[SocketAddr], notice_url: &str) -> Value {
     let names: Vec<String> = (0..carriers.len()).map(name).collect();
     let mut lines = vec![json!({ "number": CALLER_ID, "trunks": names })];
     lines.extend(
-        (0..carriers.len()).map(|index| json!({ "number": line(index), "trunks": [name(index)] })),
+        (0..carriers.len())
+            .map(|index| json!({ "number": carrier_caller_id(index), "trunks": [name(index)] })),
     );
     let library: Vec<Value> =
         media::ALL.iter().map(|name| json!({ "name": name, "file": media::path(name) })).collect();

@@ -1,5 +1,5 @@
-//! A process that does a part of the work, `yunling serve --roles workers` for one, in a folder of its own
-//! on the database of a node that runs.
+//! A process with a subset of roles, such as `yunling serve --roles workers`, in its own directory
+//! on a running node's database.
 
 use serde_json::json;
 use tempfile::TempDir;
@@ -11,7 +11,7 @@ use super::until;
 
 /// Killed when dropped.
 pub(crate) struct Worker {
-    /// Before the folder, in which its output is.
+    /// Dropped before `folder`, which holds its output.
     process: Process,
     /// `--roles`
     roles: &'static str,
@@ -21,18 +21,18 @@ pub(crate) struct Worker {
 }
 
 impl Worker {
-    /// Starts one that does background work, under a number of its own, and waits until it works.
+    /// Starts a background worker with its own node number, and waits until it is ready.
     pub(crate) async fn start_beside(node: &Node, number: &'static str) -> Self {
         Self::start_as("workers", node, number).await
     }
 
-    /// As [`start_beside`](Self::start_beside), with other roles; one that dials has the ports of the node,
-    /// which does not.
+    /// As [`start_beside`](Self::start_beside), with other roles. A worker that dials uses the
+    /// node's ports, so the node must not dial.
     pub(crate) async fn start_as(roles: &'static str, node: &Node, number: &'static str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
         std::fs::create_dir(&data).unwrap();
-        // Nodes on one database have one key.
+        // Nodes that share a database share the key.
         std::fs::copy(node.data_dir().join("secret.key"), data.join("secret.key")).unwrap();
         let mut settings = node.settings();
         let ports = Ports::claim();
@@ -48,40 +48,39 @@ impl Worker {
         worker
     }
 
-    /// Its node number.
+    /// The node number.
     pub(crate) fn number(&self) -> &'static str {
         self.number
     }
 
-    /// What it answers to whoever watches over it: nobody else is served here.
+    /// Sends a GET to the worker's HTTP port, which serves only monitoring.
     pub(crate) async fn get(&self, path: &str) -> (u16, String) {
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let url = format!("http://127.0.0.1:{}{path}", self.ports.named(0));
-        let answer = client.get(url).send().await.unwrap();
-        (answer.status().as_u16(), answer.text().await.unwrap())
+        let response = client.get(url).send().await.unwrap();
+        (response.status().as_u16(), response.text().await.unwrap())
     }
 
-    /// SIGKILL.
     pub(crate) fn kill_9(&mut self) {
         self.process.kill_9();
     }
 
-    /// Starts again what was killed.
+    /// Restarts a killed worker.
     pub(crate) async fn restart(&mut self) {
-        let starts = self.starts() + 1;
+        let start_count = self.start_count() + 1;
         self.process = spawn(&self.folder, self.roles);
-        self.wait_until_ready(starts).await;
+        self.wait_until_ready(start_count).await;
     }
 
-    fn starts(&self) -> usize {
+    fn start_count(&self) -> usize {
         self.process.output().matches(" ready node=").count()
     }
 
-    /// Its log says so; health is there before.
-    async fn wait_until_ready(&mut self, starts: usize) {
+    /// Waits for the `ready` log line, because the health check passes earlier.
+    async fn wait_until_ready(&mut self, start_count: usize) {
         until("the worker is ready", || {
             self.process.assert_running();
-            self.starts() >= starts
+            self.start_count() >= start_count
         })
         .await;
     }

@@ -1,36 +1,35 @@
-//! One call, from its INVITE until nobody waits for anything any more.
+//! One call, from its INVITE until its last transaction ends.
 
 mod answering;
-mod changing;
+mod control;
+mod in_dialog;
 mod placing;
-mod talking;
-mod telling;
+mod reinvite;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use crate::address;
+use crate::audio_receiver::AudioReceiver;
+use crate::audio_sender::AudioSender;
 use crate::dialog::Dialog;
-use crate::dice::Dice;
-use crate::ear::Ear;
-use crate::events::{What, Who};
+use crate::events::{CallInfo, Event};
 use crate::g711::Law;
-use crate::handset::{Action, Handset, Heard, Manner};
-use crate::media::{Media, News};
+use crate::handset::{Action, Handset, Scenario, VoiceActivity};
+use crate::media::{Media, MediaEvent};
 use crate::message::Message;
-use crate::mouth::Mouth;
 use crate::network::Network;
-use crate::script::Script;
+use crate::rng::Rng;
+use crate::script::DtmfScript;
 use crate::sdp;
-use crate::transaction::{Due, GIVE_UP, Repeats};
-use crate::wire::Route;
+use crate::transaction::{RetransmitTimer, TRANSACTION_TIMEOUT, TimerAction};
+use crate::transport::Route;
 
-/// A call that is over answers late copies for so long (timers I and K of RFC 3261).
+/// How long an ended call still handles late retransmissions (timers I and K of RFC 3261).
 const LINGER: Duration = Duration::from_secs(5);
 
-/// One call.
 pub(crate) struct Call {
-    who: Who,
+    info: CallInfo,
     invite: Message,
     route: Route,
     tag: String,
@@ -38,14 +37,14 @@ pub(crate) struct Call {
     handset: Handset,
     /// Present if the handset is the caller.
     placed: Option<placing::Placed>,
-    script: Script,
+    script: DtmfScript,
     media: Option<Media>,
     media_timeout: Duration,
-    dice: Dice,
-    /// The last provisional response, for copies of the INVITE.
+    rng: Rng,
+    /// The last provisional response, resent if the INVITE is retransmitted.
     provisional: Option<Vec<u8>>,
-    finals: Vec<Final>,
-    requests: Vec<Sent>,
+    final_responses: Vec<FinalResponse>,
+    requests: Vec<PendingRequest>,
     last_ack: Option<LastAck>,
     sdp_version: u32,
     arrived: Instant,
@@ -57,53 +56,53 @@ pub(crate) struct Call {
     final_code: Option<u16>,
 }
 
-/// A final response to an INVITE that waits for its ACK.
-struct Final {
+/// A final response to an INVITE, awaiting its ACK.
+struct FinalResponse {
     cseq: u32,
     code: u16,
     bytes: Vec<u8>,
     route: Route,
     sent: Instant,
-    repeats: Repeats,
+    timer: RetransmitTimer,
     acked: bool,
 }
 
-/// The ACK of an INVITE of ours, for copies of its answer.
+/// The ACK for our INVITE, resent if the response is retransmitted.
 struct LastAck {
     cseq: u32,
     bytes: Vec<u8>,
     route: Route,
 }
 
-/// A request of ours that waits for its answer.
-struct Sent {
+/// One of our requests, awaiting its response.
+struct PendingRequest {
     branch: String,
     method: &'static str,
     bytes: Vec<u8>,
     route: Route,
-    repeats: Repeats,
+    timer: RetransmitTimer,
 }
 
 impl Call {
-    /// A first INVITE came; `route` is the way back, `what` is told of it.
+    /// Starts a call from an initial INVITE, and logs `event`. `route` is the route for responses.
     pub(crate) fn start(
         network: &mut Network,
         now: Instant,
         invite: Message,
         uri: &str,
         route: Route,
-        what: &What,
+        event: &Event,
     ) -> Self {
-        let mut dice = Dice::new(network.seed, invite.call_id());
-        let tag = dice.token();
+        let mut rng = Rng::new(network.seed, invite.call_id());
+        let tag = rng.token();
         let to = address::user(uri).to_owned();
         let contact = network.contact(&to, &route);
         let options = &network.options;
-        let told = network.behaviours.get(&to).copied().map(Manner::Told);
-        let manner = Manner::in_mood(options.to_invites)
-            .or(told)
-            .unwrap_or_else(|| Manner::of(&to, options.answer_after_ms));
-        let who = Who {
+        let configured = network.behaviours.get(&to).copied().map(Scenario::Configured);
+        let scenario = Scenario::from_mode(options.to_invites)
+            .or(configured)
+            .unwrap_or_else(|| Scenario::for_number(&to, options.answer_after_ms));
+        let info = CallInfo {
             call: invite.call_id().to_owned(),
             handset: to.clone(),
             to,
@@ -112,33 +111,33 @@ impl Call {
                 .or_else(|| user_in(&invite, "Remote-Party-ID")),
         };
         let dialog = Dialog::accept(&invite, &tag, &contact);
-        let mut call = Self::new(network, now, who, manner, (invite, route), (dialog, tag), dice);
-        network.events.emit(now, Some(&call.who), what);
-        call.admit(network, now);
+        let mut call = Self::new(network, now, info, scenario, (invite, route), (dialog, tag), rng);
+        network.events.emit(now, Some(&call.info), event);
+        call.on_invite(network, now);
         call
     }
 
     fn new(
         network: &Network,
         now: Instant,
-        who: Who,
-        manner: Manner,
+        info: CallInfo,
+        scenario: Scenario,
         (invite, route): (Message, Route),
         (dialog, tag): (Dialog, String),
-        dice: Dice,
+        rng: Rng,
     ) -> Self {
         let options = &network.options;
         Self {
-            who,
+            info,
             dialog,
             placed: None,
-            script: Script::default(),
-            handset: Handset::new(manner, options.press_after_ms),
+            script: DtmfScript::default(),
+            handset: Handset::new(scenario, options.press_after_ms),
             media: None,
             media_timeout: Duration::from_secs(options.media_timeout_s),
-            dice,
+            rng,
             provisional: None,
-            finals: Vec::new(),
+            final_responses: Vec::new(),
             requests: Vec::new(),
             last_ack: None,
             sdp_version: 1,
@@ -154,54 +153,57 @@ impl Call {
         }
     }
 
-    /// Moves on: media, the handset's next doing, repeats, time-outs.
+    /// Advances the media, the handset, retransmissions and timeouts.
     pub(crate) fn tick(&mut self, network: &mut Network, now: Instant) {
         if let Some(media) = &mut self.media {
-            let mut news = std::mem::take(&mut network.news);
-            media.tick(now, &mut network.scratch, &mut news);
-            for item in news.drain(..) {
-                self.tell(network, now, item);
+            let mut events = std::mem::take(&mut network.media_events);
+            media.tick(now, &mut network.scratch, &mut events);
+            for item in events.drain(..) {
+                self.log_media_event(network, now, item);
             }
-            network.news = news;
+            network.media_events = events;
         }
         let at_ms = milliseconds(self.arrived, now);
-        let heard = self.media.as_mut().map_or(Heard::default(), |media| media.ear().heard(now));
-        if let Some(action) = self.handset.poll(at_ms, heard) {
+        let activity = self
+            .media
+            .as_mut()
+            .map_or(VoiceActivity::default(), |media| media.receiver().activity(now));
+        if let Some(action) = self.handset.poll(at_ms, activity) {
             match action {
-                Action::Ring(sign) => self.ring(network, now, sign),
+                Action::Ring(mode) => self.ring(network, now, mode),
                 Action::Refuse { code, reason } => self.refuse(network, now, code, reason, None),
                 Action::Answer { machine } => self.answer(network, now, machine),
                 Action::Press(key) => self.press(network, now, key),
                 Action::HangUp => self.hang_up(network, now, "handset"),
             }
         }
-        if self.talks()
+        if self.is_connected()
             && let Some(key) = self.script.poll(at_ms)
         {
             self.press(network, now, key);
         }
         self.tick_placed(network, now);
-        self.repeat(network, now);
-        let deaf_for = self.media.as_ref().and_then(|media| media.deaf_for(now));
-        if self.talks() && deaf_for.is_some_and(|deaf_for| deaf_for >= self.media_timeout) {
+        self.retransmit(network, now);
+        let idle_for = self.media.as_ref().and_then(|media| media.idle_for(now));
+        if self.is_connected() && idle_for.is_some_and(|idle_for| idle_for >= self.media_timeout) {
             self.hang_up(network, now, "media_timeout");
         }
     }
 
-    /// Whether nobody waits for anything any more.
-    pub(crate) fn is_gone(&self, now: Instant) -> bool {
-        let waits = self.finals.iter().any(|reply| !reply.acked) || !self.requests.is_empty();
-        // A caller acknowledges copies of a final response until timer D.
-        let linger = if self.placed.is_some() { GIVE_UP } else { LINGER };
-        self.ended.is_some_and(|ended| now >= ended + linger) && !waits
+    /// Whether the call has ended and all its transactions are finished.
+    pub(crate) fn can_remove(&self, now: Instant) -> bool {
+        let has_pending = self.final_responses.iter().any(|response| !response.acked)
+            || !self.requests.is_empty();
+        // A caller acknowledges retransmitted final responses until timer D.
+        let linger = if self.placed.is_some() { TRANSACTION_TIMEOUT } else { LINGER };
+        self.ended.is_some_and(|ended| now >= ended + linger) && !has_pending
     }
 
-    /// Whether its media is over.
     pub(crate) fn has_ended(&self) -> bool {
         self.ended.is_some()
     }
 
-    /// Ends media and recording; the last thing that is said about them.
+    /// Ends the media and the recording, and logs the `ended` event.
     pub(crate) fn end(&mut self, network: &mut Network, now: Instant, by: &'static str) {
         if self.ended.is_some() {
             return;
@@ -209,124 +211,123 @@ impl Call {
         self.ended = Some(now);
         self.ended_by = Some(by);
         drop(self.take_socket());
-        self.handset.settle();
-        // Whoever has hung up, or has been, waits for no ACK of the answer.
-        for reply in self.finals.iter_mut().filter(|reply| reply.code < 300) {
-            reply.acked = true;
+        self.handset.stop();
+        // After either side hangs up, stop waiting for the ACK of a 2xx.
+        for response in self.final_responses.iter_mut().filter(|response| response.code < 300) {
+            response.acked = true;
         }
-        let picked_up = self.answered.unwrap_or(now);
-        let rang_ms = self.ringing.map_or(0, |ringing| milliseconds(ringing, picked_up));
+        let answered_at = self.answered.unwrap_or(now);
+        let rang_ms = self.ringing.map_or(0, |ringing| milliseconds(ringing, answered_at));
         let talked_ms = self.answered.map_or(0, |answered| milliseconds(answered, now));
         let media = self.media.take().map(|media| media.finish(now, &mut network.scratch));
         let (rtp, wav) = match media {
-            Some((figures, Ok(wav))) => (Some(figures), wav),
-            Some((figures, Err(error))) => {
+            Some((stats, Ok(wav))) => (Some(stats), wav),
+            Some((stats, Err(error))) => {
                 let error = error.to_string();
-                network.events.emit(now, Some(&self.who), &What::RecordingFailed { error });
-                (Some(figures), None)
+                network.events.emit(now, Some(&self.info), &Event::RecordingFailed { error });
+                (Some(stats), None)
             }
             None => (None, None),
         };
         network.events.emit(
             now,
-            Some(&self.who),
-            &What::Ended { by, rang_ms, talked_ms, wav, rtp },
+            Some(&self.info),
+            &Event::Ended { by, rang_ms, talked_ms, wav, rtp },
         );
     }
 
-    /// Whether both sides are connected.
-    fn talks(&self) -> bool {
+    fn is_connected(&self) -> bool {
         self.answered.is_some() && self.ended.is_none()
     }
 
     /// Whether a received INVITE has no final response yet.
-    fn is_open(&self) -> bool {
-        self.placed.is_none() && self.finals.is_empty() && self.ended.is_none()
+    fn is_pending(&self) -> bool {
+        self.placed.is_none() && self.final_responses.is_empty() && self.ended.is_none()
     }
 
-    /// Whether nothing is ever said, not even to a CANCEL.
-    pub(crate) fn is_dead_number(&self) -> bool {
-        *self.handset.manner() == Manner::Dead
+    /// Whether the number never responds, even to a CANCEL.
+    pub(crate) fn never_responds(&self) -> bool {
+        *self.handset.scenario() == Scenario::NoResponse
     }
 
-    fn tell(&mut self, network: &mut Network, now: Instant, news: News) {
-        let what = match news {
-            News::Key(key) => What::KeyHeard { key: key.to_string(), by: "rfc4733" },
-            News::RecordingFailed(error) => What::RecordingFailed { error },
+    fn log_media_event(&mut self, network: &mut Network, now: Instant, event: MediaEvent) {
+        let log_event = match event {
+            MediaEvent::Key(key) => Event::KeyHeard { key: key.to_string(), by: "rfc4733" },
+            MediaEvent::RecordingFailed(error) => Event::RecordingFailed { error },
         };
-        network.events.emit(now, Some(&self.who), &what);
+        network.events.emit(now, Some(&self.info), &log_event);
     }
 
-    /// Makes the media from the peer's SDP.
+    /// Creates the media from the peer's SDP.
     fn open_media(
         &mut self,
         network: &mut Network,
         now: Instant,
         peer_sdp: &[u8],
         (codec, loss_percent): (Option<Law>, f32),
-    ) -> Result<Media, Refusal> {
+    ) -> Result<Media, MediaError> {
         let options = &network.options;
         let codecs = codec.as_ref().map_or(&options.codecs[..], std::slice::from_ref);
-        let agreed = sdp::agree(peer_sdp, codecs, !options.no_telephone_event)?;
-        let path = options.record.as_ref().map(|folder| folder.join(recording_name(&self.who)));
-        let ear = Ear::open(agreed.law, path, options.packets, now)
-            .map_err(|error| Refusal::Fault(error.to_string()))?;
+        let params = sdp::negotiate(peer_sdp, codecs, !options.no_telephone_event)?;
+        let path = options.record.as_ref().map(|folder| folder.join(recording_name(&self.info)));
+        let receiver = AudioReceiver::open(params.law, path, options.packets, now)
+            .map_err(|error| MediaError::Fault(error.to_string()))?;
         let socket = self
             .take_socket()
             .map_or_else(|| network.ports.bind(network.address.ip()), Ok)
-            .map_err(|error| Refusal::Fault(format!("no port for RTP: {error}")))?;
-        let mouth = Mouth::new(agreed.law, network.sounds.room.clone());
+            .map_err(|error| MediaError::Fault(format!("no port for RTP: {error}")))?;
+        let sender = AudioSender::new(params.law, network.sounds.background.clone());
         let loss_percent = loss_percent.max(options.loss_percent);
         let times = (network.clock, now);
-        Media::new(socket, agreed, ear, mouth, self.dice.clone(), loss_percent, times)
-            .map_err(|error| Refusal::Fault(error.to_string()))
+        Media::new(socket, params, receiver, sender, self.rng.clone(), loss_percent, times)
+            .map_err(|error| MediaError::Fault(error.to_string()))
     }
 
-    fn repeat(&mut self, network: &mut Network, now: Instant) {
+    fn retransmit(&mut self, network: &mut Network, now: Instant) {
         let mut no_ack = false;
-        for reply in self.finals.iter_mut().filter(|reply| !reply.acked) {
-            match reply.repeats.poll(now) {
-                Due::Nothing => {}
-                Due::Again => network.wire.send(&reply.route, &reply.bytes),
-                Due::GiveUp => {
-                    reply.acked = true;
-                    no_ack |= reply.code < 300;
+        for response in self.final_responses.iter_mut().filter(|response| !response.acked) {
+            match response.timer.poll(now) {
+                TimerAction::Wait => {}
+                TimerAction::Retransmit => network.transport.send(&response.route, &response.bytes),
+                TimerAction::GiveUp => {
+                    response.acked = true;
+                    no_ack |= response.code < 300;
                 }
             }
         }
         let mut unanswered = false;
-        self.requests.retain_mut(|request| match request.repeats.poll(now) {
-            Due::Nothing => true,
-            Due::Again => {
-                network.wire.send(&request.route, &request.bytes);
+        self.requests.retain_mut(|request| match request.timer.poll(now) {
+            TimerAction::Wait => true,
+            TimerAction::Retransmit => {
+                network.transport.send(&request.route, &request.bytes);
                 true
             }
-            Due::GiveUp => {
+            TimerAction::GiveUp => {
                 unanswered |= request.method == "BYE";
                 false
             }
         });
         if unanswered {
-            network.events.emit(now, Some(&self.who), &What::ByeUnanswered);
+            network.events.emit(now, Some(&self.info), &Event::ByeUnanswered);
         }
         if no_ack && self.ended.is_none() {
-            network.events.emit(now, Some(&self.who), &What::NoAck);
+            network.events.emit(now, Some(&self.info), &Event::NoAck);
             // RFC 3261 §13.3.1.4: a session without ACK is ended by BYE.
             self.hang_up(network, now, "no_ack");
         }
-        if self.is_dead_number() && now >= self.arrived + GIVE_UP {
+        if self.never_responds() && now >= self.arrived + TRANSACTION_TIMEOUT {
             self.end(network, now, "never_replied");
         }
     }
 }
 
-/// Why a number that answers cannot take a call.
+/// A failure to set up a call's media.
 #[derive(Debug, thiserror::Error)]
-enum Refusal {
-    /// The caller's offer.
+enum MediaError {
+    /// The peer's offer is unacceptable.
     #[error(transparent)]
-    Offer(#[from] sdp::Unacceptable),
-    /// The fake network itself.
+    Offer(#[from] sdp::NegotiationError),
+    /// The simulator itself failed.
     #[error("{0}")]
     Fault(String),
 }
@@ -335,8 +336,8 @@ fn user_in(message: &Message, header: &str) -> Option<String> {
     message.header(header).map(|value| address::user(address::uri(value)).to_owned())
 }
 
-/// `<handset>-<call-id>.wav`, with what a file name cannot hold as `_`.
-fn recording_name(who: &Who) -> PathBuf {
+/// Returns `<handset>-<call-id>.wav`, with unsafe characters replaced by `_`.
+fn recording_name(info: &CallInfo) -> PathBuf {
     let safe = |text: &str| -> String {
         text.chars()
             .map(|c| {
@@ -349,7 +350,7 @@ fn recording_name(who: &Who) -> PathBuf {
             .take(100)
             .collect()
     };
-    format!("{}-{}.wav", safe(&who.handset), safe(&who.call)).into()
+    format!("{}-{}.wav", safe(&info.handset), safe(&info.call)).into()
 }
 
 fn milliseconds(from: Instant, to: Instant) -> u64 {
@@ -363,7 +364,11 @@ mod tests {
     #[test]
     fn recordings_have_safe_names() {
         let name = |to: &str, call: &str| {
-            recording_name(&Who { handset: to.into(), call: call.into(), ..Who::default() })
+            recording_name(&CallInfo {
+                handset: to.into(),
+                call: call.into(),
+                ..CallInfo::default()
+            })
         };
         assert_eq!(
             name("13800138000", "CA1@127.0.0.1"),

@@ -4,17 +4,17 @@ use std::io;
 use std::net::UdpSocket;
 use std::time::Instant;
 
-use super::{Call, LastAck, Refusal, Sent, milliseconds};
+use super::{Call, LastAck, MediaError, PendingRequest, milliseconds};
+use crate::commands::Dial;
 use crate::dialog::{Dialog, Via};
-use crate::dice::Dice;
-use crate::events::{What, Who};
-use crate::handset::Manner;
-use crate::message::{Message, Start};
+use crate::events::{CallInfo, Event};
+use crate::handset::Scenario;
+use crate::message::{Message, StartLine};
 use crate::network::{ALLOW, Network};
-use crate::orders::Dial;
+use crate::rng::Rng;
 use crate::sdp;
-use crate::transaction::{Due, Repeats};
-use crate::wire::Route;
+use crate::transaction::{RetransmitTimer, TimerAction};
+use crate::transport::Route;
 
 /// The state that only a placed call has.
 pub(super) struct Placed {
@@ -22,8 +22,8 @@ pub(super) struct Placed {
     /// The RTP socket, until the peer's SDP starts the media.
     socket: Option<UdpSocket>,
     /// Retransmission and timeout; none while the peer rings.
-    timer: Option<Repeats>,
-    /// Whether a provisional response came. CANCEL must wait for one (RFC 3261 §9.1).
+    timer: Option<RetransmitTimer>,
+    /// Whether a provisional response has arrived. CANCEL must wait for one (RFC 3261 §9.1).
     proceeding: bool,
     abandoned: bool,
     hang_up_after_ms: Option<u64>,
@@ -41,23 +41,23 @@ impl Call {
         number: &str,
         dial: &Dial,
     ) -> io::Result<Self> {
-        let own = network.address;
-        let socket = network.ports.bind(own.ip())?;
+        let local = network.address;
+        let socket = network.ports.bind(local.ip())?;
         let rtp = socket.local_addr()?;
         // Unique even across restarts with the same seed.
-        let id = format!("{:x}-{}@{}", network.clock.unix_us(now), rtp.port(), own.ip());
+        let id = format!("{:x}-{}@{}", network.clock.unix_us(now), rtp.port(), local.ip());
         // A simulator that answers this call salts with the bare Call-ID.
-        let mut dice = Dice::new(network.seed, &format!("caller {id}"));
-        let (tag, route) = (dice.token(), Route::Udp(dial.address));
+        let mut rng = Rng::new(network.seed, &format!("caller {id}"));
+        let (tag, route) = (rng.token(), Route::Udp(dial.address));
         let (user, from) = if dial.withheld {
             ("anonymous", format!("\"Anonymous\" <sip:anonymous@anonymous.invalid>;tag={tag}"))
         } else {
-            (number, format!("<sip:{number}@{own}>;tag={tag}"))
+            (number, format!("<sip:{number}@{local}>;tag={tag}"))
         };
         let uri = format!("sip:{}@{}", dial.to, dial.address);
         let mut dialog = Dialog::originate(&id, &from, &uri, &network.contact(user, &route));
-        let branch = format!("z9hG4bK{}", dice.token());
-        let via = Via { transport: route.transport(), sent_by: own.to_string(), branch };
+        let branch = format!("z9hG4bK{}", rng.token());
+        let via = Via { transport: route.transport(), sent_by: local.to_string(), branch };
         let behaviour = dial.behaviour(network.behaviours.get(number).copied());
 
         let mut invite = dialog.request("INVITE", &via);
@@ -70,25 +70,25 @@ impl Call {
             let laws = behaviour.codec.as_ref().map_or(&options.codecs[..], std::slice::from_ref);
             invite.set_body("application/sdp", sdp::offer(rtp, laws, !options.no_telephone_event));
         }
-        network.wire.send(&route, &invite.to_bytes());
+        network.transport.send(&route, &invite.to_bytes());
 
-        let who = Who {
+        let info = CallInfo {
             call: id,
             handset: number.to_owned(),
             to: dial.to.clone(),
             from: user.to_owned(),
             identity: None,
         };
-        network.events.emit(now, Some(&who), &What::InviteSent { uri });
-        let manner = Manner::Told(behaviour);
-        let mut call = Self::new(network, now, who, manner, (invite, route), (dialog, tag), dice);
+        network.events.emit(now, Some(&info), &Event::InviteSent { uri });
+        let scenario = Scenario::Configured(behaviour);
+        let mut call = Self::new(network, now, info, scenario, (invite, route), (dialog, tag), rng);
         // A calling handset neither rings nor picks up.
-        call.handset.settle();
+        call.handset.stop();
         call.script.append(&dial.keys);
         call.placed = Some(Placed {
             via,
             socket: Some(socket),
-            timer: Some(Repeats::start(now)),
+            timer: Some(RetransmitTimer::start(now)),
             proceeding: false,
             abandoned: false,
             hang_up_after_ms: dial.hang_up_after_ms,
@@ -109,10 +109,10 @@ impl Call {
 
     pub(super) fn tick_placed(&mut self, network: &mut Network, now: Instant) {
         let Some(placed) = self.placed.as_mut().filter(|_| self.ended.is_none()) else { return };
-        match placed.timer.as_mut().map_or(Due::Nothing, |timer| timer.poll(now)) {
-            Due::Nothing => {}
-            Due::Again => network.wire.send(&self.route, &self.invite.to_bytes()),
-            Due::GiveUp => return self.end(network, now, "timeout"),
+        match placed.timer.as_mut().map_or(TimerAction::Wait, |timer| timer.poll(now)) {
+            TimerAction::Wait => {}
+            TimerAction::Retransmit => network.transport.send(&self.route, &self.invite.to_bytes()),
+            TimerAction::GiveUp => return self.end(network, now, "timeout"),
         }
         if placed.hang_up_after_ms.take_if(|ms| milliseconds(self.arrived, now) >= *ms).is_some() {
             self.hang_up_or_cancel(network, now);
@@ -120,7 +120,7 @@ impl Call {
     }
 
     pub(super) fn hang_up_or_cancel(&mut self, network: &mut Network, now: Instant) {
-        if self.talks() {
+        if self.is_connected() {
             self.hang_up(network, now, "handset");
         } else if let Some(placed) = self.placed.as_mut().filter(|placed| !placed.abandoned) {
             placed.abandoned = true;
@@ -133,68 +133,63 @@ impl Call {
         if !(placed.abandoned && placed.proceeding) {
             return;
         }
-        placed.timer = Some(Repeats::never(now));
+        placed.timer = Some(RetransmitTimer::timeout_only(now));
         let cseq = self.invite.cseq().unwrap_or_default();
-        let bytes = self.dialog.numbered("CANCEL", cseq, &placed.via).to_bytes();
-        network.wire.send(&self.route, &bytes);
-        self.requests.push(Sent {
+        let bytes = self.dialog.request_with_cseq("CANCEL", cseq, &placed.via).to_bytes();
+        network.transport.send(&self.route, &bytes);
+        self.requests.push(PendingRequest {
             branch: placed.via.branch.clone(),
             method: "CANCEL",
             bytes,
             route: self.route.clone(),
-            repeats: Repeats::start(now),
+            timer: RetransmitTimer::start(now),
         });
-        network.events.emit(now, Some(&self.who), &What::CancelSent);
+        network.events.emit(now, Some(&self.info), &Event::CancelSent);
     }
 
-    /// A response to any request of ours.
-    pub(crate) fn take_response(
-        &mut self,
-        network: &mut Network,
-        now: Instant,
-        response: &Message,
-    ) {
+    /// Handles a response to any of our requests.
+    pub(crate) fn on_response(&mut self, network: &mut Network, now: Instant, response: &Message) {
         let initial = response.method() == "INVITE" && response.cseq() == self.invite.cseq();
         let Some(placed) = self.placed.as_mut().filter(|_| initial) else {
-            return self.request_answered(network, now, response);
+            return self.on_in_dialog_response(network, now, response);
         };
         let code = response.code();
         if let Some(ack) = &placed.ack {
             if code >= 200 {
-                network.wire.send(&ack.route, &ack.bytes);
+                network.transport.send(&ack.route, &ack.bytes);
             }
         } else if code < 200 {
             if !placed.proceeding {
                 (placed.proceeding, placed.timer) = (true, None);
                 self.cancel_if_due(network, now);
             }
-            self.progressed(network, now, response);
+            self.on_provisional(network, now, response);
         } else {
             placed.timer = None;
             let (via, abandoned) = (placed.via.clone(), placed.abandoned);
             self.final_code = Some(code);
             self.dialog.confirm(response);
             if code < 300 {
-                self.accepted(network, now, response, via, abandoned);
+                self.on_success(network, now, response, via, abandoned);
             } else {
-                self.rejected(network, now, response, &via, abandoned);
+                self.on_failure(network, now, response, &via, abandoned);
             }
         }
     }
 
-    fn progressed(&mut self, network: &mut Network, now: Instant, response: &Message) {
+    fn on_provisional(&mut self, network: &mut Network, now: Instant, response: &Message) {
         let code = response.code();
         if code == 100 || self.has_ended() {
             return;
         }
         // Without PRACK, a late offer counts only in the 200.
         let early_media =
-            !self.invite.body.is_empty() && self.take_sdp(network, now, &response.body).is_ok();
+            !self.invite.body.is_empty() && self.apply_sdp(network, now, &response.body).is_ok();
         self.ringing.get_or_insert(now);
-        network.events.emit(now, Some(&self.who), &What::Ringing { code, early_media });
+        network.events.emit(now, Some(&self.info), &Event::Ringing { code, early_media });
     }
 
-    fn accepted(
+    fn on_success(
         &mut self,
         network: &mut Network,
         now: Instant,
@@ -202,15 +197,15 @@ impl Call {
         via: Via,
         abandoned: bool,
     ) {
-        let settled = self.has_ended() || (response.body.is_empty() && self.media.is_some());
-        let media = if settled { Ok(()) } else { self.take_sdp(network, now, &response.body) };
-        let route = Route::to(self.dialog.next_hop(), &self.route);
-        let branch = format!("z9hG4bK{}", self.dice.token());
+        let skip_sdp = self.has_ended() || (response.body.is_empty() && self.media.is_some());
+        let media = if skip_sdp { Ok(()) } else { self.apply_sdp(network, now, &response.body) };
+        let route = Route::for_request(self.dialog.next_hop(), &self.route);
+        let branch = format!("z9hG4bK{}", self.rng.token());
         let via = Via { transport: route.transport(), branch, ..via };
         self.acknowledge(network, &via, route);
         if let Err(error) = media {
             let error = format!("the SDP of the 200: {error}");
-            network.events.emit(now, Some(&self.who), &What::Fault { error });
+            network.events.emit(now, Some(&self.info), &Event::Fault { error });
             return self.hang_up(network, now, "no_media");
         }
         self.connect(network, now, false);
@@ -220,7 +215,7 @@ impl Call {
         }
     }
 
-    fn rejected(
+    fn on_failure(
         &mut self,
         network: &mut Network,
         now: Instant,
@@ -228,10 +223,10 @@ impl Call {
         via: &Via,
         abandoned: bool,
     ) {
-        let Start::Response { code, reason } = &response.start else { return };
+        let StartLine::Response { code, reason } = &response.start else { return };
         self.acknowledge(network, via, self.route.clone());
-        let why = response.header("Reason").unwrap_or(reason).to_owned();
-        network.events.emit(now, Some(&self.who), &What::Refused { code: *code, why });
+        let detail = response.header("Reason").unwrap_or(reason).to_owned();
+        network.events.emit(now, Some(&self.info), &Event::Refused { code: *code, why: detail });
         self.end(network, now, if abandoned && *code == 487 { "cancel" } else { "refused" });
     }
 
@@ -242,16 +237,21 @@ impl Call {
             self.attach_sdp(&mut ack);
         }
         let bytes = ack.to_bytes();
-        network.wire.send(&route, &bytes);
+        network.transport.send(&route, &bytes);
         if let Some(placed) = &mut self.placed {
             placed.ack = Some(LastAck { cseq, bytes, route });
         }
     }
 
-    fn take_sdp(&mut self, network: &mut Network, now: Instant, sdp: &[u8]) -> Result<(), Refusal> {
+    fn apply_sdp(
+        &mut self,
+        network: &mut Network,
+        now: Instant,
+        sdp: &[u8],
+    ) -> Result<(), MediaError> {
         if let Some(media) = &mut self.media {
             let keys = !network.options.no_telephone_event;
-            media.renew(sdp::agree(sdp, &[media.agreed().law], keys)?, now);
+            media.set_params(sdp::negotiate(sdp, &[media.params().law], keys)?, now);
         } else {
             let codec = self.behaviour().and_then(|behaviour| behaviour.codec);
             self.media = Some(self.open_media(network, now, sdp, (codec, 0.0))?);

@@ -1,14 +1,14 @@
 //! Calls that the simulator places: to itself, to a second simulator and to a scripted peer.
 
-#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::net::UdpSocket;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use yunling_carrier_sim::{CallState, Client, Dial, Law, OrderError};
+use yunling_carrier_sim::{CallState, Client, CommandError, Dial, Law};
 
-use crate::support::{PATIENCE, Sim};
+use crate::support::{Sim, TIMEOUT};
 
 const CALLER: &str = "13900139000";
 
@@ -17,7 +17,7 @@ fn event(sim: &Sim, handset: &str, kind: &str, count: usize) -> Value {
 }
 
 pub(crate) async fn hears_sound(client: Client, number: &str) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while client.status(number).await.unwrap().speech_ms == 0 {
         assert!(Instant::now() < deadline, "{number} hears nothing");
         tokio::time::sleep(Duration::from_millis(20)).await;
@@ -88,7 +88,7 @@ async fn early_media_is_heard_before_the_answer() {
 #[tokio::test]
 async fn a_late_offer_that_crosses_the_cancel_is_answered_and_hung_up() {
     let (sim, peer) = (Sim::start(&[]), UdpSocket::bind("127.0.0.1:0").unwrap());
-    peer.set_read_timeout(Some(PATIENCE)).unwrap();
+    peer.set_read_timeout(Some(TIMEOUT)).unwrap();
     let (client, address) = (Client::new(sim.address), peer.local_addr().unwrap());
     let receive = |method: &str| loop {
         let mut buffer = [0; 2_048];
@@ -122,7 +122,7 @@ async fn a_late_offer_that_crosses_the_cancel_is_answered_and_hung_up() {
 }
 
 #[tokio::test]
-async fn invalid_orders_name_the_field() {
+async fn invalid_commands_name_the_field() {
     let sim = Sim::start(&[]);
     let client = Client::new(sim.address);
     for (number, to, keys, field) in
@@ -132,5 +132,5 @@ async fn invalid_orders_name_the_field() {
         let error = client.dial(number, dial).await.unwrap_err().to_string();
         assert!(error.contains(field), "{error}");
     }
-    assert!(matches!(client.status(CALLER).await, Err(OrderError::Refused { code: 404, .. })));
+    assert!(matches!(client.status(CALLER).await, Err(CommandError::Refused { code: 404, .. })));
 }

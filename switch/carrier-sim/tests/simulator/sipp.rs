@@ -1,6 +1,6 @@
-//! The fake network against sipp, an independent user agent, over UDP and TCP.
+//! The simulator against sipp, an independent user agent, over UDP and TCP.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, clippy::expect_used, reason = "tests")]
 
 use std::fmt::Write as _;
 use std::process::Command;
@@ -13,9 +13,9 @@ use crate::support::Sim;
 #[derive(Debug, Clone, Copy)]
 enum Step {
     Invite,
-    /// Must come.
+    /// A required response.
     Receive(u16),
-    /// May come.
+    /// An optional response.
     MayReceive(u16),
     /// ACK of a 2xx.
     Ack,
@@ -23,7 +23,7 @@ enum Step {
     AckFailure,
     Cancel,
     Bye,
-    /// The network's BYE, answered by 200.
+    /// Expects the simulator's BYE and responds with 200.
     ReceiveBye,
     Pause(u32),
 }
@@ -61,13 +61,13 @@ Max-Forwards: 70
 }
 
 fn scenario(steps: &[Step]) -> String {
-    // sipp's own branch changes with each send: the INVITE's is spelled out, so that CANCEL and
-    // the ACK of a failure can carry it again.
+    // sipp's own branch changes with each send, so the INVITE's is fixed here, for reuse by CANCEL
+    // and the ACK of a failure.
     let first = "z9hG4bK-[call_id]-one";
     let mut xml =
         String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<scenario name=\"case\">\n");
     for step in steps {
-        let part = match step {
+        let fragment = match step {
             Invite => request("INVITE", first, "", 1, OFFER),
             Receive(code) => format!("<recv response=\"{code}\"/>\n"),
             MayReceive(code) => format!("<recv response=\"{code}\" optional=\"true\"/>\n"),
@@ -80,7 +80,7 @@ fn scenario(steps: &[Step]) -> String {
                 .to_owned(),
             Pause(ms) => format!("<pause milliseconds=\"{ms}\"/>\n"),
         };
-        write!(xml, "{part}").unwrap();
+        write!(xml, "{fragment}").unwrap();
     }
     xml.push_str("</scenario>\n");
     xml
@@ -189,19 +189,23 @@ fn each_number_behaves_over_udp_and_tcp() {
             &["invite", "ringing", "answered", "acked", "bye_sent", "ended", "bye_answered"],
         ),
     ];
-    // sipp's names of its transports.
-    let networks = ["u1", "t1"].map(|transport| {
+    // sipp's names for UDP and TCP.
+    let sims = ["u1", "t1"].map(|transport| {
         let sim = Sim::start(&["--answer-after-ms", "300", "--rtp", "42000-42999"]);
         (transport, sim)
     });
     std::thread::scope(|scope| {
-        for (transport, sim) in &networks {
-            for (digits, steps, story) in cases {
+        for (transport, sim) in &sims {
+            for (digits, steps, expected_events) in cases {
                 scope.spawn(move || {
                     let number = format!("138001380{digits}");
                     run_sipp(sim, &number, transport, steps);
-                    sim.wait_for(&number, story.last().unwrap(), 1);
-                    assert_eq!(sim.story(&number), story, "{number} over {transport}");
+                    sim.wait_for(&number, expected_events.last().unwrap(), 1);
+                    assert_eq!(
+                        sim.event_kinds(&number),
+                        expected_events,
+                        "{number} over {transport}"
+                    );
                 });
             }
         }

@@ -1,16 +1,16 @@
-//! The network outlives its callers.
+//! The simulator survives crashed callers and malformed input.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, clippy::expect_used, reason = "tests")]
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 
 use crate::support::caller::body;
-use crate::support::{PATIENCE, Sim};
+use crate::support::{Sim, TIMEOUT};
 
-/// One message from a stream.
+/// Reads one SIP message from a stream.
 fn read_message(stream: &TcpStream) -> String {
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut reader = BufReader::new(stream);
     let (mut head, mut length) = (String::new(), 0);
     loop {
@@ -41,9 +41,9 @@ fn invite(sim: SocketAddr, contact: SocketAddr, number: &str) -> String {
     )
 }
 
-/// A caller over TCP dies; its successor listens where Contact points.
+/// A TCP caller dies, and its successor listens at the Contact address.
 #[test]
-fn an_answered_handset_finds_the_successor_of_a_caller_that_died() {
+fn answered_call_reaches_a_restarted_caller() {
     let sim =
         Sim::start(&["--answer-after-ms", "0", "--media-timeout-s", "1", "--rtp", "43000-43999"]);
     let successor = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -53,7 +53,7 @@ fn an_answered_handset_finds_the_successor_of_a_caller_that_died() {
     sim.wait_for("13800138000", "answered", 1);
     drop(caller);
     let (stream, _) = successor.accept().unwrap();
-    // The 200 that was never acknowledged is repeated over a new connection; then comes BYE.
+    // The unacknowledged 200 is retransmitted over a new connection, followed by BYE.
     let bye = loop {
         let message = read_message(&stream);
         if message.starts_with("BYE ") {
@@ -65,9 +65,9 @@ fn an_answered_handset_finds_the_successor_of_a_caller_that_died() {
     assert_eq!(sim.wait_for("13800138000", "ended", 1)["by"], "media_timeout");
 }
 
-/// A phone that still rings is cancelled by whoever knows its branch, over another connection.
+/// A CANCEL with the INVITE's branch ends a ringing call, even over another connection.
 #[test]
-fn a_ringing_handset_rings_on_until_its_orphan_cancel() {
+fn ringing_call_is_cancelled_over_a_new_connection() {
     let sim = Sim::start(&[]);
     let contact: SocketAddr = "127.0.0.1:9".parse().unwrap();
     let invite = invite(sim.address, contact, "13800138011");
@@ -93,10 +93,10 @@ fn a_ringing_handset_rings_on_until_its_orphan_cancel() {
 }
 
 #[test]
-fn bytes_without_meaning_are_told_and_survived() {
+fn reports_and_survives_malformed_messages() {
     let sim = Sim::start(&[]);
     let udp = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
-    udp.set_read_timeout(Some(PATIENCE)).unwrap();
+    udp.set_read_timeout(Some(TIMEOUT)).unwrap();
     for junk in [&b"\xff\xfe\0junk"[..], b"INVITE\r\n\r\n", b"SIP/2.0 999999 x\r\n\r\n"] {
         udp.send_to(junk, sim.address).unwrap();
     }

@@ -2,16 +2,16 @@
 
 use std::time::Instant;
 
-use yunling_switch_contract::{DialPhone, EventKind, HangUpWhy, Termination, TerminationKind};
+use yunling_switch_contract::{DialPhone, EventKind, HangUpReason, Termination, TerminationKind};
 
 use super::Leg;
 use crate::phones::Contact;
 use crate::sip::call::Output;
 use crate::sip::stack::Target;
 
-/// A phone that is silent for this many T1, which covers three INVITEs, is passed over.
+/// A phone is skipped after this many T1 without a response, which covers three INVITEs.
 const FAILOVER_T1: u32 = 4;
-/// Devices that one leg may try.
+/// The maximum number of devices that one leg tries.
 const MAX_DEVICES: u8 = 16;
 
 /// The state of a call to a SIP phone until it is answered.
@@ -36,7 +36,7 @@ impl Devices {
         self.timer.map(|(at, _)| at)
     }
 
-    /// Devices that have not been called yet show this party.
+    /// Sets the caller identity for devices that have not been called yet.
     pub(super) fn identify(&mut self, user: &str) {
         user.clone_into(&mut self.dial.from);
     }
@@ -68,20 +68,20 @@ impl Leg {
         let (Some(devices), Some(call)) = (&mut self.devices, &mut self.call) else { return };
         match devices.timer.take().filter(|_| call.is_unanswered()) {
             Some((_, Step::KeepAlive)) => {
-                // A phone that answers this has only lost the INVITE, and stays reachable.
+                // A phone that responds to this has only lost the INVITE, and stays reachable.
                 self.core.registrar.send_keep_alive(&devices.dial.phone, &devices.current);
                 let at = now + self.core.timers.t1 * (FAILOVER_T1 - 1);
                 devices.timer = Some((at, Step::Failover));
             }
-            // An agent's only device has until the platform's no-reply timer.
+            // An agent's only device gets until the platform's no-reply timer fires.
             Some((_, Step::Failover)) if has_next || !devices.failed.is_empty() => {
-                call.on_hang_up(HangUpWhy::NoReply, now, out);
+                call.on_hang_up(HangUpReason::NoReply, now, out);
             }
             Some((_, Step::Failover)) | None => {}
         }
     }
 
-    /// Handles the end of a device's dialog. Returns the next device's INVITE if the leg goes on.
+    /// Handles the end of a device's dialog. Returns the next device's INVITE if the leg continues.
     pub(super) async fn fail_over(&mut self, termination: &Termination) -> Option<Vec<Output>> {
         use TerminationKind::{ConnectionLost, NoReply, Unreachable};
         let devices = self.devices.take()?;
@@ -111,7 +111,7 @@ impl Leg {
     /// Stops the platform's no-reply timer. The leg must then bound its wait itself.
     pub(super) fn report_trying(&mut self) {
         if !std::mem::replace(&mut self.replied, true) {
-            self.report.deliver(EventKind::Trying);
+            self.reporter.deliver(EventKind::Trying);
         }
     }
 }

@@ -1,5 +1,5 @@
-//! One leg's task: the shell round the call machine. It owns the leg's media, feeds the machine
-//! with messages, timers and the platform's wishes, and carries out what it decides.
+//! A leg's task. It owns the leg's media, feeds messages, timers and commands to the call state
+//! machine, and performs its outputs.
 
 mod devices;
 mod phone;
@@ -18,38 +18,37 @@ use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
 use yunling_switch_contract::{
-    DialogState, EventKind, HangUpWhy, KeySource, Media, MediaFigures, Peer, PlayEnd, Termination,
-    TerminationKind,
+    DialogState, DtmfSource, EventKind, HangUpReason, Media, MediaStats, Peer, PlayEnd,
+    Termination, TerminationKind,
 };
 
-use super::registry::{HangUpLatch, Inbox, LegCommand, LegEnds, Letter};
-use super::report::Report;
-use super::{Core, Following, figures};
-use crate::media::{Agreed, Latching, MediaLeg, Phase};
-use crate::sdp::Agreement;
+use super::registry::{Envelope, HangUpLatch, Inbox, LegCommand, LegReceivers};
+use super::reporter::LegReporter;
+use super::{Core, TraceGuard, stats};
+use crate::media::{Latching, MediaLeg, MediaParams, Phase};
+use crate::sdp::NegotiatedMedia;
 use crate::sip::call::{Call, Output, Purpose};
-use crate::sip::stack::{Lost, Reached, Target};
+use crate::sip::stack::{ConnectedServer, LostToken, Target};
 use devices::Devices;
 use phone::Phone;
 pub(super) use phone::PhoneDialogs;
 pub(super) use setup::Setup;
 use webphone::Connecting;
 
-/// Starts a leg's task.
-pub(super) fn spawn(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report) {
-    let span = tracing::info_span!("leg", id = %report.leg, owner = report.owner.0);
-    tokio::spawn(supervise(core, setup, ends, report).instrument(span));
+pub(super) fn spawn(core: Arc<Core>, setup: Setup, receivers: LegReceivers, reporter: LegReporter) {
+    let span = tracing::info_span!("leg", id = %reporter.leg, owner = reporter.owner.0);
+    tokio::spawn(supervise(core, setup, receivers, reporter).instrument(span));
 }
 
-/// Runs a leg to its end. A panic ends the leg with `EngineFault`; what the network knows of it
-/// gets one CANCEL or BYE.
-async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report) {
+/// Runs a leg to its end. A panic ends the leg with `EngineFault`, after one CANCEL or BYE if the
+/// call was signalled.
+async fn supervise(core: Arc<Core>, setup: Setup, receivers: LegReceivers, reporter: LegReporter) {
     let mut leg = Leg {
         core,
-        report,
-        commands: ends.commands,
+        reporter,
+        commands: receivers.commands,
         media: None,
-        figures: MediaFigures::default(),
+        stats: MediaStats::default(),
         call: None,
         inbox: None,
         trunk: None,
@@ -59,33 +58,33 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
         peer: None,
         latching: Latching::default(),
         flow: None,
-        followed: None,
+        trace: None,
         phone: None,
         devices: None,
         connecting: None,
         is_held: false,
         silent_since: None,
-        is_gone: false,
+        media_lost_reported: false,
         is_reconnecting: false,
-        lost: None,
+        connection_lost: None,
     };
-    let ran = AssertUnwindSafe(leg.run(setup, &ends.hang_up)).catch_unwind().await;
-    if ran.is_err() {
-        tracing::error!(leg = %leg.report.leg, "a leg's task panicked; ending the leg");
-        figures::leg_panicked();
+    let result = AssertUnwindSafe(leg.run(setup, &receivers.hang_up)).catch_unwind().await;
+    if result.is_err() {
+        tracing::error!(leg = %leg.reporter.leg, "a leg's task panicked; ending the leg");
+        stats::leg_panicked();
         let ending = leg.abandon(TerminationKind::EngineFault, "internal call engine error");
         if AssertUnwindSafe(ending).catch_unwind().await.is_err() {
-            tracing::error!(leg = %leg.report.leg, "panicked again while ending the leg");
+            tracing::error!(leg = %leg.reporter.leg, "panicked again while ending the leg");
         }
     }
 }
 
 struct Leg {
     core: Arc<Core>,
-    report: Report,
+    reporter: LegReporter,
     commands: mpsc::Receiver<LegCommand>,
     media: Option<MediaLeg>,
-    figures: MediaFigures,
+    stats: MediaStats,
     call: Option<Call>,
     inbox: Option<Inbox>,
     trunk: Option<Target>,
@@ -95,30 +94,30 @@ struct Leg {
     /// The trunk of an outbound call.
     peer: Option<Box<Peer>>,
     latching: Latching,
-    /// The connection that a trunk's INVITE came over.
+    /// The connection that a trunk's INVITE arrived on.
     flow: Option<Target>,
-    followed: Option<Following>,
+    trace: Option<TraceGuard>,
     phone: Option<Box<Phone>>,
     devices: Option<Box<Devices>>,
     connecting: Option<Box<Connecting>>,
-    /// A phone has us on hold.
+    /// Whether a phone has us on hold.
     is_held: bool,
-    /// The start of the holding phone's last silence.
+    /// When the holding phone last stopped sending media.
     silent_since: Option<Instant>,
-    /// That silence was reported as `MediaLost`.
-    is_gone: bool,
-    /// The leg is answered and its current dialog is not.
+    /// Whether that silence was reported as `MediaLost`.
+    media_lost_reported: bool,
+    /// Whether the leg is answered but its current dialog is not.
     is_reconnecting: bool,
-    /// Of the connection that the INVITE goes over, and then the BYE.
-    lost: Lost,
+    /// Signals the loss of the connection that carries the INVITE, and later the BYE.
+    connection_lost: LostToken,
 }
 
-/// What wakes a leg.
+/// The reason why a leg's task woke.
 enum Wake {
-    HangUp(HangUpWhy),
+    HangUp(HangUpReason),
     Command(LegCommand),
-    Letter(Letter),
-    Time,
+    Message(Envelope),
+    Timer,
     ConnectionLost,
     MediaEnded,
     MediaConnected,
@@ -133,29 +132,29 @@ impl Leg {
         Box::pin(self.set_up(setup, hang_up)).await;
         self.serve(hang_up).await;
         if let (Some(call), Some(inbox)) = (self.call.take(), self.inbox.take()) {
-            inbox.leave(call.into_remains());
+            inbox.close(call.into_retransmit_cache());
         }
     }
 
-    /// Serves the call until it is over, the guard behind its report included.
+    /// Runs the call until it has finished, including the guard period after its last event.
     async fn serve(&mut self, hang_up: &HangUpLatch) {
         let mut hung_up = false;
         let mut commands_open = true;
         while let Some(call) =
-            self.call.as_ref().filter(|call| !call.is_over() || !self.report.is_ended())
+            self.call.as_ref().filter(|call| !call.is_finished() || !self.reporter.is_ended())
         {
             let deadline = call.deadline();
-            let on_connection = call.hangs_on_connection();
-            let live = !self.report.is_ended();
+            let on_connection = call.depends_on_connection();
+            let live = !self.reporter.is_ended();
             let connecting = self.connecting.as_deref().filter(|_| live && !hung_up);
             let device_deadline = self.devices.as_deref().and_then(Devices::deadline);
             let is_phone = live && self.phone.is_some();
             let wake = tokio::select! {
                 biased;
-                why = hang_up.asked(), if live && !hung_up => Wake::HangUp(why),
+                reason = hang_up.requested(), if live && !hung_up => Wake::HangUp(reason),
                 () = cancelled(connecting.and_then(Connecting::connected)) => Wake::MediaConnected,
-                () = at(connecting.map(Connecting::deadline)) => Wake::MediaTimeout,
-                Some(letter) = letter(self.inbox.as_mut()) => Wake::Letter(letter),
+                () = sleep_until_deadline(connecting.map(Connecting::deadline)) => Wake::MediaTimeout,
+                Some(envelope) = next_message(self.inbox.as_mut()) => Wake::Message(envelope),
                 command = self.commands.recv(), if commands_open => match command {
                     Some(command) => Wake::Command(command),
                     None => {
@@ -163,28 +162,29 @@ impl Leg {
                         continue;
                     }
                 },
-                () = at(deadline) => Wake::Time,
-                () = at(device_deadline) => Wake::DeviceTimer,
+                () = sleep_until_deadline(deadline) => Wake::Timer,
+                () = sleep_until_deadline(device_deadline) => Wake::DeviceTimer,
                 since = silent_hold(self.media.as_ref()), if is_phone => Wake::SilentHold(since),
-                () = cancelled(self.lost.as_ref()), if on_connection => Wake::ConnectionLost,
+                () = cancelled(self.connection_lost.as_ref()), if on_connection => Wake::ConnectionLost,
                 () = media_ended(self.media.as_ref()), if live && self.media.is_some() => Wake::MediaEnded,
             };
             let (mut out, now) = (Vec::new(), Instant::now());
             let Some(call) = &mut self.call else { return };
             match wake {
-                Wake::HangUp(why) => {
+                Wake::HangUp(reason) => {
                     hung_up = true;
                     if self.phone.is_some() {
-                        Box::pin(self.hang_up_phone(why)).await;
+                        Box::pin(self.hang_up_phone(reason)).await;
                     } else {
-                        call.on_hang_up(why, now, &mut out);
+                        call.on_hang_up(reason, now, &mut out);
                     }
                 }
-                Wake::Letter(letter) => {
+                Wake::Message(envelope) => {
                     let phone = self.phone.as_mut();
-                    if let Some(back) = phone.map_or(Some(letter.1), |it| it.observe(call, &letter))
+                    if let Some(back) =
+                        phone.map_or(Some(envelope.1), |it| it.observe(call, &envelope))
                     {
-                        call.on_message(&letter.0, back, now, &mut out);
+                        call.on_message(&envelope.0, back, now, &mut out);
                     }
                 }
                 Wake::Command(LegCommand::TransferResult(code)) => {
@@ -203,7 +203,7 @@ impl Leg {
                 Wake::Command(LegCommand::Ring) => call.ring(now, &mut out),
                 Wake::Command(LegCommand::Answer) => call.answer(now, &mut out),
                 Wake::Command(command) => self.on_command(command),
-                Wake::Time => call.on_time(now, &mut out),
+                Wake::Timer => call.on_time(now, &mut out),
                 Wake::ConnectionLost => Box::pin(self.on_connection_lost(&mut out)).await,
                 Wake::MediaEnded => {
                     call.abandon(now, &mut out);
@@ -214,19 +214,19 @@ impl Leg {
                 Wake::SilentHold(since) => self.on_silent_hold(since, now, &mut out),
                 Wake::DeviceTimer => self.on_device_timer(now, &mut out),
             }
-            self.carry_out(out).await;
+            self.apply_outputs(out).await;
         }
     }
 
-    /// The connection that the INVITE or the BYE went over is lost. The call goes on over a new one if
-    /// it can.
+    /// Handles the loss of the connection that carried the INVITE or BYE. The call continues on a
+    /// new one if possible.
     async fn on_connection_lost(&mut self, out: &mut Vec<Output>) {
-        self.lost = None;
+        self.connection_lost = None;
         let (Some(call), Some(trunk)) = (&mut self.call, self.trunk) else { return };
         if call.wants_reconnection() && self.phone.is_none() {
-            match self.core.stack.reach_again(trunk).await {
-                Ok(Reached { party, lost, .. }) => {
-                    self.lost = lost;
+            match self.core.stack.reconnect(trunk).await {
+                Ok(ConnectedServer { party, lost, .. }) => {
+                    self.connection_lost = lost;
                     return call.on_reconnected(party, Instant::now(), out);
                 }
                 Err(error) => tracing::debug!(%error, "failed to reconnect"),
@@ -235,11 +235,11 @@ impl Leg {
         call.on_connection_lost(Instant::now(), out);
     }
 
-    /// Whether a message would come too late for the connection that it was written for: an INVITE
-    /// names it, and is written anew for the next.
-    fn is_cut_off(&self, purpose: Purpose) -> bool {
+    /// Whether the message is an INVITE for a connection that has been lost. An INVITE names its
+    /// connection, so it is rebuilt for the next one.
+    fn is_stale_invite(&self, purpose: Purpose) -> bool {
         purpose == Purpose::Invite
-            && self.lost.as_ref().is_some_and(CancellationToken::is_cancelled)
+            && self.connection_lost.as_ref().is_some_and(CancellationToken::is_cancelled)
     }
 
     fn on_command(&mut self, command: LegCommand) {
@@ -247,20 +247,20 @@ impl Leg {
         match (command, media) {
             (LegCommand::Play(play, items, mode), Some(media)) => media.play(play, items, mode),
             (LegCommand::Play(play, ..), None) => {
-                // After the answer the media is only gone because the leg is ending.
+                // After the answer, media is missing only if the leg is ending.
                 let end = if self.answered { PlayEnd::LegEnded } else { PlayEnd::Refused };
-                self.report.deliver(EventKind::PlayFinished { play, end });
+                self.reporter.deliver(EventKind::PlayFinished { play, end });
             }
             (LegCommand::StopPlay(play), Some(media)) => media.stop(play),
-            // Who is to be heard may be said before the answer, and holds from then on.
-            (LegCommand::Hear(others), _) => {
+            // The listen set may be given before the answer, and applies from then on.
+            (LegCommand::Hear(sources), _) => {
                 if let Some(media) = &self.media {
-                    media.hear(others);
+                    media.hear(sources);
                 }
             }
-            (LegCommand::AwaitKeys(on), _) => {
+            (LegCommand::AwaitDtmf(on), _) => {
                 if let Some(media) = &self.media {
-                    media.await_keys(on);
+                    media.await_dtmf(on);
                 }
             }
             (LegCommand::SendDtmf(digits), Some(media)) => media.send_dtmf(digits),
@@ -272,65 +272,67 @@ impl Leg {
         }
     }
 
-    async fn carry_out(&mut self, outputs: Vec<Output>) {
+    async fn apply_outputs(&mut self, outputs: Vec<Output>) {
         let mut outputs = VecDeque::from(outputs);
         while let Some(output) = outputs.pop_front() {
             match output {
-                Output::Send(sending) => {
-                    if let Some((purpose, error)) = self.send(sending).await {
+                Output::Send(outgoing) => {
+                    if let Some((purpose, error)) = self.send(outgoing).await {
                         outputs.extend(self.on_send_failed(purpose, &error));
                     }
                 }
                 Output::Trying
                 | Output::Ringing { .. }
-                | Output::Early(_)
+                | Output::EarlyMedia(_)
                 | Output::Forwarded(_)
                 | Output::StopMedia
                 | Output::Ended(_)
                     if self.is_reconnecting => {}
-                Output::Answered { agreement, .. } if self.is_reconnecting => {
+                Output::Answered { negotiated: agreement, .. } if self.is_reconnecting => {
                     self.is_reconnecting = false;
-                    outputs.push_front(Output::Changed(agreement));
+                    outputs.push_front(Output::MediaChanged(agreement));
                 }
-                Output::Redirected(target) => (self.trunk, self.lost) = (Some(target), None),
+                Output::Redirected(target) => {
+                    (self.trunk, self.connection_lost) = (Some(target), None)
+                }
                 Output::Transfer(target) => outputs.extend(self.on_transfer(target)),
-                Output::Forwarded(target) => self.report.deliver(EventKind::Forwarded { target }),
-                Output::Gone { probed_at } => self.report_gone(probed_at),
+                Output::Forwarded(target) => self.reporter.deliver(EventKind::Forwarded { target }),
+                Output::PeerGone { probed_at } => self.report_gone(probed_at),
                 Output::Trying => {
                     self.on_reply();
-                    self.report.deliver(EventKind::Trying);
+                    self.reporter.deliver(EventKind::Trying);
                 }
                 Output::Ringing { code, early_media } => {
                     self.on_reply();
-                    self.report.deliver(EventKind::Ringing { code, early_media });
+                    self.reporter.deliver(EventKind::Ringing { code, early_media });
                 }
-                Output::Early(agreement) => self.connect(agreement, Phase::Early),
-                Output::Answered { dialog, agreement } => {
+                Output::EarlyMedia(agreement) => self.connect(agreement, Phase::Early),
+                Output::Answered { dialog, negotiated: agreement } => {
                     self.connect(agreement, Phase::Answered);
                     match self.phone.as_ref().and_then(|phone| phone.media_connected()) {
                         Some(connected) => self.await_media(dialog, agreement, connected),
                         None => self.report_answer(dialog, agreement),
                     }
                 }
-                Output::Changed(agreement) => {
+                Output::MediaChanged(agreement) => {
                     self.connect(agreement, Phase::Answered);
-                    self.is_gone = false;
+                    self.media_lost_reported = false;
                     match &mut self.connecting {
                         Some(connecting) => connecting.on_changed(agreement),
                         None => self.report_hold(!agreement.send),
                     }
                 }
-                Output::Key(key) => match &self.media {
-                    // Which knows whether it has come in the media as well.
-                    Some(media) => media.press(key),
+                Output::Dtmf(key) => match &self.media {
+                    // The media leg knows whether the digit also arrived over RTP.
+                    Some(media) => media.on_info_dtmf(key),
                     None => {
-                        self.report.deliver(EventKind::Key { key, source: KeySource::Info });
+                        self.reporter.deliver(EventKind::Dtmf { key, source: DtmfSource::Info });
                     }
                 },
-                Output::ForeignChallenge(source) => figures::foreign_challenge(source),
+                Output::ForeignChallenge(source) => stats::foreign_challenge(source),
                 Output::StopMedia => {
                     if let Some(connecting) = &mut self.connecting {
-                        connecting.forget_answer();
+                        connecting.clear_answer();
                     }
                     self.close_media().await;
                 }
@@ -342,9 +344,9 @@ impl Leg {
                         continue;
                     }
                     if self.connecting.is_some() {
-                        Connecting::correct(&mut termination);
+                        Connecting::adjust_termination(&mut termination);
                     }
-                    self.blame_server(&mut termination).await;
+                    self.mark_server_failed(&mut termination).await;
                     if termination.sip_code.is_some() {
                         self.on_reply();
                     }
@@ -354,13 +356,13 @@ impl Leg {
         }
     }
 
-    fn report_answer(&mut self, mut dialog: Box<DialogState>, agreement: Agreement) {
+    fn report_answer(&mut self, mut dialog: Box<DialogState>, agreement: NegotiatedMedia) {
         if let Some(phone) = &self.phone {
             dialog.origin = Some(phone.origin());
         }
         self.on_reply();
         if self.peer.is_some() {
-            figures::answered(self.dialled_at.elapsed());
+            stats::answered(self.dialled_at.elapsed());
         }
         (self.answered, self.devices) = (true, None);
         let media = Media {
@@ -368,13 +370,13 @@ impl Leg {
             ptime_ms: agreement.ptime_ms,
             telephone_event: agreement.telephone_event.is_some(),
         };
-        self.report.deliver(EventKind::Answered { dialog, media });
+        self.reporter.deliver(EventKind::Answered { dialog, media });
         self.report_hold(!agreement.send);
     }
 
-    fn connect(&self, agreement: Agreement, phase: Phase) {
+    fn connect(&self, agreement: NegotiatedMedia, phase: Phase) {
         let (Some(media), Some(trunk)) = (&self.media, &self.trunk) else { return };
-        if let Some(Err(error)) = self.phone.as_ref().map(|phone| phone.secure(media)) {
+        if let Some(Err(error)) = self.phone.as_ref().map(|phone| phone.attach_webrtc(media)) {
             tracing::error!(%error, "cannot start WebRTC: check the announced media address");
             return media.abandon();
         }
@@ -382,13 +384,13 @@ impl Leg {
         if !allowed.contains(&trunk.address.ip()) {
             allowed.push(trunk.address.ip());
         }
-        media.connect(Agreed {
+        media.connect(MediaParams {
             phase,
             remote: agreement.remote,
             remote_rtcp: agreement.remote_rtcp,
             codec: agreement.codec,
             telephone_event: agreement.telephone_event,
-            telephone_event_too: agreement.telephone_event_too,
+            alt_telephone_event: agreement.alt_telephone_event,
             ptime_ms: agreement.ptime_ms,
             send: agreement.send,
             receive: agreement.receive,
@@ -401,7 +403,7 @@ impl Leg {
 
     async fn close_media(&mut self) {
         if let Some(media) = self.media.take() {
-            self.figures = media.close().await;
+            self.stats = media.close().await;
         }
     }
 
@@ -411,19 +413,19 @@ impl Leg {
         self.end(termination).await;
     }
 
-    /// The last event, behind everything else of the leg: its media is closed, plays that still
-    /// wait are finished, and no command can come in between.
+    /// Delivers the leg's last event. First it stops accepting commands, closes the media and
+    /// finishes queued plays, so that no event can follow.
     async fn end(&mut self, termination: Termination) {
-        if self.report.is_ended() {
+        if self.reporter.is_ended() {
             return;
         }
-        self.report.shut();
+        self.reporter.close_commands();
         self.devices = None;
         self.close_media().await;
         while let Ok(command) = self.commands.try_recv() {
             self.on_command(command);
         }
-        self.report.ended(termination, self.figures);
+        self.reporter.ended(termination, self.stats);
     }
 
     /// Sends one CANCEL or BYE, then the last event without waiting for a response.
@@ -433,20 +435,20 @@ impl Leg {
             call.abandon(Instant::now(), &mut out);
         }
         for output in out {
-            if let Output::Send(sending) = output {
-                let _best_effort = self.send(sending).await;
+            if let Output::Send(outgoing) = output {
+                let _best_effort = self.send(outgoing).await;
             }
         }
         self.end_with(kind, text).await;
     }
 }
 
-async fn letter(inbox: Option<&mut Inbox>) -> Option<Letter> {
+async fn next_message(inbox: Option<&mut Inbox>) -> Option<Envelope> {
     inbox?.recv().await
 }
 
 /// Sleeps until the deadline, or forever without one.
-pub(super) async fn at(deadline: Option<Instant>) {
+pub(super) async fn sleep_until_deadline(deadline: Option<Instant>) {
     match deadline {
         Some(deadline) => sleep_until(deadline.into()).await,
         None => std::future::pending().await,

@@ -1,4 +1,4 @@
-//! What differs for a leg with an agent's phone: routing, hold, transfer and reconnection.
+//! Behaviour specific to legs with an agent's phone: routing, hold, transfer and reconnection.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -8,24 +8,24 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{
-    Codec, DialPhone, DialogOrigin, EventKind, HangUpWhy, LegId, PhoneId, TerminationKind,
+    Codec, DialPhone, DialogOrigin, EventKind, HangUpReason, LegId, PhoneId, TerminationKind,
     Transport,
 };
 
-use super::{Leg, at};
+use super::{Leg, sleep_until_deadline};
 use crate::engine::registry::LegCommand;
-use crate::engine::{Core, Letter, Registry};
+use crate::engine::{Core, Envelope, Registry};
 use crate::media::{MediaLeg, WebRtc};
 use crate::phones::Contact;
 use crate::sdp::{LocalWebRtc, RemoteWebRtc, Session};
 use crate::sip::authorizer::Authorizer;
-use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
+use crate::sip::call::{Call, Hop, OutgoingMessage, Output, Purpose};
 use crate::sip::fields::ReferTo;
 use crate::sip::ids::CallIds;
 use crate::sip::invite::Invite;
-use crate::sip::stack::{Start, Target, Unreachable};
+use crate::sip::stack::{StartLine, Target, Unreachable};
 
-/// The legs of phones by Call-ID and our tag, for Replaces.
+/// Phone legs by Call-ID and local tag, for resolving Replaces.
 pub(in crate::engine) type PhoneDialogs = Mutex<HashMap<(String, String), (PhoneId, LegId)>>;
 
 /// One dialog with a phone.
@@ -33,11 +33,11 @@ pub(super) struct Phone {
     core: Arc<Core>,
     id: PhoneId,
     dialog: (String, String),
-    /// Where its messages come from. We never use its Contact's address or connect to it.
+    /// The source of the phone's messages. We never use its Contact address or connect to it.
     flow: Target,
-    /// When `flow` was last known to be right.
-    flow_at: Instant,
-    /// Of its registration, if it has one. It tells most of an agent's devices apart.
+    flow_confirmed_at: Instant,
+    /// The User-Agent of the phone's registration, if any. It distinguishes most of an agent's
+    /// devices.
     user_agent: Option<String>,
     web: Option<WebPhone>,
 }
@@ -47,7 +47,7 @@ struct WebPhone {
     /// Counts the leg's dialogs, which need distinct Call-IDs.
     attempt: u8,
     local: LocalWebRtc,
-    /// From its last session description.
+    /// From the WebPhone's last session description.
     remote: Option<RemoteWebRtc>,
     /// Cancelled when the media of this dialog connects.
     connected: CancellationToken,
@@ -62,7 +62,10 @@ impl Drop for Phone {
 impl Phone {
     pub(super) fn new(leg: &Leg, id: PhoneId, ids: &CallIds, flow: Target) -> Box<Self> {
         let dialog = (ids.call_id.clone(), ids.tag.clone());
-        leg.core.phone_dialogs.lock().insert(dialog.clone(), (id.clone(), leg.report.leg.clone()));
+        leg.core
+            .phone_dialogs
+            .lock()
+            .insert(dialog.clone(), (id.clone(), leg.reporter.leg.clone()));
         let contact = leg.core.registrar.find(&id, |contact| contact.flow == flow);
         Box::new(Self {
             user_agent: contact.map(|contact| contact.user_agent),
@@ -70,7 +73,7 @@ impl Phone {
             id,
             dialog,
             flow,
-            flow_at: Instant::now(),
+            flow_confirmed_at: Instant::now(),
             web: None,
         })
     }
@@ -79,22 +82,22 @@ impl Phone {
         DialogOrigin { udp: (!self.flow.is_reliable()).then_some(self.flow.address), invite: None }
     }
 
-    /// Learns from a message before the call sees it. Returns where a response goes, or `None` if
-    /// the call must not see the message.
-    pub(super) fn observe(&mut self, call: &Call, letter: &Letter) -> Option<Target> {
-        let (message, source) = (&letter.0, letter.0.source(letter.1));
+    /// Updates the phone's state from a message before the call sees it. Returns the target for a
+    /// response, or `None` if the call must not see the message.
+    pub(super) fn observe(&mut self, call: &Call, envelope: &Envelope) -> Option<Target> {
+        let (message, source) = (&envelope.0, envelope.0.source(envelope.1));
         self.core.registrar.on_message(&self.id, source);
-        let is_phone = match message.start() {
-            Start::Request(_) => call.owns(message) && source.transport == self.flow.transport,
-            Start::Response { .. } if source == self.flow => true,
-            Start::Response { status, .. } => match self.newer_flow() == Some(source) {
+        let is_phone = match message.start_line() {
+            StartLine::Request(_) => call.owns(message) && source.transport == self.flow.transport,
+            StartLine::Response { .. } if source == self.flow => true,
+            StartLine::Response { status, .. } => match self.newer_flow() == Some(source) {
                 // The new registration is another device.
                 true if *status == 481 => return None,
                 is_newer => is_newer,
             },
         };
         if is_phone {
-            (self.flow, self.flow_at) = (source, Instant::now());
+            (self.flow, self.flow_confirmed_at) = (source, Instant::now());
         }
         if let (Some(web), Some(sdp)) = (&mut self.web, message.sdp()) {
             web.remote = RemoteWebRtc::parse(sdp);
@@ -102,13 +105,13 @@ impl Phone {
         Some(source)
     }
 
-    /// Where a copy of a request in this dialog goes. A registration from a new address may be this
-    /// phone or another device of the agent, and only the response tells which.
+    /// Returns a second hop for a copy of an in-dialog request. A registration from a new address
+    /// may be this phone or another of the agent's devices, and only the response shows which.
     pub(super) fn second_hop(&self, hop: &Hop, purpose: Purpose) -> Option<Hop> {
-        if purpose == Purpose::Invite || matches!(hop, Hop::Back(_)) {
+        if purpose == Purpose::Invite || matches!(hop, Hop::ReplyTo(_)) {
             return None;
         }
-        self.newer_flow().map(Hop::Back)
+        self.newer_flow().map(Hop::ReplyTo)
     }
 
     /// An address that the agent has registered from since this phone's last message.
@@ -116,7 +119,7 @@ impl Phone {
         let is_newer = |contact: &Contact| {
             self.web.is_none()
                 && contact.page.is_none()
-                && contact.flow_since > self.flow_at
+                && contact.flow_since > self.flow_confirmed_at
                 && self.user_agent.as_ref().is_none_or(|ours| *ours == contact.user_agent)
                 && contact.flow.transport == self.flow.transport
         };
@@ -131,14 +134,14 @@ impl Phone {
 
     pub(super) fn route(&self, hop: Hop) -> Hop {
         match hop {
-            Hop::Back(back) if back != self.flow => hop,
-            _ => Hop::Back(self.open_flow().unwrap_or(self.flow)),
+            Hop::ReplyTo(back) if back != self.flow => hop,
+            _ => Hop::ReplyTo(self.open_flow().unwrap_or(self.flow)),
         }
     }
 
     /// The dialog's connection, or the one that the same phone has registered on since.
     fn open_flow(&self) -> Option<Target> {
-        if self.core.stack.is_linked(&self.flow) {
+        if self.core.stack.is_connected(&self.flow) {
             return Some(self.flow);
         }
         // A phone that is registered over UDP sends a large INVITE over TCP (RFC 3261 §18.1.1).
@@ -154,8 +157,8 @@ impl Phone {
         self.core.registrar.find(&self.id, is_same).map(|contact| contact.flow)
     }
 
-    /// Gives a WebPhone's media its transport.
-    pub(super) fn secure(&self, media: &MediaLeg) -> Result<(), str0m::RtcError> {
+    /// Sets the WebRTC transport on a WebPhone's media.
+    pub(super) fn attach_webrtc(&self, media: &MediaLeg) -> Result<(), str0m::RtcError> {
         if let Some(WebPhone { local, remote: Some(remote), connected, .. }) = &self.web {
             let (certificate, now) = (&self.core.certificate, Instant::now());
             media.set_webrtc(WebRtc::new(certificate, local, remote, connected.clone(), now)?);
@@ -166,8 +169,8 @@ impl Phone {
     /// Sends the messages among the outputs and ignores the rest.
     async fn send(&self, out: &mut Vec<Output>) {
         for output in std::mem::take(out) {
-            if let Output::Send(Sending { bytes, hop, .. }) = output {
-                self.core.courier.send_unawaited(bytes, self.route(hop)).await;
+            if let Output::Send(OutgoingMessage { bytes, hop, .. }) = output {
+                self.core.sip_sender.send_best_effort(bytes, self.route(hop)).await;
             }
         }
     }
@@ -189,7 +192,7 @@ impl Leg {
                 return self.end_with(TerminationKind::Unreachable, &text).await;
             }
         };
-        self.carry_out(out).await;
+        self.apply_outputs(out).await;
     }
 
     /// Starts a dialog with a contact, in place of the leg's current one. Returns its INVITE.
@@ -202,10 +205,10 @@ impl Leg {
         let core = Arc::clone(&self.core);
         let Some(rtp) = self.media.as_ref().map(MediaLeg::local) else { return Vec::new() };
         self.retire_dialog().await;
-        let (ids, flow) = (core.ids.of(&dial.leg, attempt), contact.flow);
+        let (ids, flow) = (core.ids.for_attempt(&dial.leg, attempt), contact.flow);
         let mut phone = Phone::new(self, dial.phone.clone(), &ids, flow);
         self.inbox = Some(Registry::open_inbox(&core.registry, &ids.call_id));
-        self.followed = core.tracer.follow(&ids.call_id, dial.owner, &dial.leg, 0);
+        self.trace = core.tracer.follow(&ids.call_id, dial.owner, &dial.leg, 0);
         let invite = Invite::to_phone(ids, dial, contact.uri.clone(), core.stack.party_for(&flow));
         let (id, codecs) = (invite.ids.session_id(), vec![Codec::Pcma, Codec::Pcmu]);
         let session = if flow.is_websocket() {
@@ -222,12 +225,13 @@ impl Leg {
         } else {
             Session::new(id, rtp, codecs)
         };
-        (self.phone, self.trunk, self.lost) = (Some(phone), Some(flow), core.stack.lost(flow));
+        (self.phone, self.trunk, self.connection_lost) =
+            (Some(phone), Some(flow), core.stack.lost_token(flow));
         self.is_reconnecting = self.answered;
         let (mut timers, mut out) = (core.timers, Vec::new());
         if flow.is_websocket() {
             // The platform sees this answer late or never, and no WebSocket survives a restart.
-            timers.acknowledge = std::time::Duration::ZERO;
+            timers.ack_delay = std::time::Duration::ZERO;
         }
         let authorizer = Authorizer::new(None, Arc::default(), String::new());
         self.call =
@@ -240,13 +244,13 @@ impl Leg {
         // The agent has answered already if the media was connecting.
         let auto_answer = auto_answer || self.connecting.is_some();
         if let Some(connecting) = &mut self.connecting {
-            connecting.forget_answer();
+            connecting.clear_answer();
         }
         let dial = DialPhone { page: Some(page), auto_answer, ..web.dial.clone() };
         self.dial_phone(dial, web.attempt.wrapping_add(1)).await;
     }
 
-    /// Ends the current dialog in a task of its own, without events.
+    /// Ends the current dialog in a separate task, without events.
     async fn retire_dialog(&mut self) {
         let (Some(mut call), Some(mut inbox), Some(mut phone)) =
             (self.call.take(), self.inbox.take(), self.phone.take())
@@ -254,25 +258,25 @@ impl Leg {
             return;
         };
         let mut out = Vec::new();
-        call.on_hang_up(HangUpWhy::AnsweredElsewhere, Instant::now(), &mut out);
+        call.on_hang_up(HangUpReason::AnsweredElsewhere, Instant::now(), &mut out);
         phone.send(&mut out).await;
         tokio::spawn(async move {
-            while !call.is_over() {
+            while !call.is_finished() {
                 tokio::select! {
-                    Some(letter) = inbox.recv() => {
-                        if let Some(back) = phone.observe(&call, &letter) {
-                            call.on_message(&letter.0, back, Instant::now(), &mut out);
+                    Some(envelope) = inbox.recv() => {
+                        if let Some(back) = phone.observe(&call, &envelope) {
+                            call.on_message(&envelope.0, back, Instant::now(), &mut out);
                         }
                     }
-                    () = at(call.deadline()) => call.on_time(Instant::now(), &mut out),
+                    () = sleep_until_deadline(call.deadline()) => call.on_time(Instant::now(), &mut out),
                 }
                 phone.send(&mut out).await;
             }
-            inbox.leave(call.into_remains());
+            inbox.close(call.into_retransmit_cache());
         });
     }
 
-    pub(super) async fn hang_up_phone(&mut self, why: HangUpWhy) {
+    pub(super) async fn hang_up_phone(&mut self, reason: HangUpReason) {
         let (mut out, now) = (Vec::new(), Instant::now());
         if let Some(devices) = &mut self.devices {
             devices.hang_up();
@@ -287,9 +291,9 @@ impl Leg {
             }
         }
         if let Some(call) = &mut self.call {
-            call.on_hang_up(why, now, &mut out);
+            call.on_hang_up(reason, now, &mut out);
         }
-        self.carry_out(out).await;
+        self.apply_outputs(out).await;
         if self.is_reconnecting
             || self.phone.as_ref().is_some_and(|phone| phone.open_flow().is_none())
         {
@@ -301,11 +305,12 @@ impl Leg {
 
     pub(super) fn report_hold(&mut self, is_held: bool) {
         if self.phone.is_some() && std::mem::replace(&mut self.is_held, is_held) != is_held {
-            self.report.deliver(if is_held { EventKind::Held } else { EventKind::Resumed });
+            self.reporter.deliver(if is_held { EventKind::Held } else { EventKind::Resumed });
         }
     }
 
-    /// A holding phone has sent no media `since` then, so it is asked whether it still has the call.
+    /// Probes a holding phone that has sent no media since `since`, to check that it still has the
+    /// call.
     pub(super) fn on_silent_hold(&mut self, since: Instant, now: Instant, out: &mut Vec<Output>) {
         self.silent_since = Some(since);
         match &mut self.call {
@@ -313,20 +318,20 @@ impl Leg {
             _ if self.is_reconnecting && now >= since + self.core.timers.probe() => {
                 self.report_gone(now);
             }
-            Some(call) if !self.is_gone => call.probe(now, out),
+            Some(call) if !self.media_lost_reported => call.probe(now, out),
             _ => {}
         }
     }
 
-    /// A holding phone has gone. Reports it once.
+    /// Reports, once, that a holding phone has disappeared.
     pub(super) fn report_gone(&mut self, probed_at: Instant) {
         if let Some(phone) = &self.phone
-            && !std::mem::replace(&mut self.is_gone, true)
+            && !std::mem::replace(&mut self.media_lost_reported, true)
         {
             self.core.registrar.on_timeout(&phone.id, phone.flow, probed_at);
             let silent = self.silent_since.unwrap_or(probed_at).elapsed();
             let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
-            self.report.deliver(EventKind::MediaLost { silent_ms });
+            self.reporter.deliver(EventKind::MediaLost { silent_ms });
         }
     }
 
@@ -336,7 +341,7 @@ impl Leg {
         let (Some(phone), Some(call)) = (&self.phone, &mut self.call) else { return out };
         let replaces = target.replaces.as_ref().and_then(|dialog| {
             let (id, leg) = self.core.phone_dialogs.lock().get(dialog).cloned()?;
-            (id == phone.id && leg != self.report.leg && self.core.registry.is_live(&leg))
+            (id == phone.id && leg != self.reporter.leg && self.core.registry.is_live(&leg))
                 .then_some(leg)
         });
         let mut user = target.user;
@@ -344,7 +349,7 @@ impl Leg {
             call.finish_transfer(481, Instant::now(), &mut out);
             user.clear();
         }
-        self.report.deliver(EventKind::TransferRequested { target: user, replaces });
+        self.reporter.deliver(EventKind::TransferRequested { target: user, replaces });
         out
     }
 }

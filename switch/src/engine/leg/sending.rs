@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::Leg;
-use crate::sip::call::{Hop, Output, Purpose, Sending};
+use crate::sip::call::{Hop, OutgoingMessage, Output, Purpose};
 use crate::sip::stack::Unreachable;
 
 impl Leg {
@@ -11,7 +11,7 @@ impl Leg {
     pub(super) fn on_send_failed(&mut self, purpose: Purpose, error: &Unreachable) -> Vec<Output> {
         let (mut out, now) = (Vec::new(), Instant::now());
         match (&mut self.call, error) {
-            // The peer has closed it just now.
+            // The peer has just closed the connection.
             (Some(call), Unreachable::Broken(..)) if purpose == Purpose::Bye => {
                 call.on_connection_lost(now, &mut out);
             }
@@ -27,37 +27,40 @@ impl Leg {
             return phone.route(hop);
         }
         let (Some(flow), Some(trunk)) = (self.flow, self.trunk) else { return hop };
-        match (hop, self.core.stack.is_linked(&flow)) {
+        match (hop, self.core.stack.is_connected(&flow)) {
             (Hop::Uri { .. }, true) => Hop::Known(flow),
-            (Hop::Back(back), false) if back == flow => Hop::Known(trunk),
+            (Hop::ReplyTo(back), false) if back == flow => Hop::Known(trunk),
             (hop, _) => hop,
         }
     }
 
-    pub(super) async fn send(&mut self, sending: Sending) -> Option<(Purpose, Unreachable)> {
-        let Sending { bytes, hop, purpose } = sending;
+    pub(super) async fn send(
+        &mut self,
+        outgoing: OutgoingMessage,
+    ) -> Option<(Purpose, Unreachable)> {
+        let OutgoingMessage { bytes, hop, purpose } = outgoing;
         let moved = self.phone.as_ref().and_then(|phone| phone.second_hop(&hop, purpose));
         let hop = self.route(hop);
-        let courier = &self.core.courier;
+        let sender = &self.core.sip_sender;
         if let Some(second) = moved.or_else(|| self.call.as_ref()?.second_hop(&hop)) {
-            courier.send_unawaited(bytes.clone(), second).await;
+            sender.send_best_effort(bytes.clone(), second).await;
         }
         if purpose == Purpose::Reply {
             // Waiting would delay the `Answered` event, which follows the ACK.
-            courier.send_unawaited(bytes, hop).await;
+            sender.send_best_effort(bytes, hop).await;
             return None;
         }
-        if self.is_cut_off(purpose) {
+        if self.is_stale_invite(purpose) {
             return None;
         }
-        match Box::pin(courier.send(&bytes, &hop)).await {
+        match Box::pin(sender.send(&bytes, &hop)).await {
             Ok(lost) => {
                 if purpose == Purpose::Bye {
-                    self.lost = lost;
+                    self.connection_lost = lost;
                 }
                 None
             }
-            Err(_) if self.is_cut_off(purpose) => None,
+            Err(_) if self.is_stale_invite(purpose) => None,
             Err(error) => {
                 tracing::debug!(?purpose, %error, "failed to send a SIP message");
                 Some((purpose, error))

@@ -7,22 +7,22 @@ use std::time::Instant;
 
 use ipnet::IpNet;
 use yunling_switch_contract::{
-    Accept, Dial, DialPhone, HangUpWhy, Peer, Source, Termination, TerminationKind,
+    Accept, Dial, DialPhone, HangUpReason, Peer, Source, Termination, TerminationKind,
 };
 
 use super::{Leg, Phone};
-use crate::engine::figures;
 use crate::engine::inbound::Pending;
 use crate::engine::registry::{HangUpLatch, Registry};
+use crate::engine::stats;
 use crate::media::Latching;
 use crate::sdp::Session;
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::Call;
 use crate::sip::fields::Via;
 use crate::sip::invite::Invite;
-use crate::sip::stack::Reached;
+use crate::sip::stack::ConnectedServer;
 
-/// How a leg begins.
+/// The command that starts a leg.
 pub(in crate::engine) enum Setup {
     Dial(Box<Dial>),
     DialPhone(Box<DialPhone>),
@@ -35,14 +35,14 @@ impl Leg {
             Setup::Dial(dial) => dial.port.take(),
             Setup::DialPhone(_) | Setup::Accept(..) => None,
         };
-        let (leg, owner) = (self.report.leg.clone(), self.report.owner);
+        let (leg, owner) = (self.reporter.leg.clone(), self.reporter.owner);
         let local = match self.core.media.open_with(leg, owner, reservation) {
             Ok(media) => self.media.insert(media).local(),
             Err(error) => {
                 if let Setup::Accept(_, pending) = setup {
                     tokio::spawn(pending.refuse(Arc::clone(&self.core), 503));
                 }
-                return self.end_with(TerminationKind::NoRoom, &error.to_string()).await;
+                return self.end_with(TerminationKind::NoCapacity, &error.to_string()).await;
             }
         };
         match setup {
@@ -54,9 +54,9 @@ impl Leg {
 
     async fn accept(&mut self, accept: Accept, pending: Pending, local: SocketAddr) {
         let (core, server) = (Arc::clone(&self.core), pending.server);
-        let (dialog, back) = (server.dialog(), server.back());
+        let (dialog, back) = (server.dialog(), server.reply_to());
         self.inbox = Some(pending.inbox);
-        self.followed = core.tracer.follow(&dialog.call_id, accept.owner, &accept.leg, 0);
+        self.trace = core.tracer.follow(&dialog.call_id, accept.owner, &accept.leg, 0);
         let peer = accept.peer.as_ref();
         let via_port = server.request().header("Via").and_then(|via| Via::parse(via)?.port);
         let trunk = peer.map_or(back, |peer| core.stack.fallback(back, via_port, peer));
@@ -71,35 +71,35 @@ impl Leg {
         let session = Session::new(ids.session_id(), local, accept.codecs)
             .with_srtp(peer.map(|peer| peer.srtp).unwrap_or_default());
         self.latching = peer.map(latching).unwrap_or_default();
-        let ours = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&back));
+        let invite = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&back));
         let mut out = Vec::new();
-        let call = self.call.insert(Call::new(ours, trunk, authorizer, session, core.timers));
+        let call = self.call.insert(Call::new(invite, trunk, authorizer, session, core.timers));
         call.accept(server, Instant::now(), &mut out);
-        self.carry_out(out).await;
+        self.apply_outputs(out).await;
     }
 
     async fn dial(&mut self, dial: &Dial, local: SocketAddr, hang_up: &HangUpLatch) {
         let core = Arc::clone(&self.core);
         self.peer = Some(Box::new(dial.peer.clone()));
-        // Nothing has left yet: a wish to hang up ends the leg on the spot.
+        // Nothing has been sent yet, so a hang-up ends the leg immediately.
         let prepared = {
-            let lot = core.ids.of(&dial.leg, dial.attempt).lot();
-            let mut reaching = pin!(core.stack.reach(&dial.peer, lot));
+            let srv_seed = core.ids.for_attempt(&dial.leg, dial.attempt).srv_seed();
+            let mut connect = pin!(core.stack.connect_trunk(&dial.peer, srv_seed));
             loop {
                 tokio::select! {
                     biased;
-                    why = hang_up.asked() => break Err(why),
-                    reached = &mut reaching => break Ok(reached),
+                    reason = hang_up.requested() => break Err(reason),
+                    reached = &mut connect => break Ok(reached),
                     Some(command) = self.commands.recv() => self.on_command(command),
                 }
             }
         };
-        let Reached { target: trunk, party, lost, servers } = match prepared {
+        let ConnectedServer { target: trunk, party, lost, servers } = match prepared {
             Ok(Ok(reached)) => reached,
             Ok(Err(error)) => {
                 return self.end_with(TerminationKind::Unreachable, &error.to_string()).await;
             }
-            Err(HangUpWhy::NoReply | HangUpWhy::RingTimeout) => {
+            Err(HangUpReason::NoReply | HangUpReason::RingTimeout) => {
                 return self.end_with(TerminationKind::NoReply, "").await;
             }
             Err(_) => return self.end_with(TerminationKind::Cancelled, "").await,
@@ -116,8 +116,8 @@ impl Leg {
         invite.routes = core.trunks.service_route(&dial.peer.name);
         self.inbox = Some(Registry::open_inbox(&core.registry, &invite.ids.call_id));
         let call_id = &invite.ids.call_id;
-        self.followed = core.tracer.follow(call_id, dial.owner, &dial.leg, dial.attempt);
-        (self.trunk, self.lost) = (Some(trunk), lost);
+        self.trace = core.tracer.follow(call_id, dial.owner, &dial.leg, dial.attempt);
+        (self.trunk, self.connection_lost) = (Some(trunk), lost);
         self.dialled_at = Instant::now();
         let credentials = dial.peer.credentials.clone();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
@@ -134,31 +134,33 @@ impl Leg {
             self.dialled_at,
             &mut out,
         ));
-        self.carry_out(out).await;
+        self.apply_outputs(out).await;
     }
 
-    /// A server that was silent, or that answered 503 before all else, is left out of the next
-    /// calls for some seconds, if its trunk has others (RFC 3263 §4.3); one that says for how long it
-    /// takes none, for that time. The platform is told of it where there is no other.
-    pub(super) async fn blame_server(&self, termination: &mut Termination) {
+    /// Avoids a failed server for the next calls, if its trunk has others (RFC 3263 §4.3).
+    ///
+    /// A server that did not respond, or whose first response was 503, is avoided for a few
+    /// seconds. One that sent Retry-After is avoided for that long, and the platform sees the
+    /// Retry-After only if no other server is available.
+    pub(super) async fn mark_server_failed(&self, termination: &mut Termination) {
         let (Some(trunk), Some(peer)) = (&self.trunk, &self.peer) else { return };
         let stack = &self.core.stack;
         if let Some(seconds) = termination.retry_after_s {
-            stack.shun_for(self.core.timers.second * seconds, trunk);
-            if stack.has_fresh(peer, 0).await {
+            stack.mark_failed_for(self.core.timers.second * seconds, trunk);
+            if stack.has_healthy_server(peer, 0).await {
                 termination.retry_after_s = None;
             }
             return;
         }
         let is_silent = termination.kind == TerminationKind::NoReply;
         if !self.replied && (is_silent || termination.sip_code == Some(503)) {
-            stack.shun(trunk);
+            stack.mark_failed(trunk);
         }
     }
 
     pub(super) fn on_reply(&mut self) {
         if !std::mem::replace(&mut self.replied, true) && self.peer.is_some() {
-            figures::first_reply(self.dialled_at.elapsed());
+            stats::first_reply(self.dialled_at.elapsed());
         }
     }
 }

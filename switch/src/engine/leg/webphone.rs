@@ -6,35 +6,35 @@ use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{DialogState, Termination, TerminationKind};
 
 use super::Leg;
-use crate::sdp::Agreement;
+use crate::sdp::NegotiatedMedia;
 
-/// The time that ICE and DTLS have after a 200.
-const CONNECT_S: u32 = 5;
-/// The time after the first 200, however often the leg is reconnected.
-const TOTAL_S: u32 = 10;
+/// The time allowed for ICE and DTLS after a 200.
+const CONNECT_TIMEOUT_S: u32 = 5;
+/// The time allowed after the first 200, across all reconnections.
+const TOTAL_TIMEOUT_S: u32 = 10;
 
 /// A leg whose page has sent 200, and whose media has not connected yet.
 pub(super) struct Connecting {
-    /// The answer of the current dialog, if it has one.
+    /// The current dialog's answer, if any.
     answer: Option<Answer>,
-    wait: Wait,
+    wait: ConnectDeadline,
 }
 
 struct Answer {
     dialog: Box<DialogState>,
-    agreement: Agreement,
+    agreement: NegotiatedMedia,
     connected: CancellationToken,
 }
 
-/// When the leg fails. Pure.
-struct Wait {
+/// The deadline for the media to connect. Pure.
+struct ConnectDeadline {
     until: Instant,
     limit: Instant,
 }
 
-impl Wait {
+impl ConnectDeadline {
     fn start(second: Duration, now: Instant) -> Self {
-        Self { until: now + second * CONNECT_S, limit: now + second * TOTAL_S }
+        Self { until: now + second * CONNECT_TIMEOUT_S, limit: now + second * TOTAL_TIMEOUT_S }
     }
 
     fn on_reconnect(&mut self) {
@@ -42,7 +42,7 @@ impl Wait {
     }
 
     fn on_answer(&mut self, second: Duration, now: Instant) {
-        self.until = self.limit.min(now + second * CONNECT_S);
+        self.until = self.limit.min(now + second * CONNECT_TIMEOUT_S);
     }
 }
 
@@ -56,20 +56,21 @@ impl Connecting {
         self.answer.as_ref().map(|answer| &answer.connected)
     }
 
-    pub(super) fn on_changed(&mut self, agreement: Agreement) {
+    pub(super) fn on_changed(&mut self, agreement: NegotiatedMedia) {
         if let Some(answer) = &mut self.answer {
             answer.agreement = agreement;
         }
     }
 
-    /// The current dialog is replaced or ending, so its media no longer counts.
-    pub(super) fn forget_answer(&mut self) {
+    /// Discards the answer of a dialog that is being replaced or ended, so that its media does not
+    /// count.
+    pub(super) fn clear_answer(&mut self) {
         self.answer = None;
         self.wait.on_reconnect();
     }
 
-    /// A BYE does not end an answered call here, because the platform has seen no answer.
-    pub(super) fn correct(termination: &mut Termination) {
+    /// Maps a BYE to a pre-answer termination, because the platform has seen no answer.
+    pub(super) fn adjust_termination(termination: &mut Termination) {
         termination.kind = match termination.kind {
             TerminationKind::RemoteBye => TerminationKind::MediaFailed,
             TerminationKind::LocalBye => TerminationKind::CancelledAfterAnswer,
@@ -83,13 +84,13 @@ impl Leg {
     pub(super) fn await_media(
         &mut self,
         dialog: Box<DialogState>,
-        agreement: Agreement,
+        agreement: NegotiatedMedia,
         connected: CancellationToken,
     ) {
         self.report_trying();
         let (second, now) = (self.core.timers.second, Instant::now());
         let connecting = self.connecting.get_or_insert_with(|| {
-            Box::new(Connecting { answer: None, wait: Wait::start(second, now) })
+            Box::new(Connecting { answer: None, wait: ConnectDeadline::start(second, now) })
         });
         connecting.wait.on_answer(second, now);
         connecting.answer = Some(Answer { dialog, agreement, connected });
@@ -113,7 +114,7 @@ mod tests {
     #[test]
     fn reconnections_extend_the_wait_up_to_a_limit() {
         let (second, start) = (Duration::from_secs(1), Instant::now());
-        let mut wait = Wait::start(second, start);
+        let mut wait = ConnectDeadline::start(second, start);
         assert_eq!(wait.until, start + second * 5);
         for (answered_s, until_s) in [(2, 7), (6, 10), (9, 10)] {
             wait.on_reconnect();

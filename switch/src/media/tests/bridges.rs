@@ -5,42 +5,45 @@ use yunling_switch_contract::{Codec, LegId, PlayEnd, PlayId, PlayItem, PlayMode,
 
 use super::super::handle::MediaLeg;
 use super::super::telephone_event::TelephoneEvents;
-use super::super::{Agreed, g711};
-use super::rig::{Got, Peer, Rig, prompt, retry_if_paused};
+use super::super::{MediaParams, g711};
+use super::rig::{Peer, ReceivedPacket, Rig, prompt, retry_if_paused};
 
 const EVENT_TYPE: u8 = 101;
 
-/// A loud sample's A-law code, another one for each party.
-fn tone(value: i16) -> u8 {
-    g711::encoded(value, Codec::Pcma)
+/// Encodes a level as A-law. Each party uses a different level.
+fn alaw_code(value: i16) -> u8 {
+    g711::encode(value, Codec::Pcma)
 }
 
 fn linear(codec: Codec, code: u8) -> i32 {
     i32::from(g711::linear(codec)[usize::from(code)])
 }
 
-/// A prompt of one code.
-fn steady(code: u8, samples: usize) -> PlayItem {
+/// A prompt that repeats one code.
+fn constant_prompt(code: u8, samples: usize) -> PlayItem {
     let codes: Arc<[u8]> = vec![code; samples].into();
     PlayItem::Prompt(Prompt::new("steady", Arc::clone(&codes), codes))
 }
 
-fn hear(leg: &MediaLeg, others: &str) {
-    leg.hear(others.split_whitespace().map(LegId::new).collect());
+fn set_sources(leg: &MediaLeg, sources: &str) {
+    leg.hear(sources.split_whitespace().map(LegId::new).collect());
 }
 
-/// Sends 20 ms of a code every 20 ms from each peer until `done` says so of what the first got.
-fn talk_until(peers: &mut [(&mut Peer, u8)], mut done: impl FnMut(&Got) -> bool) -> Got {
-    // Not a short read timeout: a kernel that counts time in 10 ms would stretch it to that, and
-    // three peers would no longer speak in time.
-    let block = |peers: &[(&mut Peer, u8)], on: bool| {
-        peers.iter().for_each(|(peer, _)| peer.rtp.set_nonblocking(!on).unwrap());
+/// Sends each peer's code every 20 ms until `done` accepts a packet that the first peer received.
+fn send_until(
+    peers: &mut [(&mut Peer, u8)],
+    mut done: impl FnMut(&ReceivedPacket) -> bool,
+) -> ReceivedPacket {
+    // Avoid a short read timeout: a kernel with 10 ms ticks would round it up, and three peers
+    // would fall behind.
+    let set_blocking = |peers: &[(&mut Peer, u8)], blocking: bool| {
+        peers.iter().for_each(|(peer, _)| peer.rtp.set_nonblocking(!blocking).unwrap());
     };
-    block(peers, false);
+    set_blocking(peers, false);
     let start = Instant::now();
     let mut next = start;
     loop {
-        assert!(start.elapsed() < super::rig::PATIENCE, "it never comes");
+        assert!(start.elapsed() < super::rig::TIMEOUT, "it never comes");
         if Instant::now() >= next {
             next += Duration::from_millis(20);
             for (peer, code) in peers.iter_mut() {
@@ -48,10 +51,10 @@ fn talk_until(peers: &mut [(&mut Peer, u8)], mut done: impl FnMut(&Got) -> bool)
             }
         }
         for (at, (peer, _)) in peers.iter().enumerate() {
-            while let Some(got) = peer.try_receive() {
-                if at == 0 && done(&got) {
-                    block(peers, true);
-                    return got;
+            while let Some(received) = peer.try_receive() {
+                if at == 0 && done(&received) {
+                    set_blocking(peers, true);
+                    return received;
                 }
             }
         }
@@ -59,41 +62,41 @@ fn talk_until(peers: &mut [(&mut Peer, u8)], mut done: impl FnMut(&Got) -> bool)
     }
 }
 
-/// Whether all of a packet is this loud, within G.711's steps.
-fn is_level(got: &Got, level: i32) -> bool {
-    is_one_of(got, &[level])
+/// Whether every sample of a packet has this level, within G.711 quantisation error.
+fn is_level(received: &ReceivedPacket, level: i32) -> bool {
+    is_one_of(received, &[level])
 }
 
 /// Whether each sample of a packet has one of these levels.
-fn is_one_of(got: &Got, levels: &[i32]) -> bool {
-    let codec = if got.header.payload_type == 0 { Codec::Pcmu } else { Codec::Pcma };
+fn is_one_of(received: &ReceivedPacket, levels: &[i32]) -> bool {
+    let codec = if received.header.payload_type == 0 { Codec::Pcmu } else { Codec::Pcma };
     let near = |code: u8, level: i32| (linear(codec, code) - level).abs() <= level.abs() / 16 + 16;
-    got.payload.iter().all(|code| levels.iter().any(|level| near(*code, *level)))
+    received.payload.iter().all(|code| levels.iter().any(|level| near(*code, *level)))
 }
 
 #[test]
-fn two_hear_each_other_packet_by_packet() {
+fn two_legs_are_relayed_packet_by_packet() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (b, mut peer_b) = rig.connected("b");
-    hear(&a, "b");
-    hear(&b, "a");
-    let (from_a, from_b) = (tone(8_000), tone(-8_000));
-    talk_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |got| {
-        got.payload == [from_b; 160]
+    set_sources(&a, "b");
+    set_sources(&b, "a");
+    let (from_a, from_b) = (alaw_code(8_000), alaw_code(-8_000));
+    send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
     });
-    talk_until(&mut [(&mut peer_b, from_b), (&mut peer_a, from_a)], |got| {
-        got.payload == [from_a; 160]
+    send_until(&mut [(&mut peer_b, from_b), (&mut peer_a, from_a)], |received| {
+        received.payload == [from_a; 160]
     });
-    // What is lost on one side is missing on the other, and nothing is sent in its place.
+    // Loss on one side is relayed as a gap, with no substitute packets.
     peer_a.send(8, &[1; 160]);
-    peer_a.lose();
-    peer_a.lose();
+    peer_a.skip_packet();
+    peer_a.skip_packet();
     peer_a.send(8, &[2; 160]);
     let find = |peer: &Peer, code: u8| loop {
-        let got = peer.receive();
-        if got.payload == [code; 160] {
-            return got.header;
+        let received = peer.receive();
+        if received.payload == [code; 160] {
+            return received.header;
         }
     };
     let (one, two) = (find(&peer_b, 1), find(&peer_b, 2));
@@ -104,39 +107,41 @@ fn two_hear_each_other_packet_by_packet() {
 }
 
 #[test]
-fn one_law_is_translated_into_the_other() {
+fn transcodes_between_a_law_and_u_law() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let b = rig.open("b");
     let mut peer_b = Peer::new(b.local());
-    b.connect(Agreed { codec: Codec::Pcmu, ..peer_b.agreed() });
-    hear(&b, "a");
-    let got = talk_until(&mut [(&mut peer_b, 0xFF), (&mut peer_a, tone(8_000))], |got| {
-        is_level(got, 8_000)
-    });
-    assert_eq!(got.header.payload_type, Codec::Pcmu.payload_type());
+    b.connect(MediaParams { codec: Codec::Pcmu, ..peer_b.params() });
+    set_sources(&b, "a");
+    let received =
+        send_until(&mut [(&mut peer_b, 0xFF), (&mut peer_a, alaw_code(8_000))], |received| {
+            is_level(received, 8_000)
+        });
+    assert_eq!(received.header.payload_type, Codec::Pcmu.payload_type());
     drop(a);
 }
 
 #[test]
-fn keys_are_passed_on_under_the_other_sides_number() {
+fn dtmf_is_relayed_with_the_listeners_payload_type() {
     let rig = Rig::new(2);
     let legs = [("a", 101), ("b", 96)].map(|(name, event)| {
         let leg = rig.open(name);
         let peer = Peer::new(leg.local());
-        leg.connect(Agreed { telephone_event: Some(event), ..peer.agreed() });
+        leg.connect(MediaParams { telephone_event: Some(event), ..peer.params() });
         (leg, peer)
     });
     let [(_a, mut peer_a), (b, peer_b)] = legs;
-    hear(&b, "a");
+    set_sources(&b, "a");
     peer_a.receive();
     peer_a.press(EVENT_TYPE, 5);
-    let mut got = Vec::new();
-    while got.len() < 5 {
-        got.extend(Some(peer_b.receive()).filter(|got| got.header.payload_type == 96));
+    let mut received = Vec::new();
+    while received.len() < 5 {
+        received
+            .extend(Some(peer_b.receive()).filter(|received| received.header.payload_type == 96));
     }
-    assert!(got[0].header.marker && got.iter().all(|packet| packet.payload[0] == 5));
-    assert!(got.iter().all(|packet| packet.header.timestamp == got[0].header.timestamp));
+    assert!(received[0].header.marker && received.iter().all(|packet| packet.payload[0] == 5));
+    assert!(received.iter().all(|packet| packet.header.timestamp == received[0].header.timestamp));
 }
 
 #[test]
@@ -149,10 +154,10 @@ fn each_of_three_hears_the_other_two_and_a_monitor_is_not_heard() {
         legs.push((leg, peer, level));
     }
     let (monitor, mut peer_m) = rig.connected("m");
-    for (leg, others) in legs.iter().zip(["b c", "a c", "a b"]) {
-        hear(&leg.0, others);
+    for (leg, sources) in legs.iter().zip(["b c", "a c", "a b"]) {
+        set_sources(&leg.0, sources);
     }
-    hear(&monitor, "a b c");
+    set_sources(&monitor, "a b c");
     for listener in 0..3 {
         let expected: i32 = legs
             .iter()
@@ -161,108 +166,110 @@ fn each_of_three_hears_the_other_two_and_a_monitor_is_not_heard() {
             .map(|(_, leg)| i32::from(leg.2))
             .sum();
         let mut peers: Vec<(&mut Peer, u8)> =
-            legs.iter_mut().map(|(_, peer, level)| (peer, tone(*level))).collect();
+            legs.iter_mut().map(|(_, peer, level)| (peer, alaw_code(*level))).collect();
         peers.rotate_left(listener);
-        peers.push((&mut peer_m, tone(20_000)));
-        talk_until(&mut peers, |got| is_level(got, expected));
+        peers.push((&mut peer_m, alaw_code(20_000)));
+        send_until(&mut peers, |received| is_level(received, expected));
     }
-    let mut peers: Vec<(&mut Peer, u8)> = vec![(&mut peer_m, tone(20_000))];
-    peers.extend(legs.iter_mut().map(|(_, peer, level)| (peer, tone(*level))));
-    talk_until(&mut peers, |got| is_level(got, 13_000));
+    let mut peers: Vec<(&mut Peer, u8)> = vec![(&mut peer_m, alaw_code(20_000))];
+    peers.extend(legs.iter_mut().map(|(_, peer, level)| (peer, alaw_code(*level))));
+    send_until(&mut peers, |received| is_level(received, 13_000));
 }
 
-/// Its packets belong together, whatever else is mixed for the one who hears it.
+/// A key's packets stay together, whatever else is mixed for the listener.
 #[test]
-fn a_key_reaches_who_hears_a_mix() {
+fn dtmf_reaches_mixer_listeners() {
     retry_if_paused(|| {
         for events in [Some(EVENT_TYPE), None] {
             let rig = Rig::new(3);
             let (a, mut peer_a) = rig.connected("a");
             let b = rig.open("b");
             let mut peer_b = Peer::new(b.local());
-            b.connect(Agreed { telephone_event: events, ..peer_b.agreed() });
+            b.connect(MediaParams { telephone_event: events, ..peer_b.params() });
             let (_c, mut peer_c) = rig.connected("c");
-            hear(&b, "a c");
-            let codes = [7_000, 1_000, 3_000].map(tone);
-            let mut heard = |done: &mut dyn FnMut(&Got) -> bool| {
+            set_sources(&b, "a c");
+            let codes = [7_000, 1_000, 3_000].map(alaw_code);
+            let mut heard = |done: &mut dyn FnMut(&ReceivedPacket) -> bool| {
                 let mut peers =
                     [(&mut peer_b, codes[0]), (&mut peer_a, codes[1]), (&mut peer_c, codes[2])];
-                talk_until(&mut peers, |got| done(got))
+                send_until(&mut peers, |received| done(received))
             };
-            heard(&mut |got| is_level(got, 4_000));
-            a.press('5');
+            heard(&mut |received| is_level(received, 4_000));
+            a.on_info_dtmf('5');
             let (mut keys, mut key) = (TelephoneEvents::default(), String::new());
-            let (mut stamps, mut ends, mut tones) = (Vec::new(), 0, 0);
-            heard(&mut |got| {
-                if got.header.payload_type == EVENT_TYPE {
-                    let header = got.header;
-                    key.extend(keys.packet(header.marker, header.timestamp, &got.payload));
-                    stamps.push(header.timestamp);
-                    ends += usize::from(got.payload[1] & 0x80 != 0);
+            let (mut timestamps, mut ends, mut tones) = (Vec::new(), 0, 0);
+            heard(&mut |received| {
+                if received.header.payload_type == EVENT_TYPE {
+                    let header = received.header;
+                    key.extend(keys.on_packet(header.marker, header.timestamp, &received.payload));
+                    timestamps.push(header.timestamp);
+                    ends += usize::from(received.payload[1] & 0x80 != 0);
                 }
-                // A tone is no steady level.
-                let first = linear(Codec::Pcma, got.payload[0]);
-                let is_tone = got.header.payload_type == 8
-                    && got
+                // A tone's level varies within a packet.
+                let first = linear(Codec::Pcma, received.payload[0]);
+                let is_tone = received.header.payload_type == 8
+                    && received
                         .payload
                         .iter()
                         .any(|code| linear(Codec::Pcma, *code).abs_diff(first) > 9_000);
                 tones += usize::from(is_tone);
                 ends == 3 || tones == 8
             });
-            stamps.dedup();
+            timestamps.dedup();
             let expected = if events.is_some() { ("5", 1, 0) } else { ("", 0, 8) };
-            assert_eq!((key.as_str(), stamps.len(), tones), expected, "{events:?}");
-            heard(&mut |got| is_level(got, 4_000));
+            assert_eq!((key.as_str(), timestamps.len(), tones), expected, "{events:?}");
+            heard(&mut |received| is_level(received, 4_000));
         }
     });
 }
 
-/// A frame of 60 ms is longer than what is laid out ahead.
+/// A 60 ms frame is longer than the audio that is buffered ahead.
 #[test]
 fn long_frames_are_mixed_whole() {
     let rig = Rig::new(3);
     let a = rig.open("a");
     let mut peer_a = Peer::new(a.local());
-    a.connect(Agreed { ptime_ms: 60, ..peer_a.agreed() });
+    a.connect(MediaParams { ptime_ms: 60, ..peer_a.params() });
     let (_b, mut peer_b) = rig.connected("b");
     let (_c, mut peer_c) = rig.connected("c");
-    hear(&a, "b c");
-    let mut whole = 0;
-    let peers = &mut [(&mut peer_a, 1), (&mut peer_b, tone(3_000)), (&mut peer_c, tone(9_000))];
-    talk_until(peers, |got| {
-        assert_eq!(got.payload.len(), 480);
-        whole = if is_level(got, 12_000) { whole + 1 } else { 0 };
-        whole == 10
+    set_sources(&a, "b c");
+    let mut full_frames = 0;
+    let peers =
+        &mut [(&mut peer_a, 1), (&mut peer_b, alaw_code(3_000)), (&mut peer_c, alaw_code(9_000))];
+    send_until(peers, |received| {
+        assert_eq!(received.payload.len(), 480);
+        full_frames = if is_level(received, 12_000) { full_frames + 1 } else { 0 };
+        full_frames == 10
     });
 }
 
 #[test]
-fn a_private_prompt_goes_before_the_bridge_which_then_goes_on() {
+fn a_prompt_interrupts_the_bridge_which_then_resumes() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (b, mut peer_b) = rig.connected("b");
-    hear(&a, "b");
-    hear(&b, "a");
-    let (from_a, from_b) = (tone(8_000), tone(-8_000));
-    talk_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |got| {
-        got.payload == [from_b; 160]
+    set_sources(&a, "b");
+    set_sources(&b, "a");
+    let (from_a, from_b) = (alaw_code(8_000), alaw_code(-8_000));
+    send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
     });
     let (item, samples) = prompt(3, 1_600);
     a.play(PlayId(1), vec![item], PlayMode::Once);
-    let first = talk_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |got| {
-        got.payload == samples[..160]
+    let first = send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
+        received.payload == samples[..160]
     });
-    let last = talk_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |got| {
+    let last = send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
         assert!(
-            got.payload == [from_b; 160] || samples.chunks(160).any(|part| part == got.payload)
+            received.payload == [from_b; 160]
+                || samples.chunks(160).any(|chunk| chunk == received.payload)
         );
-        got.payload == samples[1_440..]
+        received.payload == samples[1_440..]
     });
     assert_eq!(last.header.sequence.wrapping_sub(first.header.sequence), 9, "nothing in between");
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
-    talk_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |got| {
-        got.payload == [from_b; 160]
+    send_until(&mut [(&mut peer_a, from_a), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
     });
 }
 
@@ -271,65 +278,71 @@ fn an_announcement_is_heard_over_the_other_party() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (_b, mut peer_b) = rig.connected("b");
-    hear(&a, "b");
-    let from_b = tone(4_000);
-    let code = tone(2_000);
-    a.play(PlayId(1), vec![steady(code, 4_000)], PlayMode::Over);
-    talk_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |got| is_level(got, 6_000));
+    set_sources(&a, "b");
+    let from_b = alaw_code(4_000);
+    let code = alaw_code(2_000);
+    a.play(PlayId(1), vec![constant_prompt(code, 4_000)], PlayMode::Overlay);
+    send_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |received| {
+        is_level(received, 6_000)
+    });
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
-    talk_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |got| {
-        got.payload == [from_b; 160]
+    send_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
     });
 }
 
-/// The other party was passed on packet by packet until then.
+/// The other party is relayed packet by packet until the announcement starts.
 #[test]
 fn an_announcement_over_a_bridge_is_heard_whole() {
     const PACKETS: usize = 25;
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (_b, mut peer_b) = rig.connected("b");
-    hear(&a, "b");
-    let (from_b, code) = (tone(4_000), tone(2_000));
-    talk_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |got| {
-        got.payload == [from_b; 160]
+    set_sources(&a, "b");
+    let (from_b, code) = (alaw_code(4_000), alaw_code(2_000));
+    send_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
     });
-    a.play(PlayId(1), vec![steady(code, PACKETS * 160)], PlayMode::Over);
+    a.play(PlayId(1), vec![constant_prompt(code, PACKETS * 160)], PlayMode::Overlay);
     let mut announced = 0;
-    talk_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |got| {
-        // The other party sets in within a frame.
-        announced += usize::from(is_one_of(got, &[6_000, 2_000]));
-        announced > 0 && got.payload == [from_b; 160]
+    send_until(&mut [(&mut peer_a, code), (&mut peer_b, from_b)], |received| {
+        // The other party joins the mix within a frame.
+        announced += usize::from(is_one_of(received, &[6_000, 2_000]));
+        announced > 0 && received.payload == [from_b; 160]
     });
     assert_eq!(announced, PACKETS);
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
 }
 
 #[test]
-fn who_hears_nobody_any_more_hears_silence() {
+fn an_empty_listen_set_gives_silence() {
     let rig = Rig::new(2);
     let (a, mut peer_a) = rig.connected("a");
     let (_b, mut peer_b) = rig.connected("b");
-    hear(&a, "b");
-    let from_b = tone(8_000);
-    talk_until(&mut [(&mut peer_a, 1), (&mut peer_b, from_b)], |got| got.payload == [from_b; 160]);
-    hear(&a, "");
+    set_sources(&a, "b");
+    let from_b = alaw_code(8_000);
+    send_until(&mut [(&mut peer_a, 1), (&mut peer_b, from_b)], |received| {
+        received.payload == [from_b; 160]
+    });
+    set_sources(&a, "");
     let silence = Codec::Pcma.silence();
-    talk_until(&mut [(&mut peer_a, 1), (&mut peer_b, from_b)], |got| got.payload == [silence; 160]);
+    send_until(&mut [(&mut peer_a, 1), (&mut peer_b, from_b)], |received| {
+        received.payload == [silence; 160]
+    });
 }
 
 #[test]
-fn a_peer_that_falls_silent_is_told_of_once() {
+fn media_loss_is_reported_once_per_outage() {
     use yunling_switch_contract::EventKind;
-    let rig = Rig::with_silence(1, Duration::from_secs(2));
+    let rig = Rig::with_silence_timeout(1, Duration::from_secs(2));
     let (_leg, mut peer) = rig.connected("gone");
     peer.send(8, &[1; 160]);
     for _ in 0..2 {
-        match rig.kind() {
+        match rig.next_event_kind() {
             EventKind::MediaLost { silent_ms } => assert!(silent_ms >= 2_000, "{silent_ms}"),
             other => panic!("expected the loss, got {other:?}"),
         }
-        // It comes back, and goes again.
+        // The peer resumes, then falls silent again.
         peer.send(8, &[1; 160]);
     }
 }

@@ -1,72 +1,72 @@
 use std::net::UdpSocket;
 
-use yunling_switch_contract::{EventKind, MediaFigures, PlayEnd, PlayId, PlayItem, PlayMode};
+use yunling_switch_contract::{EventKind, MediaStats, PlayEnd, PlayId, PlayItem, PlayMode};
 
-use super::super::{Agreed, MediaLeg};
+use super::super::{MediaLeg, MediaParams};
 use super::rig::{GATE_MARK, Peer, Rig};
 
 const EVENT_TYPE: u8 = 101;
 const SILENCE: [u8; 160] = [0xD5; 160];
 
-/// A socket of an address that signalling does not vouch for.
-fn stranger() -> UdpSocket {
+/// Binds a socket on an address that signalling does not allow.
+fn unknown_source() -> UdpSocket {
     UdpSocket::bind("127.0.0.2:0").unwrap()
 }
 
-fn with_events(peer: &Peer) -> Agreed {
-    Agreed { telephone_event: Some(EVENT_TYPE), ..peer.agreed() }
+fn with_events(peer: &Peer) -> MediaParams {
+    MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() }
 }
 
-/// Packets arrive in the order in which they were sent on loopback, so a key at their end proves
-/// that all were read.
+/// Waits until the leg has read every packet. Loopback preserves order, so a final DTMF key proves
+/// it.
 fn read_all(rig: &Rig, peer: &mut Peer) {
     peer.press(EVENT_TYPE, 0);
-    assert!(matches!(rig.kind(), EventKind::Key { key: '0', .. }));
+    assert!(matches!(rig.next_event_kind(), EventKind::Dtmf { key: '0', .. }));
 }
 
-async fn figures(leg: MediaLeg) -> MediaFigures {
+async fn final_stats(leg: MediaLeg) -> MediaStats {
     leg.close().await
 }
 
 #[tokio::test]
-async fn an_allowed_source_that_sdp_did_not_tell_is_answered() {
+async fn latches_to_an_allowed_source_not_named_in_sdp() {
     let rig = Rig::new(1);
     let leg = rig.open("nat");
-    let told = Peer::new(leg.local());
-    let mut real = Peer::new(leg.local());
-    leg.connect(with_events(&told));
-    told.receive();
-    read_all(&rig, &mut real);
+    let declared = Peer::new(leg.local());
+    let mut actual = Peer::new(leg.local());
+    leg.connect(with_events(&declared));
+    declared.receive();
+    read_all(&rig, &mut actual);
     for _ in 0..5 {
-        real.receive();
+        actual.receive();
     }
-    assert_eq!(figures(leg).await.foreign_packets, 0);
+    assert_eq!(final_stats(leg).await.foreign_packets, 0);
 }
 
 #[tokio::test]
-async fn strangers_are_neither_heard_nor_answered() {
+async fn ignores_unknown_sources() {
     let rig = Rig::new(1);
     let leg = rig.open("strangers");
     let mut peer = Peer::new(leg.local());
     leg.connect(with_events(&peer));
     peer.receive();
-    let stranger = stranger();
+    let unknown = unknown_source();
     for _ in 0..3 {
-        peer.send_from(Some(&stranger), 8, &SILENCE);
+        peer.send_from(Some(&unknown), 8, &SILENCE);
     }
     read_all(&rig, &mut peer);
-    // Once latched, another port of an allowed address is a stranger too.
+    // Once latched, another port of an allowed address is rejected too.
     let mut other_port = Peer::new(leg.local());
     other_port.press(EVENT_TYPE, 9);
     read_all(&rig, &mut peer);
-    assert!(rig.is_quiet(), "the stranger's key was not heard");
-    stranger.set_nonblocking(true).unwrap();
-    assert!(stranger.recv(&mut [0; 10]).is_err());
-    assert_eq!(figures(leg).await.foreign_packets, 3 + 5);
+    assert!(rig.has_no_events(), "the stranger's key was not heard");
+    unknown.set_nonblocking(true).unwrap();
+    assert!(unknown.recv(&mut [0; 10]).is_err());
+    assert_eq!(final_stats(leg).await.foreign_packets, 3 + 5);
 }
 
 #[tokio::test]
-async fn what_is_not_sound_does_not_latch() {
+async fn invalid_packets_do_not_latch() {
     let rig = Rig::new(1);
     let leg = rig.open("unsound");
     let mut peer = Peer::new(leg.local());
@@ -78,12 +78,13 @@ async fn what_is_not_sound_does_not_latch() {
     let mut unknown_type = Peer::new(leg.local());
     unknown_type.send(77, &SILENCE);
     read_all(&rig, &mut peer);
-    assert_eq!(figures(leg).await.received_packets, 5);
+    assert_eq!(final_stats(leg).await.received_packets, 5);
 }
 
-/// Ringback tones come from another port of the same gateway, and its last packets after the answer.
+/// Ringback comes from another port of the same gateway, and its last packets arrive after the
+/// answer.
 #[tokio::test]
-async fn a_peer_where_sdp_says_takes_over_from_early_media() {
+async fn the_sdp_address_takes_over_from_early_media() {
     let rig = Rig::new(1);
     let leg = rig.open("ringback");
     let mut ringback = Peer::new(leg.local());
@@ -94,19 +95,19 @@ async fn a_peer_where_sdp_says_takes_over_from_early_media() {
     read_all(&rig, &mut peer);
     ringback.press(EVENT_TYPE, 9);
     read_all(&rig, &mut peer);
-    assert!(rig.is_quiet(), "the ringback server is not heard any more");
-    // It is the peer that is talked to.
+    assert!(rig.has_no_events(), "the ringback server is not heard any more");
+    // The leg sends to the peer.
     peer.rtp.set_nonblocking(true).unwrap();
     while peer.try_receive().is_some() {}
     peer.rtp.set_nonblocking(false).unwrap();
     peer.receive();
-    assert_eq!(figures(leg).await.foreign_packets, 5);
+    assert_eq!(final_stats(leg).await.foreign_packets, 5);
 }
 
-/// What came before the answer still waits in the socket when the leg is connected: the shard reads
-/// in slots.
+/// Packets from before the answer can still be in the socket when the leg is connected, because the
+/// shard reads in time slots.
 #[tokio::test]
-async fn early_media_that_waits_in_the_socket_is_thrown_away() {
+async fn discards_early_media_queued_in_the_socket() {
     let rig = Rig::new(2);
     let (other, _other_peer) = rig.connected("holds the shard");
     let leg = rig.open("answered");
@@ -115,7 +116,7 @@ async fn early_media_that_waits_in_the_socket_is_thrown_away() {
     let gate = std::sync::Arc::clone(&rig.gate);
     let held = gate.lock().unwrap();
     other.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
-    assert!(matches!(rig.kind(), EventKind::PlayMark { .. }), "the shard stands still");
+    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }), "the shard stands still");
     for _ in 0..30 {
         ringback.send(8, &SILENCE);
     }
@@ -124,12 +125,12 @@ async fn early_media_that_waits_in_the_socket_is_thrown_away() {
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
     peer.receive();
     read_all(&rig, &mut peer);
-    let figures = figures(leg).await;
-    assert_eq!((figures.received_packets, figures.foreign_packets), (5, 0));
+    let stats = final_stats(leg).await;
+    assert_eq!((stats.received_packets, stats.foreign_packets), (5, 0));
 }
 
 #[tokio::test]
-async fn only_a_connect_latches_anew() {
+async fn only_a_connect_resets_the_latch() {
     let rig = Rig::new(1);
     let leg = rig.open("moved");
     let mut old = Peer::new(leg.local());
@@ -140,12 +141,12 @@ async fn only_a_connect_latches_anew() {
     leg.connect(with_events(&new));
     new.receive();
     read_all(&rig, &mut new);
-    // More packets than would pass for stragglers.
+    // More packets than the straggler limit.
     for _ in 0..20 {
         old.press(EVENT_TYPE, 5);
     }
     read_all(&rig, &mut new);
-    assert!(rig.is_quiet());
-    let foreign = figures(leg).await.foreign_packets;
+    assert!(rig.has_no_events());
+    let foreign = final_stats(leg).await.foreign_packets;
     assert!((50..100).contains(&foreign), "{foreign}");
 }

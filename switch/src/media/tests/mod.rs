@@ -1,10 +1,9 @@
-//! The plane on loopback, with real sockets for peers.
+//! Tests of the media plane on loopback, with real sockets as peers.
 
 mod bridges;
+mod dtmf;
 mod early;
-mod ends;
 pub(super) mod hostile;
-mod keys;
 mod latching;
 mod packet_times;
 mod plays;
@@ -13,3 +12,4 @@ mod relaying;
 mod reports;
 mod rig;
 mod simulated;
+mod teardown;

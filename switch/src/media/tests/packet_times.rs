@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use yunling_switch_contract::Codec;
 
-use super::super::Agreed;
-use super::super::heard::{Said, What};
+use super::super::MediaParams;
+use super::super::packet_batch::{PacketMeta, PayloadKind};
 use super::super::relay::{DATAGRAM_LEN, Outlet, Relay};
 use super::super::rtp;
 use super::super::sender::Sender;
@@ -13,12 +13,12 @@ use super::super::sender::Sender;
 const SILENCE: u8 = Codec::Pcma.silence();
 
 /// A packet, and its arrival in milliseconds.
-type Arrival = (u64, Said, Vec<u8>);
+type Arrival = (u64, PacketMeta, Vec<u8>);
 /// A sequence number, a timestamp and a payload.
 type Sent = (u16, u32, Vec<u8>);
 
 /// The code of the sample at a timestamp. It is never silence.
-fn code(at: u32) -> u8 {
+fn code_at(at: u32) -> u8 {
     (at % 199) as u8
 }
 
@@ -26,8 +26,8 @@ fn code(at: u32) -> u8 {
 fn stream(ms: u32) -> Vec<Arrival> {
     let packet = |n: u32| {
         let at = n * ms * 8;
-        let said = Said::for_test(7, (n as u16).wrapping_sub(9), at.wrapping_sub(999));
-        (u64::from(n * ms), said, (at..at + ms * 8).map(code).collect())
+        let meta = PacketMeta::for_test(7, (n as u16).wrapping_sub(9), at.wrapping_sub(999));
+        (u64::from(n * ms), meta, (at..at + ms * 8).map(code_at).collect())
     };
     (0..1_200 / ms).map(packet).collect()
 }
@@ -35,16 +35,16 @@ fn stream(ms: u32) -> Vec<Arrival> {
 /// Turns packets into one key press.
 fn press(packets: &mut [Arrival]) {
     let (timestamp, count) = (packets[0].1.timestamp, packets.len());
-    for (n, (_, said, payload)) in (1..).zip(packets) {
+    for (n, (_, meta, payload)) in (1..).zip(packets) {
         let [high, low] = ((n * payload.len()) as u16).to_be_bytes();
-        (said.what, said.timestamp, said.marker) = (What::Event, timestamp, n == 1);
+        (meta.kind, meta.timestamp, meta.marker) = (PayloadKind::Event, timestamp, n == 1);
         *payload = vec![5, u8::from(n == count) << 7, high, low];
     }
 }
 
-/// What a listener gets, in the order of our sequence numbers.
+/// Returns the packets that a listener receives, ordered by our sequence numbers.
 fn relayed(mut packets: Vec<Arrival>, ptime_ms: u8, telephone_event: Option<u8>) -> Vec<Sent> {
-    let agreed = &Agreed { ptime_ms, telephone_event, ..super::hostile::agreed() };
+    let params = &MediaParams { ptime_ms, telephone_event, ..super::hostile::hostile_params() };
     let (mut relay, mut sent, start) = (Relay::new(), Vec::new(), Instant::now());
     let send = &mut |datagram: &[u8]| {
         let packet = rtp::parse(datagram).unwrap();
@@ -52,19 +52,19 @@ fn relayed(mut packets: Vec<Arrival>, ptime_ms: u8, telephone_event: Option<u8>)
         true
     };
     let (sender, buffer) = (&mut Sender::new(1, 0, 0), &mut [0; DATAGRAM_LEN]);
-    let mut outlet = Outlet { agreed, sender, buffer, send };
+    let mut outlet = Outlet { params, sender, buffer, send };
     packets.sort_by_key(|packet| packet.0);
-    for (ms, said, payload) in &packets {
+    for (ms, meta, payload) in &packets {
         let now = start + Duration::from_millis(*ms);
-        assert!(relay.has_room(now));
-        relay.pass_on((said, payload), &mut outlet, now);
+        assert!(relay.try_acquire(now));
+        relay.forward((meta, payload), &mut outlet, now);
     }
     relay.flush_if_idle(&mut outlet, start + Duration::from_secs(60));
     sent.sort();
     sent
 }
 
-/// The same audio as a listener should get it.
+/// The packets that a listener should receive for the same audio.
 fn expected(ms: u32) -> Vec<Sent> {
     let packets = (0..).zip(stream(ms));
     packets.map(|(n, (_, _, payload))| (n, u32::from(n) * ms * 8, payload)).collect()
@@ -103,8 +103,8 @@ fn loss_stays_a_gap_and_a_partial_frame_is_padded() {
 fn a_pause_is_not_loss() {
     for (from, to) in [(20, 20), (40, 20), (20, 40)] {
         let mut packets = stream(from);
-        for (ms, said, _) in &mut packets[(400 / from) as usize..] {
-            (*ms, said.timestamp) = (*ms + 5_000, said.timestamp + 40_000);
+        for (ms, meta, _) in &mut packets[(400 / from) as usize..] {
+            (*ms, meta.timestamp) = (*ms + 5_000, meta.timestamp + 40_000);
         }
         let mut frames = expected(to.into());
         frames[400 / usize::from(to)..].iter_mut().for_each(|frame| frame.1 += 40_000);
@@ -117,8 +117,8 @@ fn timestamps_stay_continuous_when_the_source_jumps() {
     for (from, to) in [(20, 20), (40, 20), (20, 40)] {
         for jump in [-800_000, -160, 4_000, 800_000, i32::MIN] {
             let mut packets = stream(from);
-            for (_, said, _) in &mut packets[(400 / from) as usize..] {
-                said.timestamp = said.timestamp.wrapping_add_signed(jump);
+            for (_, meta, _) in &mut packets[(400 / from) as usize..] {
+                meta.timestamp = meta.timestamp.wrapping_add_signed(jump);
             }
             assert!(relayed(packets, to, None) == expected(to.into()), "{from} to {to}: {jump}");
         }
@@ -129,8 +129,8 @@ fn timestamps_stay_continuous_when_the_source_jumps() {
 fn a_jump_at_a_key_is_removed_too() {
     for jump in [0, -800_000, 800_000] {
         let mut packets = stream(20);
-        for (_, said, _) in &mut packets[20..] {
-            said.timestamp = said.timestamp.wrapping_add_signed(jump);
+        for (_, meta, _) in &mut packets[20..] {
+            meta.timestamp = meta.timestamp.wrapping_add_signed(jump);
         }
         press(&mut packets[20..26]);
         for (sequence, timestamp, _) in relayed(packets, 20, Some(101)) {

@@ -2,16 +2,16 @@ use std::time::Duration;
 
 use yunling_switch_contract::{Codec, EventKind, PlayEnd, PlayId, PlayItem, PlayMode};
 
-use super::super::Agreed;
-use super::rig::{PATIENCE, Peer, Rig, prompt, retry_if_paused};
+use super::super::MediaParams;
+use super::rig::{Peer, Rig, TIMEOUT, prompt, retry_if_paused};
 
 /// Joined payloads.
-fn samples(packets: &[super::rig::Got]) -> Vec<u8> {
+fn samples(packets: &[super::rig::ReceivedPacket]) -> Vec<u8> {
     packets.iter().flat_map(|packet| packet.payload.iter().copied()).collect()
 }
 
 #[test]
-fn a_play_is_heard_sample_by_sample_without_a_seam() {
+fn a_play_is_sent_sample_for_sample_without_gaps() {
     retry_if_paused(|| {
         let rig = Rig::new(1);
         let (leg, peer) = rig.connected("whole");
@@ -47,7 +47,7 @@ fn a_play_is_heard_sample_by_sample_without_a_seam() {
         }
         for mark in [1, 2, 3] {
             assert!(
-                matches!(rig.kind(), EventKind::PlayMark { play: PlayId(1), mark: got } if got == mark)
+                matches!(rig.next_event_kind(), EventKind::PlayMark { play: PlayId(1), mark: actual } if actual == mark)
             );
         }
         rig.expect_finished(PlayId(1), PlayEnd::Completed);
@@ -55,7 +55,7 @@ fn a_play_is_heard_sample_by_sample_without_a_seam() {
 }
 
 #[test]
-fn silence_flows_from_the_connect_on() {
+fn silence_is_sent_once_connected() {
     let rig = Rig::new(1);
     let (_leg, peer) = rig.connected("silent");
     let packets: Vec<_> = (0..5).map(|_| peer.receive()).collect();
@@ -63,15 +63,15 @@ fn silence_flows_from_the_connect_on() {
     assert!(samples(&packets).iter().all(|sample| *sample == Codec::Pcma.silence()));
 }
 
-/// Frames keep to the clock: not bunched, and not slower than real time. The bounds are wide enough
-/// for a busy machine; what they catch is a wrong period.
+/// Frames follow real time, neither bunched nor slow. The bounds allow for a busy machine, but
+/// catch a wrong period.
 #[test]
-fn frames_keep_the_time_whatever_the_peer_insists_on() {
+fn frames_are_paced_for_every_ptime() {
     for (ptime_ms, frames) in [(10u8, 60u32), (20, 30), (30, 20), (40, 15), (60, 10)] {
         let rig = Rig::new(1);
         let leg = rig.open("paced");
         let peer = super::rig::Peer::new(leg.local());
-        leg.connect(Agreed { ptime_ms, ..peer.agreed() });
+        leg.connect(MediaParams { ptime_ms, ..peer.params() });
         let (item, expected) = prompt(3, usize::from(ptime_ms) * 8 * 5 - 3);
         let first = peer.receive();
         leg.play(PlayId(1), vec![item], PlayMode::Once);
@@ -82,8 +82,8 @@ fn frames_keep_the_time_whatever_the_peer_insists_on() {
             last = peer.receive();
             assert_eq!(last.payload.len(), usize::from(ptime_ms) * 8);
         }
-        let passed = last.header.timestamp.wrapping_sub(first.header.timestamp);
-        let media = Duration::from_millis(u64::from(passed / 8));
+        let timestamp_delta = last.header.timestamp.wrapping_sub(first.header.timestamp);
+        let media = Duration::from_millis(u64::from(timestamp_delta / 8));
         let clock = last.at - first.at;
         assert!(
             clock + Duration::from_millis(250) > media,
@@ -94,7 +94,7 @@ fn frames_keep_the_time_whatever_the_peer_insists_on() {
 }
 
 #[test]
-fn fifty_legs_at_once_hear_each_its_own() {
+fn fifty_concurrent_legs_each_get_their_own_prompt() {
     let rig = Rig::with(super::rig::free_ports(50), 2, Duration::ZERO);
     let mut legs = Vec::new();
     for n in 0..50u8 {
@@ -108,7 +108,7 @@ fn fifty_legs_at_once_hear_each_its_own() {
         assert_eq!(heard[..expected.len()], expected[..], "leg {n}");
     }
     for _ in 0..50 {
-        let event = rig.event();
+        let event = rig.next_event();
         assert!(
             matches!(event.kind, EventKind::PlayFinished { play, end: PlayEnd::Completed }
                 if event.leg.as_str() == format!("leg {}", play.0)),
@@ -118,14 +118,14 @@ fn fifty_legs_at_once_hear_each_its_own() {
 }
 
 #[test]
-fn a_new_play_cuts_the_old_one() {
+fn a_new_play_interrupts_the_old_one() {
     let rig = Rig::new(1);
     let (leg, peer) = rig.connected("cut");
     leg.play(PlayId(1), vec![PlayItem::Mark(1), prompt(1, 80_000).0], PlayMode::Once);
-    assert!(matches!(rig.kind(), EventKind::PlayMark { .. }));
+    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }));
     let (item, expected) = prompt(0x80, 500);
     leg.play(PlayId(2), vec![item], PlayMode::Once);
-    rig.expect_finished(PlayId(1), PlayEnd::Cut);
+    rig.expect_finished(PlayId(1), PlayEnd::Interrupted);
     rig.expect_finished(PlayId(2), PlayEnd::Completed);
     let mut packet = peer.receive();
     while packet.payload[..160] != expected[..160] {
@@ -139,13 +139,13 @@ fn stop_stops_only_the_play_it_names() {
     let rig = Rig::new(1);
     let (leg, peer) = rig.connected("stop");
     leg.play(PlayId(1), vec![PlayItem::Mark(1), prompt(1, 80_000).0], PlayMode::Once);
-    assert!(matches!(rig.kind(), EventKind::PlayMark { .. }));
+    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { .. }));
     leg.stop(PlayId(9));
     let sound = peer.receive_sound(Codec::Pcma, 800);
     assert_eq!(sound.len(), 5);
-    assert!(rig.is_quiet());
+    assert!(rig.has_no_events());
     leg.stop(PlayId(1));
-    rig.expect_finished(PlayId(1), PlayEnd::Cut);
+    rig.expect_finished(PlayId(1), PlayEnd::Interrupted);
     while peer.receive().payload != [Codec::Pcma.silence(); 160] {}
     leg.stop(PlayId(1));
     leg.play(PlayId(2), vec![], PlayMode::Once);
@@ -161,35 +161,38 @@ fn before_the_connect_a_play_is_refused() {
 }
 
 #[test]
-fn a_play_stands_still_while_the_peer_holds_us_and_goes_on_where_it_was() {
+fn a_play_pauses_on_hold_and_resumes() {
     let rig = Rig::new(1);
     let (leg, peer) = rig.connected("held");
     let (item, expected) = prompt(1, 8_000);
     leg.play(PlayId(1), vec![item, PlayItem::Mark(1)], PlayMode::Once);
     let mut heard = peer.receive_sound(Codec::Pcma, 1_600);
     let before = heard.last().unwrap().header;
-    leg.connect(Agreed { send: false, ..peer.agreed() });
-    // What was sent before the hold took effect; then a second of nothing, which is longer than
-    // the rest of the play.
+    leg.connect(MediaParams { send: false, ..peer.params() });
+    // Collect the packets sent before the hold took effect. The second of silence that follows is
+    // longer than the rest of the play.
     peer.rtp.set_read_timeout(Some(Duration::from_secs(1))).unwrap();
     while let Some(packet) = peer.try_receive() {
         heard.push(packet);
     }
-    assert!(rig.is_quiet(), "neither the mark nor the end was passed on hold");
-    peer.rtp.set_read_timeout(Some(PATIENCE)).unwrap();
-    leg.connect(peer.agreed());
+    assert!(rig.has_no_events(), "neither the mark nor the end was passed on hold");
+    peer.rtp.set_read_timeout(Some(TIMEOUT)).unwrap();
+    leg.connect(peer.params());
     let resumed = peer.receive();
     assert!(resumed.header.marker);
     assert_eq!(resumed.header.ssrc, before.ssrc);
-    let passed = resumed.header.timestamp.wrapping_sub(before.timestamp);
+    let timestamp_delta = resumed.header.timestamp.wrapping_sub(before.timestamp);
     let sent = u32::from(resumed.header.sequence.wrapping_sub(before.sequence));
-    assert!(passed > sent * 160 + 6_400, "timestamps follow the time: {passed} after {sent}");
+    assert!(
+        timestamp_delta > sent * 160 + 6_400,
+        "timestamps follow the time: {timestamp_delta} after {sent}"
+    );
     heard.push(resumed);
     while samples(&heard).len() < expected.len() {
         heard.push(peer.receive());
     }
     assert_eq!(samples(&heard)[..expected.len()], expected);
-    assert!(matches!(rig.kind(), EventKind::PlayMark { mark: 1, .. }));
+    assert!(matches!(rig.next_event_kind(), EventKind::PlayMark { mark: 1, .. }));
     rig.expect_finished(PlayId(1), PlayEnd::Completed);
 }
 
@@ -198,10 +201,10 @@ fn a_held_play_can_be_stopped() {
     let rig = Rig::new(1);
     let leg = rig.open("held and stopped");
     let peer = Peer::new(leg.local());
-    leg.connect(Agreed { send: false, ..peer.agreed() });
+    leg.connect(MediaParams { send: false, ..peer.params() });
     leg.play(PlayId(1), vec![prompt(1, 160).0], PlayMode::Once);
     leg.stop(PlayId(1));
-    rig.expect_finished(PlayId(1), PlayEnd::Cut);
+    rig.expect_finished(PlayId(1), PlayEnd::Interrupted);
 }
 
 #[test]
@@ -211,7 +214,7 @@ fn the_codec_may_change_in_mid_play() {
     let (item, expected) = prompt(1, 8_000);
     leg.play(PlayId(1), vec![item], PlayMode::Once);
     let mut packets = peer.receive_sound(Codec::Pcma, 160);
-    leg.connect(Agreed { codec: Codec::Pcmu, ..peer.agreed() });
+    leg.connect(MediaParams { codec: Codec::Pcmu, ..peer.params() });
     while packets.len() < 50 {
         packets.push(peer.receive());
     }

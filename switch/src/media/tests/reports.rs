@@ -2,16 +2,16 @@ use std::net::SocketAddr;
 
 use yunling_switch_contract::EventKind;
 
-use super::super::Agreed;
+use super::super::MediaParams;
 use super::super::reception::ReportBlock;
-use super::super::rtcp::{self, Heard, Report, SenderInfo, SinceSenderReport};
+use super::super::rtcp::{self, PeerReport, Report, SenderInfo, SinceSenderReport};
 use super::rig::{Peer, Rig, recv};
 
 const EVENT_TYPE: u8 = 101;
 const SILENCE: [u8; 160] = [0xD5; 160];
 
-/// The next RTCP packet that a peer gets.
-fn report(peer: &Peer) -> Vec<u8> {
+/// Receives the peer's next RTCP packet.
+fn receive_report(peer: &Peer) -> Vec<u8> {
     let mut buffer = [0; 500];
     let length = recv(&peer.rtcp, &mut buffer).expect("a report comes");
     buffer[..length].to_vec()
@@ -26,27 +26,27 @@ async fn reports_go_both_ways() {
     let rig = Rig::new(1);
     let leg = rig.open("reports");
     let mut peer = Peer::new(leg.local());
-    leg.connect(Agreed { telephone_event: Some(EVENT_TYPE), ..peer.agreed() });
+    leg.connect(MediaParams { telephone_event: Some(EVENT_TYPE), ..peer.params() });
     let first = peer.receive();
     for _ in 0..4 {
         peer.send(8, &SILENCE);
-        peer.lose();
+        peer.skip_packet();
     }
     peer.send(8, &SILENCE);
 
-    // Theirs: a sender report on us, with one of our first 4 packets missing.
-    let ours = report(&peer);
+    // The peer replies with a sender report that has one of our first 4 packets missing.
+    let ours = receive_report(&peer);
     assert_eq!((ours[0], ours[1]), (0x81, 200), "a sender report with one block");
     assert_eq!(u32_at(&ours, 4), first.header.ssrc);
     assert_eq!(u32_at(&ours, 28), peer.ssrc, "the block is about the peer");
     assert_eq!(u32_at(&ours, 32) & 0xFF_FFFF, 4, "four packets lost");
-    let their = Report {
+    let theirs = Report {
         ssrc: peer.ssrc,
         sender: Some(SenderInfo {
             ntp: 0x1234_5678_9ABC_DEF0,
             timestamp: 0,
             packets: 5,
-            octets: 800,
+            bytes: 800,
         }),
         block: Some((
             ReportBlock {
@@ -62,24 +62,24 @@ async fn reports_go_both_ways() {
         bye: false,
     };
     let mut buffer = [0; rtcp::MAX_LEN];
-    let length = rtcp::build(&their, &mut buffer);
+    let length = rtcp::build(&theirs, &mut buffer);
     let to = SocketAddr::new(leg.local().ip(), leg.local().port() + 1);
     peer.rtcp.send_to(&buffer[..length], to).unwrap();
 
     // A key sent after the report is read in the same pass or a later one.
     peer.press(EVENT_TYPE, 1);
-    assert!(matches!(rig.kind(), EventKind::Key { .. }));
+    assert!(matches!(rig.next_event_kind(), EventKind::Dtmf { .. }));
     peer.receive();
-    let next = report(&peer);
+    let next = receive_report(&peer);
     assert_eq!(u32_at(&next, 44), 0x5678_9ABC, "our block echoes their report");
 
-    let figures = leg.close().await;
-    assert_eq!(figures.received_packets, 5 + 5);
-    assert_eq!(figures.lost_packets, 4);
-    assert_eq!(figures.reported_loss, Some(0.25));
-    assert!(figures.round_trip_ms.is_some_and(|ms| ms < 10_000.0), "{figures:?}");
-    assert!(figures.sent_packets > 100, "{figures:?}");
-    let bye = report(&peer);
+    let stats = leg.close().await;
+    assert_eq!(stats.received_packets, 5 + 5);
+    assert_eq!(stats.lost_packets, 4);
+    assert_eq!(stats.reported_loss, Some(0.25));
+    assert!(stats.round_trip_ms.is_some_and(|ms| ms < 10_000.0), "{stats:?}");
+    assert!(stats.sent_packets > 100, "{stats:?}");
+    let bye = receive_report(&peer);
     assert_eq!(bye[bye.len() - 8..bye.len() - 4], [0x81, 203, 0, 1], "it takes leave");
-    assert_eq!(rtcp::parse(&bye, 1).and_then(|heard: Heard| heard.about_us), None);
+    assert_eq!(rtcp::parse(&bye, 1).and_then(|parsed: PeerReport| parsed.our_stream), None);
 }

@@ -1,4 +1,4 @@
-//! A plane, a peer and an ear for events.
+//! A test rig: a media plane, a remote peer and an event sink.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::ops::RangeInclusive;
@@ -11,24 +11,24 @@ use yunling_switch_contract::{
 };
 
 use super::super::rtp::{self, Header};
-use super::super::{Agreed, MediaConfig, MediaLeg, MediaPlane, Phase};
+use super::super::{MediaConfig, MediaLeg, MediaParams, MediaPlane, Phase};
 
-/// Far longer than anything takes; a test that waits so long has failed.
-pub(super) const PATIENCE: Duration = Duration::from_secs(20);
+/// Far longer than any operation takes. Only a failing test reaches it.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(20);
 
-const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
+const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-/// The mark at whose event the sink panics.
+/// The sink panics on this mark's event.
 pub(super) const PANIC_MARK: u32 = 666;
 
-/// The mark at whose event the sink waits for [`Rig::gate`].
+/// The sink waits for [`Rig::gate`] on this mark's event.
 pub(super) const GATE_MARK: u32 = 777;
 
 /// A plane with a queue of the events that it delivered.
 pub(super) struct Rig {
     pub(super) plane: MediaPlane,
     events: Receiver<Event>,
-    /// While this is held, the shard stands still at a [`GATE_MARK`].
+    /// While this is held, the shard blocks at a [`GATE_MARK`].
     pub(super) gate: Arc<Mutex<()>>,
 }
 
@@ -45,7 +45,7 @@ impl EventSink for Sink {
             !matches!(event.kind, EventKind::PlayMark { mark: PANIC_MARK, .. }),
             "this panic is part of a test"
         );
-        // The test may be over already.
+        // The test may have ended already.
         let is_gate = matches!(event.kind, EventKind::PlayMark { mark: GATE_MARK, .. });
         let _ = self.events.lock().unwrap().send(event);
         if is_gate {
@@ -55,14 +55,14 @@ impl EventSink for Sink {
 }
 
 impl Rig {
-    /// A plane on any ports of a range of `pairs` pairs that are free now.
+    /// Starts a plane on `pairs` free port pairs.
     pub(super) fn new(pairs: u16) -> Self {
         Self::with(free_ports(pairs), 1, Duration::ZERO)
     }
 
-    /// The same, where a peer is taken for gone after so long.
-    pub(super) fn with_silence(pairs: u16, silence: Duration) -> Self {
-        Self::start(free_ports(pairs), 1, Duration::ZERO, silence)
+    /// As [`Rig::new`], with a media timeout.
+    pub(super) fn with_silence_timeout(pairs: u16, silence_timeout: Duration) -> Self {
+        Self::start(free_ports(pairs), 1, Duration::ZERO, silence_timeout)
     }
 
     pub(super) fn with(ports: RangeInclusive<u16>, shards: usize, quarantine: Duration) -> Self {
@@ -73,10 +73,16 @@ impl Rig {
         ports: RangeInclusive<u16>,
         shards: usize,
         quarantine: Duration,
-        silence: Duration,
+        silence_timeout: Duration,
     ) -> Self {
         let (sender, events) = channel();
-        let config = MediaConfig { address: HERE, advertised: HERE, ports, silence, shards };
+        let config = MediaConfig {
+            address: LOCALHOST,
+            advertised: LOCALHOST,
+            ports,
+            silence_timeout,
+            shards,
+        };
         let gate = Arc::new(Mutex::new(()));
         let sink = Arc::new(Sink { events: Mutex::new(sender), gate: Arc::clone(&gate) });
         let plane = MediaPlane::start_with(&config, sink, quarantine).unwrap();
@@ -91,28 +97,29 @@ impl Rig {
     pub(super) fn connected(&self, name: &str) -> (MediaLeg, Peer) {
         let leg = self.open(name);
         let peer = Peer::new(leg.local());
-        leg.connect(peer.agreed());
+        leg.connect(peer.params());
         (leg, peer)
     }
 
-    /// The next event.
-    pub(super) fn event(&self) -> Event {
-        self.events.recv_timeout(PATIENCE).expect("an event comes")
+    pub(super) fn next_event(&self) -> Event {
+        self.events.recv_timeout(TIMEOUT).expect("an event comes")
     }
 
-    pub(super) fn kind(&self) -> EventKind {
-        self.event().kind
+    pub(super) fn next_event_kind(&self) -> EventKind {
+        self.next_event().kind
     }
 
     pub(super) fn expect_finished(&self, play: PlayId, end: PlayEnd) {
-        match self.kind() {
-            EventKind::PlayFinished { play: got, end: how } => assert_eq!((got, how), (play, end)),
+        match self.next_event_kind() {
+            EventKind::PlayFinished { play: actual_play, end: actual_end } => {
+                assert_eq!((actual_play, actual_end), (play, end))
+            }
             other => panic!("expected the end of {play:?}, got {other:?}"),
         }
     }
 
-    /// Whether every event was looked at.
-    pub(super) fn is_quiet(&self) -> bool {
+    /// Whether no event is pending. Consumes one if there is.
+    pub(super) fn has_no_events(&self) -> bool {
         self.events.try_recv().is_err()
     }
 }
@@ -126,14 +133,13 @@ pub(super) struct Peer {
     /// The leg's RTP address.
     leg: SocketAddr,
     pub(super) ssrc: u32,
-    /// Of the next packet that it sends.
+    /// The sequence number of the next packet.
     sequence: u16,
     timestamp: u32,
 }
 
-/// A packet that a peer got.
 #[derive(Debug, Clone)]
-pub(super) struct Got {
+pub(super) struct ReceivedPacket {
     pub(super) header: Header,
     pub(super) payload: Vec<u8>,
     pub(super) at: Instant,
@@ -142,8 +148,8 @@ pub(super) struct Got {
 impl Peer {
     pub(super) fn new(leg: SocketAddr) -> Self {
         let socket = || {
-            let socket = UdpSocket::bind((HERE, 0)).unwrap();
-            socket.set_read_timeout(Some(PATIENCE)).unwrap();
+            let socket = UdpSocket::bind((LOCALHOST, 0)).unwrap();
+            socket.set_read_timeout(Some(TIMEOUT)).unwrap();
             socket
         };
         let (rtp, rtcp) = (socket(), socket());
@@ -151,36 +157,35 @@ impl Peer {
         Self { rtp, rtcp, leg, ssrc, sequence: 65_530, timestamp: 1_000 }
     }
 
-    /// What was agreed with this peer: A-law, 20 ms, no telephone-event.
-    pub(super) fn agreed(&self) -> Agreed {
-        Agreed {
+    /// The peer's media parameters: A-law, 20 ms, no telephone-event.
+    pub(super) fn params(&self) -> MediaParams {
+        MediaParams {
             phase: Phase::Answered,
             remote: self.rtp.local_addr().unwrap(),
             remote_rtcp: self.rtcp.local_addr().unwrap(),
             codec: Codec::Pcma,
             telephone_event: None,
-            telephone_event_too: None,
+            alt_telephone_event: None,
             ptime_ms: 20,
             send: true,
             receive: true,
-            allowed: vec![HERE],
+            allowed: vec![LOCALHOST],
             dynamic_type: None,
             latching: Default::default(),
             srtp: None,
         }
     }
 
-    /// The next packet.
-    pub(super) fn receive(&self) -> Got {
+    pub(super) fn receive(&self) -> ReceivedPacket {
         self.try_receive().expect("a packet comes")
     }
 
-    /// The next packet, if one comes before the socket's time is out.
-    pub(super) fn try_receive(&self) -> Option<Got> {
+    /// Receives the next packet, or `None` if the socket times out.
+    pub(super) fn try_receive(&self) -> Option<ReceivedPacket> {
         let mut buffer = [0; 2_000];
         let length = recv(&self.rtp, &mut buffer).ok()?;
         let packet = rtp::parse(&buffer[..length]).expect("it is RTP");
-        Some(Got {
+        Some(ReceivedPacket {
             header: Header {
                 marker: packet.marker,
                 payload_type: packet.payload_type,
@@ -193,41 +198,40 @@ impl Peer {
         })
     }
 
-    /// Packets from the first that is not all silence, for as many samples.
-    pub(super) fn receive_sound(&self, codec: Codec, samples: usize) -> Vec<Got> {
-        let mut got = vec![loop {
+    /// Skips silent packets, then receives packets until they hold `samples` samples.
+    pub(super) fn receive_sound(&self, codec: Codec, samples: usize) -> Vec<ReceivedPacket> {
+        let mut packets = vec![loop {
             let packet = self.receive();
             if packet.payload.iter().any(|sample| *sample != codec.silence()) {
                 break packet;
             }
         }];
-        while got.iter().map(|packet| packet.payload.len()).sum::<usize>() < samples {
-            got.push(self.receive());
+        while packets.iter().map(|packet| packet.payload.len()).sum::<usize>() < samples {
+            packets.push(self.receive());
         }
-        got
+        packets
     }
 
-    /// Waits until the leg has read all that was sent to it, as the kernel tells.
-    pub(super) fn until_read(&self) {
-        let waiting = format!(":{:04X}", self.leg.port());
-        let since = Instant::now();
+    /// Waits until the kernel shows that the leg's receive queue is empty.
+    pub(super) fn wait_until_read(&self) {
+        let port_suffix = format!(":{:04X}", self.leg.port());
+        let start = Instant::now();
         loop {
             let sockets = std::fs::read_to_string("/proc/net/udp").expect("the kernel tells");
             // The list is read in pages, and skips rows while other sockets are being closed.
             let leg = sockets
                 .lines()
                 .map(|line| line.split_ascii_whitespace().collect::<Vec<_>>())
-                .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&waiting)));
+                .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&port_suffix)));
             if leg.as_ref().is_some_and(|leg| leg[4].ends_with(":00000000")) {
                 return;
             }
-            assert!(since.elapsed() < PATIENCE, "the leg does not read: {leg:?}");
+            assert!(start.elapsed() < TIMEOUT, "the leg does not read: {leg:?}");
             std::thread::yield_now();
         }
     }
 
-    /// Throws away what has come.
-    pub(super) fn forget_received(&self) {
+    pub(super) fn discard_received(&self) {
         self.rtp.set_nonblocking(true).expect("a socket can be");
         while self.rtp.recv(&mut [0; 1]).is_ok() {}
         self.rtp.set_nonblocking(false).expect("a socket can be");
@@ -250,7 +254,7 @@ impl Peer {
         socket.unwrap_or(&self.rtp).send_to(&bytes, self.leg).unwrap();
     }
 
-    /// Sends the packets of one press of a key.
+    /// Sends the packets of one key press.
     pub(super) fn press(&mut self, payload_type: u8, code: u8) {
         self.timestamp = self.timestamp.wrapping_add(1_600);
         for (n, end) in [(1u16, 0), (2, 0), (3, 0x80), (3, 0x80), (3, 0x80)] {
@@ -261,25 +265,25 @@ impl Peer {
         }
     }
 
-    /// Sends one packet of a key that has lasted so long.
-    pub(super) fn event(&mut self, payload_type: u8, code: u8, duration: u16, is_over: bool) {
+    /// Sends one telephone-event packet with this duration.
+    pub(super) fn send_event(&mut self, payload_type: u8, code: u8, duration: u16, is_end: bool) {
         let [high, low] = duration.to_be_bytes();
-        let payload = [code, u8::from(is_over) << 7 | 10, high, low];
-        let begins = self.timestamp.wrapping_add(160);
-        let bytes = self.packet(duration == 160, payload_type, begins, &payload);
+        let payload = [code, u8::from(is_end) << 7 | 10, high, low];
+        let timestamp = self.timestamp.wrapping_add(160);
+        let bytes = self.packet(duration == 160, payload_type, timestamp, &payload);
         self.rtp.send_to(&bytes, self.leg).unwrap();
     }
 
     /// Sends an empty receiver report.
-    pub(super) fn report(&self) {
+    pub(super) fn send_report(&self) {
         let [s0, s1, s2, s3] = self.ssrc.to_be_bytes();
         let mut to = self.leg;
         to.set_port(to.port() + 1);
         self.rtcp.send_to(&[0x80, 201, 0, 1, s0, s1, s2, s3], to).unwrap();
     }
 
-    /// Leaves a sequence number out, as if a packet were lost.
-    pub(super) fn lose(&mut self) {
+    /// Skips a sequence number, as if a packet were lost.
+    pub(super) fn skip_packet(&mut self) {
         self.sequence = self.sequence.wrapping_add(1);
         self.timestamp = self.timestamp.wrapping_add(160);
     }
@@ -300,7 +304,7 @@ impl Peer {
     }
 }
 
-/// A prompt whose samples are told apart, and never are A-law silence.
+/// Builds a prompt with distinguishable samples, none of which is A-law silence.
 pub(super) fn prompt(seed: u8, samples: usize) -> (PlayItem, Vec<u8>) {
     let alaw: Vec<u8> = (0..samples)
         .map(|n| (n % 97) as u8 ^ seed)

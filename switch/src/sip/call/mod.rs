@@ -1,25 +1,24 @@
-//! One call, inbound or outbound, from the INVITE to the last response: a pure
-//! machine. Messages, timers and the platform's wishes go in; what to send and what happened come
-//! out as [`Output`]s, in order.
+//! The pure state machine of one inbound or outbound call, from the INVITE to the last response. It
+//! takes messages, timers and platform commands, and emits ordered [`Output`]s.
 //!
 //! ```text
-//! Inviting ──2xx──▶ Talking ──BYE──▶ Leaving ──▶ Over
-//!    │  └────3xx–6xx, nothing, transport lost────▶ │
-//!    └─2xx after our CANCEL, or no common media──▶ Leaving
+//! Inviting ──2xx──▶ Talking ──BYE──▶ Terminating ──▶ Terminated
+//!    │  └────3xx–6xx, timeout, transport lost────────▶ │
+//!    └─2xx after our CANCEL, or no common media──▶ Terminating
 //! ```
 //! An inbound call starts at `Ringing` instead (`uas`), and waits in `Confirming` if it needs the
-//! ACK. `Talking` and `Leaving` (`established`) serve both directions.
+//! ACK. `Talking` and `Terminating` (`established`) serve both directions.
 //!
-//! [`Output::Ended`] comes exactly once. The machine may live on behind it as a guard: a CANCEL
-//! that waits for a sign of life, a BYE that nobody answered yet ([`Call::is_over`]).
+//! [`Output::Ended`] is emitted exactly once. The machine may run on afterwards, for a CANCEL that
+//! awaits a provisional response or a BYE without a response ([`Call::is_finished`]).
 //!
-//! Within `Inviting` each branch of the call has an early dialog of its own (`early`); within
-//! `Talking` a session timer runs (`session_timer`) and is refreshed (`refreshing`).
+//! In `Inviting`, each branch of the call has its own early dialog (`early`). In `Talking`, a
+//! session timer runs (`session_timer`) and is refreshed (`refreshing`).
 
-mod errands;
+mod background_requests;
 mod established;
 mod output;
-mod remains;
+mod retransmit_cache;
 #[cfg(test)]
 mod tests;
 mod uac;
@@ -29,28 +28,28 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use bytes::Bytes;
-use yunling_switch_contract::{HangUpWhy, Termination, TerminationKind};
+use yunling_switch_contract::{HangUpReason, Termination, TerminationKind};
 
 use super::authorizer::Authorizer;
 use super::dialog::Dialog;
 use super::fields::session_expires::delta_seconds;
 use super::fields::{Reason, UriParts, options};
 use super::invite::Invite;
-use super::stack::{Message, Method, Start, Target};
+use super::stack::{Message, Method, StartLine, Target};
 use super::timers::Timers;
 use super::transaction::ClientTransaction;
-use crate::sdp::{Agreement, Session};
-use errands::Errands;
-use established::identity::Identity;
-use established::leaving::Leaving;
+use crate::sdp::{NegotiatedMedia, Session};
+use background_requests::BackgroundRequests;
+use established::identity::IdentityUpdate;
 use established::probe::Probe;
 use established::refreshing::{Refresh, Reinvite};
 use established::requests::AwaitedAck;
-pub(crate) use established::session_timer::MOST_RAISES;
-use established::session_timer::{Clock, Terms};
-pub(crate) use output::{Hop, Output, Purpose, Sending};
-pub(crate) use remains::{Late, Remains};
-use remains::{SentAck, SentReply};
+pub(crate) use established::session_timer::MAX_INTERVAL_RAISES;
+use established::session_timer::{SessionClock, SessionTimerParams};
+use established::terminating::Terminating;
+pub(crate) use output::{Hop, OutgoingMessage, Output, Purpose};
+pub(crate) use retransmit_cache::{LateAction, RetransmitCache};
+use retransmit_cache::{SentAck, SentReply};
 use uac::inviting::{Attempts, Inviting};
 use uas::confirming::{Confirming, DeferredBye};
 use uas::ringing::Ringing;
@@ -58,7 +57,7 @@ pub(crate) use uas::screening::{Status, screen};
 use uas::transaction::FinishedInvite;
 pub(crate) use uas::transaction::InviteServer;
 
-/// See the module's head.
+/// The SIP state machine of one call.
 #[derive(Debug)]
 pub(crate) struct Call {
     invite: Invite,
@@ -66,33 +65,32 @@ pub(crate) struct Call {
     timers: Timers,
     session: Session,
     authorizer: Authorizer,
-    /// Absent: no session timer.
-    terms: Option<Terms>,
+    /// `None` if the session timer is off.
+    timer_params: Option<SessionTimerParams>,
     acks: Vec<SentAck>,
-    /// The last of them, while it waits to be sent.
-    held: Option<HeldAck>,
+    /// The newest ACK, while it waits to be sent.
+    held_ack: Option<HeldAck>,
     last_reply: Option<SentReply>,
     /// The INVITE of an inbound call.
-    received: Option<FinishedInvite>,
-    /// The last re-INVITE of ours.
+    inbound_invite: Option<FinishedInvite>,
+    /// Our last re-INVITE.
     reinvite: Option<Reinvite>,
-    errands: Errands,
+    background_requests: BackgroundRequests,
     transfer: Option<established::transfer::Transfer>,
     /// The P-Asserted-Identity to send after the answer.
     next_identity: Option<String>,
     stage: Stage,
-    reported: bool,
-    /// The peer's Contact or route may not lead to it, so requests go to the trunk as well.
-    doubts_route: bool,
+    end_reported: bool,
+    /// The peer's Contact or route may be unreachable, so requests are also sent to the trunk.
+    route_is_suspect: bool,
 }
 
-/// The ACK of an answer that is being stored.
+/// The ACK for a 2xx, held while the platform stores the answer.
 #[derive(Debug)]
 struct HeldAck {
     bytes: Bytes,
     hop: Hop,
-    /// It is sent then at the latest.
-    until: Instant,
+    send_by: Instant,
 }
 
 #[derive(Debug)]
@@ -101,51 +99,51 @@ enum Stage {
     Ringing(Box<Ringing>),
     Confirming(Confirming),
     Talking(Talking),
-    Leaving(Leaving),
-    Over,
+    Terminating(Terminating),
+    Terminated,
 }
 
-/// Answered, nobody has hung up.
+/// The state of an answered call that neither side has hung up.
 #[derive(Debug)]
 struct Talking {
     dialog: Dialog,
     peer: PeerSide,
-    /// What is sent and taken at present.
-    agreement: Agreement,
-    /// Absent: no session timer.
-    clock: Option<Clock>,
-    /// A refresh under way.
+    negotiated: NegotiatedMedia,
+    /// `None` if the session timer is off.
+    clock: Option<SessionClock>,
+    /// The refresh in progress.
     refresh: Option<Box<Refresh>>,
-    /// Waits to be sent with a refresh of its own.
-    identity: Option<Identity>,
+    /// An identity update that waits to be sent in its own refresh.
+    identity: Option<IdentityUpdate>,
     probe: Option<Box<Probe>>,
 }
 
-/// What the peer sent us within the dialog.
+/// The peer's state within the dialog.
 #[derive(Debug, Default)]
 struct PeerSide {
     cseq: Option<u32>,
     awaited_ack: Option<AwaitedAck>,
-    /// Its Allow names UPDATE.
-    takes_update: bool,
+    /// The peer's Allow lists UPDATE.
+    supports_update: bool,
 }
 
 impl PeerSide {
-    /// Takes what a message says of the methods that its sender takes, if it says it.
-    fn learn(&mut self, message: &Message) {
+    /// Records the peer's methods if the message has an Allow header.
+    fn learn_capabilities(&mut self, message: &Message) {
         if message.header("Allow").is_some() {
-            self.takes_update = options::names(message.headers("Allow"), Method::Update.as_str());
+            self.supports_update =
+                options::contains(message.headers("Allow"), Method::Update.as_str());
         }
     }
 }
 
-/// ACKs that are kept to be sent again: more than the repetitions of an INVITE and the branches of
-/// any network. Beyond, branches that answer too are not even acknowledged, so that a peer that
-/// invents them costs nothing.
-const MOST_ACKS: usize = 32;
+/// The maximum number of ACKs stored for retransmission, more than any real call's INVITE retries
+/// and forks. Further forks that answer are not acknowledged, so a peer that invents them costs
+/// nothing.
+const MAX_ACKS: usize = 32;
 
 impl Call {
-    /// Begins the call: the INVITE is among the outputs.
+    /// Starts an outbound call and emits its INVITE.
     pub(crate) fn start(
         invite: Invite,
         trunk: Target,
@@ -160,7 +158,7 @@ impl Call {
         call
     }
 
-    /// A call that has not started. [`Call::accept`] makes it an inbound call.
+    /// Creates a call that has not started. [`Call::accept`] makes it an inbound call.
     pub(crate) fn new(
         invite: Invite,
         trunk: Target,
@@ -168,31 +166,31 @@ impl Call {
         session: Session,
         timers: Timers,
     ) -> Self {
-        let terms = Terms::of(invite.session_timer);
+        let timer_params = SessionTimerParams::from_setting(invite.session_timer);
         Self {
             invite,
             trunk,
             timers,
             session,
             authorizer,
-            terms,
+            timer_params,
             acks: Vec::new(),
-            held: None,
+            held_ack: None,
             last_reply: None,
             reinvite: None,
-            errands: Errands::default(),
-            stage: Stage::Over,
-            reported: false,
-            doubts_route: false,
-            received: None,
+            background_requests: BackgroundRequests::default(),
+            stage: Stage::Terminated,
+            end_reported: false,
+            route_is_suspect: false,
+            inbound_invite: None,
             transfer: None,
             next_identity: None,
         }
     }
 
-    /// Nothing is left to be done, not even in the background.
-    pub(crate) fn is_over(&self) -> bool {
-        matches!(self.stage, Stage::Over) && self.errands.is_empty()
+    /// Whether the call has terminated and has no background requests left.
+    pub(crate) fn is_finished(&self) -> bool {
+        matches!(self.stage, Stage::Terminated) && self.background_requests.is_empty()
     }
 
     /// Whether our INVITE has had no response at all.
@@ -205,46 +203,48 @@ impl Call {
         self.dialog().is_some_and(|dialog| dialog.owns(request))
     }
 
-    /// Where a copy of a request to `hop` must go, if anywhere.
+    /// Returns a second destination for a request to `hop`, if it needs one.
     pub(crate) fn second_hop(&self, hop: &Hop) -> Option<Hop> {
-        let Hop::Uri { uri, usual, otherwise } = hop else { return None };
+        let Hop::Uri { uri, default_transport, fallback } = hop else { return None };
         let is_private =
             |ip: IpAddr| matches!(ip.to_canonical(), IpAddr::V4(ip) if ip.is_private());
         let uri = UriParts::parse(uri)?;
         let is_behind_nat =
-            uri.host.parse().is_ok_and(is_private) && !is_private(otherwise.address.ip());
-        let is_trunk = uri.host.parse() == Ok(otherwise.address.ip())
-            && uri.port.unwrap_or(usual.usual_port()) == otherwise.address.port();
-        ((self.doubts_route || is_behind_nat) && !is_trunk).then_some(Hop::Known(*otherwise))
+            uri.host.parse().is_ok_and(is_private) && !is_private(fallback.address.ip());
+        let is_trunk = uri.host.parse() == Ok(fallback.address.ip())
+            && uri.port.unwrap_or(default_transport.default_port()) == fallback.address.port();
+        ((self.route_is_suspect || is_behind_nat) && !is_trunk).then_some(Hop::Known(*fallback))
     }
 
-    /// The answer to our INVITE or BYE would come over the connection that it left by.
-    pub(crate) fn hangs_on_connection(&self) -> bool {
+    /// Whether a pending INVITE or BYE expects its response on the connection that carried it.
+    pub(crate) fn depends_on_connection(&self) -> bool {
         match self.stage {
-            Stage::Inviting(_) => !self.reported,
-            Stage::Leaving(_) => true,
-            Stage::Ringing(_) | Stage::Confirming(_) | Stage::Talking(_) | Stage::Over => false,
+            Stage::Inviting(_) => !self.end_reported,
+            Stage::Terminating(_) => true,
+            Stage::Ringing(_) | Stage::Confirming(_) | Stage::Talking(_) | Stage::Terminated => {
+                false
+            }
         }
     }
 
-    /// A message with this call's Call-ID; `back` is where its sender takes responses.
+    /// Handles a message with this call's Call-ID. `reply_to` is where responses to it go.
     pub(crate) fn on_message(
         &mut self,
         message: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let status = match message.start() {
-            Start::Request(method) => {
-                // The peer goes on within the dialog, and so do we.
+        let status = match message.start_line() {
+            StartLine::Request(method) => {
+                // The peer is using the dialog, so stop holding the ACK.
                 self.acknowledge(out);
-                return self.on_request(message, *method, back, now, out);
+                return self.on_request(message, *method, reply_to, now, out);
             }
-            Start::Response { status, .. } => *status,
+            StartLine::Response { status, .. } => *status,
         };
-        if self.authorizer.is_foreign(status, back) {
-            out.push(Output::ForeignChallenge(back.address));
+        if self.authorizer.is_foreign_challenge(status, reply_to) {
+            out.push(Output::ForeignChallenge(reply_to.address));
             return;
         }
         match message.cseq_method() {
@@ -254,7 +254,7 @@ impl Call {
             Method::Prack => self.on_prack_response(message, status, now, out),
             Method::Update => self.on_refresh_response(message, status, now, out),
             Method::Options => self.on_probe_response(message, status, out),
-            Method::Notify if status >= 200 => self.errands.on_response(message),
+            Method::Notify if status >= 200 => self.background_requests.on_response(message),
             Method::Ack
             | Method::Refer
             | Method::Notify
@@ -264,96 +264,96 @@ impl Call {
         }
     }
 
-    /// The platform wants the leg to end. Idempotent.
-    pub(crate) fn on_hang_up(&mut self, why: HangUpWhy, now: Instant, out: &mut Vec<Output>) {
-        match std::mem::replace(&mut self.stage, Stage::Over) {
-            Stage::Inviting(inviting) => self.cancel(inviting, why, now, out),
-            Stage::Ringing(ringing) => self.decline(ringing, why, now, out),
+    /// Ends the leg at the platform's request. Idempotent.
+    pub(crate) fn on_hang_up(&mut self, cause: HangUpReason, now: Instant, out: &mut Vec<Output>) {
+        match std::mem::replace(&mut self.stage, Stage::Terminated) {
+            Stage::Inviting(inviting) => self.cancel(inviting, cause, now, out),
+            Stage::Ringing(ringing) => self.decline(ringing, cause, now, out),
             Stage::Talking(Talking { dialog, peer, .. })
             | Stage::Confirming(Confirming { dialog, peer, bye: None, .. }) => {
-                let reason = super::fields::reason::of_hang_up(why);
+                let reason = super::fields::reason::hang_up_reason(cause);
                 let termination = Termination::new(TerminationKind::LocalBye);
-                self.leave(dialog, peer, termination, Some(reason), now, out);
+                self.terminate(dialog, peer, termination, Some(reason), now, out);
             }
             stage => self.stage = stage,
         }
     }
 
-    /// The answer is stored: its ACK leaves, if it was not sent before.
+    /// Sends the held ACK, if any. Called once the answer is stored.
     pub(crate) fn acknowledge(&mut self, out: &mut Vec<Output>) {
-        if let Some(HeldAck { bytes, hop, .. }) = self.held.take() {
+        if let Some(HeldAck { bytes, hop, .. }) = self.held_ack.take() {
             self.send(bytes, hop, Purpose::Reply, out);
         }
     }
 
-    /// When [`Call::on_time`] wants to be called next.
+    /// Returns when [`Call::on_time`] is next due.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         let stage = match &self.stage {
-            Stage::Inviting(inviting) => inviting.deadline(self.reported),
+            Stage::Inviting(inviting) => inviting.deadline(self.end_reported),
             Stage::Ringing(ringing) => ringing.deadline(),
-            Stage::Confirming(confirming) => confirming.deadline(self.reported),
+            Stage::Confirming(confirming) => confirming.deadline(self.end_reported),
             Stage::Talking(talking) => talking.deadline(),
-            Stage::Leaving(leaving) => leaving.deadline(self.reported),
-            Stage::Over => None,
+            Stage::Terminating(terminating) => terminating.deadline(self.end_reported),
+            Stage::Terminated => None,
         };
-        let held = self.held.as_ref().map(|ack| ack.until);
-        [self.errands.deadline(), stage, held].into_iter().flatten().min()
+        let held_ack = self.held_ack.as_ref().map(|ack| ack.send_by);
+        [self.background_requests.deadline(), stage, held_ack].into_iter().flatten().min()
     }
 
     /// Runs the timers that are due.
     pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
-        self.errands.on_time(&self.timers, now, out);
-        if self.held.as_ref().is_some_and(|ack| ack.until <= now) {
+        self.background_requests.on_time(&self.timers, now, out);
+        if self.held_ack.as_ref().is_some_and(|ack| ack.send_by <= now) {
             self.acknowledge(out);
         }
-        match std::mem::replace(&mut self.stage, Stage::Over) {
+        match std::mem::replace(&mut self.stage, Stage::Terminated) {
             Stage::Inviting(inviting) => self.inviting_on_time(inviting, now, out),
             Stage::Ringing(ringing) => self.ringing_on_time(ringing, now, out),
             Stage::Confirming(confirming) => self.confirming_on_time(confirming, now, out),
-            Stage::Leaving(leaving) => self.leaving_on_time(leaving, now, out),
+            Stage::Terminating(terminating) => self.terminating_on_time(terminating, now, out),
             Stage::Talking(talking) => self.talking_on_time(talking, now, out),
-            Stage::Over => {}
+            Stage::Terminated => {}
         }
     }
 
-    /// Something could not be sent.
+    /// Handles a failure to send a message.
     pub(crate) fn on_send_failed(
         &mut self,
         purpose: Purpose,
-        why: &str,
+        error: &str,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         match (&mut self.stage, purpose) {
-            // A repetition that fails is no worse than one that is lost.
-            (Stage::Inviting(inviting), Purpose::Invite) if inviting.is_first_sending() => {
+            // A retransmission that fails is treated as a lost one.
+            (Stage::Inviting(inviting), Purpose::Invite) if inviting.is_first_transmission() => {
                 let mut termination = Termination::new(TerminationKind::Unreachable);
-                termination.text = shortened(why);
-                self.end(termination, out);
-                self.stage = Stage::Over;
+                termination.text = termination_text(error);
+                self.report_end(termination, out);
+                self.stage = Stage::Terminated;
             }
-            (Stage::Leaving(leaving), Purpose::Bye) => {
-                let termination = leaving.termination.clone();
-                self.end(termination, out);
-                self.stage = Stage::Over;
+            (Stage::Terminating(terminating), Purpose::Bye) => {
+                let termination = terminating.termination.clone();
+                self.report_end(termination, out);
+                self.stage = Stage::Terminated;
             }
             (Stage::Talking(talking), Purpose::Refresh) => {
-                talking.refresh_not_sent(&self.timers, now)
+                talking.on_refresh_send_failed(&self.timers, now)
             }
             _ => {}
         }
     }
 
-    /// The connection that the INVITE left by is gone for good ([`Call::wants_reconnection`]). The
-    /// phone may ring all the same: it is cancelled over a new connection, behind the report. A trunk
-    /// that had said nothing to this INVITE may be passed over; one that had may be ringing somebody.
-    /// A BYE goes over a new one by itself.
+    /// Handles the final loss of the INVITE's connection (see [`Call::wants_reconnection`]). The
+    /// callee may still be ringing, so the call is cancelled over a new connection after its end is
+    /// reported. Failover is allowed only if the trunk had not responded to this INVITE. A BYE is
+    /// resent over a new connection.
     pub(crate) fn on_connection_lost(&mut self, now: Instant, out: &mut Vec<Output>) {
-        if matches!(self.stage, Stage::Leaving(_)) {
+        if matches!(self.stage, Stage::Terminating(_)) {
             return self.on_bye_lost(out);
         }
         let Stage::Inviting(inviting) = &self.stage else { return };
-        if self.reported {
+        if self.end_reported {
             return;
         }
         let kind = if inviting.invite_is_proceeding() {
@@ -363,22 +363,22 @@ impl Call {
         };
         let mut termination = Termination::new(kind);
         termination.text = "the connection was lost".to_owned();
-        self.end(termination, out);
-        self.on_hang_up(HangUpWhy::PlatformFault, now, out);
+        self.report_end(termination, out);
+        self.on_hang_up(HangUpReason::PlatformFault, now, out);
     }
 
-    /// The engine gives this leg up (a fault of its own): one CANCEL or BYE, whatever comes of it.
+    /// Abandons the leg after an engine fault. Sends one CANCEL or BYE and ignores the result.
     pub(crate) fn abandon(&mut self, now: Instant, out: &mut Vec<Output>) {
-        self.reported = true;
-        self.on_hang_up(HangUpWhy::PlatformFault, now, out);
+        self.end_reported = true;
+        self.on_hang_up(HangUpReason::PlatformFault, now, out);
         out.retain(|output| matches!(output, Output::Send(_)));
     }
 
-    /// What must be answered for a while after the call.
-    pub(crate) fn into_remains(self) -> Remains {
+    /// Returns the messages that may have to be retransmitted after the call has ended.
+    pub(crate) fn into_retransmit_cache(self) -> RetransmitCache {
         let mut acks = self.acks;
         acks.extend(self.reinvite.and_then(Reinvite::into_ack));
-        Remains::new(acks, self.last_reply, self.received)
+        RetransmitCache::new(acks, self.last_reply, self.inbound_invite)
     }
 
     /// Completes the set-up, in either direction.
@@ -386,16 +386,16 @@ impl Call {
         &mut self,
         dialog: Dialog,
         peer: PeerSide,
-        agreement: Agreement,
-        clock: Option<Clock>,
+        negotiated: NegotiatedMedia,
+        clock: Option<SessionClock>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        out.push(Output::Answered { dialog: Box::new(dialog.state().clone()), agreement });
+        out.push(Output::Answered { dialog: Box::new(dialog.state().clone()), negotiated });
         self.stage = Stage::Talking(Talking {
             dialog,
             peer,
-            agreement,
+            negotiated,
             clock,
             refresh: None,
             identity: None,
@@ -404,23 +404,23 @@ impl Call {
         self.schedule_identity(now);
     }
 
-    fn end(&mut self, termination: Termination, out: &mut Vec<Output>) {
-        if !self.reported {
-            self.reported = true;
+    fn report_end(&mut self, termination: Termination, out: &mut Vec<Output>) {
+        if !self.end_reported {
+            self.end_reported = true;
             out.push(Output::Ended(termination));
         }
     }
 
     fn send(&self, bytes: Bytes, hop: Hop, purpose: Purpose, out: &mut Vec<Output>) {
-        out.push(Output::Send(Sending { bytes, hop, purpose }));
+        out.push(Output::Send(OutgoingMessage { bytes, hop, purpose }));
     }
 
-    /// Ends a dialog that another branch of the INVITE made beside ours (§13.2.2.4).
-    fn refuse_fork(&mut self, answer: &Message, now: Instant, out: &mut Vec<Output>) {
-        if self.acks.len() >= MOST_ACKS {
+    /// Ends an extra dialog created by another fork of the INVITE (§13.2.2.4).
+    fn end_extra_fork(&mut self, answer: &Message, now: Instant, out: &mut Vec<Output>) {
+        if self.acks.len() >= MAX_ACKS {
             return;
         }
-        let mut dialog = Dialog::of_answer(&self.invite, answer, self.trunk);
+        let mut dialog = Dialog::from_response(&self.invite, answer, self.trunk);
         let hop = dialog.hop();
         let ack = dialog.ack(answer.cseq(), &[]);
         self.remember_ack(answer, ack.clone(), hop.clone());
@@ -428,47 +428,47 @@ impl Call {
         let bye = dialog.bye(&[], None);
         self.send(bye.clone(), hop.clone(), Purpose::Reply, out);
         let transaction =
-            ClientTransaction::other(bye, self.trunk.is_reliable(), &self.timers, now);
-        self.errands.add(Method::Bye, dialog, transaction);
+            ClientTransaction::non_invite(bye, self.trunk.is_reliable(), &self.timers, now);
+        self.background_requests.add(Method::Bye, dialog, transaction);
     }
 
-    /// The dialog that the call has, once it was answered.
+    /// Returns the dialog, once the call is answered.
     fn dialog(&self) -> Option<&Dialog> {
         match &self.stage {
             Stage::Talking(talking) => Some(&talking.dialog),
-            Stage::Leaving(leaving) => Some(&leaving.dialog),
+            Stage::Terminating(terminating) => Some(&terminating.dialog),
             Stage::Confirming(confirming) => Some(&confirming.dialog),
-            Stage::Inviting(_) | Stage::Ringing(_) | Stage::Over => None,
+            Stage::Inviting(_) | Stage::Ringing(_) | Stage::Terminated => None,
         }
     }
 
     fn remember_ack(&mut self, response: &Message, bytes: Bytes, hop: Hop) {
-        let to_tag = response.tag_of_to().unwrap_or_default().to_owned();
-        if self.acks.len() < MOST_ACKS {
+        let to_tag = response.to_tag().unwrap_or_default().to_owned();
+        if self.acks.len() < MAX_ACKS {
             self.acks.push(SentAck { cseq: response.cseq(), to_tag, bytes, hop });
         }
     }
 }
 
-/// How a final response ended a leg.
-pub(crate) fn termination_of(kind: TerminationKind, response: &Message) -> Termination {
+/// Builds a leg's termination from a final response.
+pub(crate) fn termination_from(kind: TerminationKind, response: &Message) -> Termination {
     let reason = Reason::from_headers(response.headers("Reason"));
-    let (sip_code, phrase) = match response.start() {
-        Start::Response { status, phrase } => (Some(*status), phrase.as_str()),
-        Start::Request(_) => (None, ""),
+    let (sip_code, phrase) = match response.start_line() {
+        StartLine::Response { status, phrase } => (Some(*status), phrase.as_str()),
+        StartLine::Request(_) => (None, ""),
     };
-    // Elsewhere it says when the callee can be reached (§20.33), which is no matter of the trunk's.
+    // With other statuses, Retry-After describes the callee (§20.33), not the trunk.
     let retry_after = response.header("Retry-After").filter(|_| sip_code == Some(503));
     Termination {
         kind,
         sip_code,
         q850: reason.q850,
-        text: shortened(reason.text.unwrap_or(phrase)),
+        text: termination_text(reason.text.unwrap_or(phrase)),
         retry_after_s: retry_after.and_then(delta_seconds),
     }
 }
 
-/// At most the 128 characters that a termination may carry, on one line.
-fn shortened(text: &str) -> String {
+/// Fits text to a termination: one line of at most 128 characters.
+fn termination_text(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(128).collect()
 }

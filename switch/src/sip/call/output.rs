@@ -1,4 +1,4 @@
-//! What the call machine asks its task to do.
+//! The outputs of the call state machine.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -6,85 +6,84 @@ use std::time::Instant;
 use bytes::Bytes;
 use yunling_switch_contract::{DialogState, Termination, Transport};
 
-use crate::sdp::Agreement;
+use crate::sdp::NegotiatedMedia;
 use crate::sip::fields::ReferTo;
 use crate::sip::stack::Target;
 
-/// Where something goes.
+/// The destination of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Hop {
-    /// There.
+    /// A resolved target.
     Known(Target),
-    /// Back to where a request came from: a response, for which no connection is ever made.
-    Back(Target),
-    /// To the host of a URI that the peer gave us.
+    /// The source of a request, for its response. Never opens a connection.
+    ReplyTo(Target),
+    /// The host of a URI supplied by the peer.
     Uri {
         uri: String,
-        /// By this transport unless the URI names another. A peer that was called by TCP and
-        /// forgets to say so in its Contact is not fallen upon with datagrams.
-        usual: Transport,
-        /// To there if the URI leads nowhere: the trunk, which called itself the next hop to
-        /// whatever name its own network knows.
-        otherwise: Target,
+        /// Used unless the URI names a transport. A peer that was called over TCP and omits that
+        /// from its Contact must not get UDP.
+        default_transport: Transport,
+        /// Used if the URI cannot be resolved. This is the trunk, which can route names that only
+        /// its own network knows.
+        fallback: Target,
     },
 }
 
-/// What is being sent, for the case that it cannot be.
+/// The kind of an outgoing message, for handling a failure to send it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Invite,
     Cancel,
     Bye,
-    /// A re-INVITE or UPDATE of ours.
+    /// Our re-INVITE or UPDATE.
     Refresh,
-    /// An ACK, a PRACK or a response: the peer asks again if it is lost.
+    /// An ACK, a PRACK or a response. If it is lost, the peer retransmits.
     Reply,
 }
 
-/// Bytes on their way.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Sending {
+pub(crate) struct OutgoingMessage {
     pub bytes: Bytes,
     pub hop: Hop,
     pub purpose: Purpose,
 }
 
-/// What the shell carries out.
+/// An action or event for the call's task.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Output {
-    Send(Sending),
+    Send(OutgoingMessage),
     /// The INVITE now goes to another address of the trunk.
     Redirected(Target),
-    /// The first 1xx, and it is not an 18x.
+    /// The first 1xx, if it is not an 18x.
     Trying,
     /// An 18x.
     Ringing {
         code: u16,
         early_media: bool,
     },
-    /// A branch of the call described its media before the answer: it may be heard.
-    Early(Agreement),
-    /// A 2xx; audio may flow. It is acknowledged, or its ACK waits ([`Call::acknowledge`]).
+    /// A branch sent SDP before the answer, so its early media may be played.
+    EarlyMedia(NegotiatedMedia),
+    /// The call is answered and audio may flow. The ACK is sent or held ([`Call::acknowledge`]).
     Answered {
         dialog: Box<DialogState>,
-        agreement: Agreement,
+        negotiated: NegotiatedMedia,
     },
     /// The peer changed the session.
-    Changed(Agreement),
-    /// A key by INFO.
-    Key(char),
+    MediaChanged(NegotiatedMedia),
+    /// A DTMF digit received by INFO.
+    Dtmf(char),
     /// A phone's REFER was accepted.
     Transfer(ReferTo),
     /// A phone redirected the call to this user. [`Output::Ended`] comes next.
     Forwarded(String),
     /// A probe found that the peer has gone. The call stays up until it is hung up.
-    Gone {
+    PeerGone {
         probed_at: Instant,
     },
-    /// Somebody who is not the trunk asked for its password: to be counted.
+    /// A host other than the trunk sent a challenge. Reported for metrics.
     ForeignChallenge(SocketAddr),
-    /// Audio ends now, the leg a little later.
+    /// Audio stops now. The leg ends shortly afterwards.
     StopMedia,
-    /// The leg is over. Once.
+    /// The leg has ended. Emitted exactly once.
     Ended(Termination),
 }

@@ -1,7 +1,7 @@
-//! The machine against a scripted peer, in simulated time: moments that no real carrier can be made
-//! to hit, and what must hold whatever a carrier does.
+//! Tests of the call state machine against a scripted peer in simulated time. They cover races that
+//! a real carrier cannot reproduce, and invariants that hold for any carrier.
 
-#![expect(clippy::unwrap_used, reason = "tests may panic")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod acknowledging;
 mod challenges;
@@ -21,7 +21,7 @@ use crate::sip::invite::LocalParty;
 const SDP: &str = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\nt=0 0\r\n\
     m=audio 4000 RTP/AVP 8\r\n";
 
-/// A call, the time, and all that came out.
+/// A call under test, with its simulated time and all its outputs.
 struct Line {
     call: Call,
     now: Instant,
@@ -39,10 +39,10 @@ fn peer(transport: Transport) -> Peer {
 
 impl Line {
     fn dial(transport: Transport) -> Self {
-        Self::to(peer(transport))
+        Self::with_peer(peer(transport))
     }
 
-    fn to(peer: Peer) -> Self {
+    fn with_peer(peer: Peer) -> Self {
         let transport = peer.transport;
         let local = LocalParty {
             advertised: "10.0.0.9:5060".parse().unwrap(),
@@ -62,14 +62,14 @@ impl Line {
         Self { call, now, out, trunk }
     }
 
-    /// Texts of what was sent, of this method.
+    /// Returns the sent messages that start with this method.
     fn sent(&self, method: &str) -> Vec<String> {
-        let begins = |bytes: &Bytes| bytes.starts_with(method.as_bytes());
+        let has_prefix = |bytes: &Bytes| bytes.starts_with(method.as_bytes());
         self.out
             .iter()
             .filter_map(|output| match output {
-                Output::Send(sending) if begins(&sending.bytes) => {
-                    Some(String::from_utf8(sending.bytes.to_vec()).unwrap())
+                Output::Send(message) if has_prefix(&message.bytes) => {
+                    Some(String::from_utf8(message.bytes.to_vec()).unwrap())
                 }
                 _ => None,
             })
@@ -90,12 +90,12 @@ impl Line {
             .collect()
     }
 
-    /// How often something was sent that begins so.
-    fn count(&self, begin: &str) -> usize {
-        self.sent(begin).len()
+    /// Counts the sent messages that start with this prefix.
+    fn count(&self, prefix: &str) -> usize {
+        self.sent(prefix).len()
     }
 
-    /// The peer responds to the latest request of this method, if there was one.
+    /// Delivers a response to the latest request with this method, if there is one.
     fn respond(&mut self, method: &str, status: u16, headers: &str, sdp: &str) {
         let text = self.response(method, status, headers, sdp);
         if let Some(text) = text {
@@ -103,7 +103,7 @@ impl Line {
         }
     }
 
-    /// Such a response.
+    /// Builds a response to the latest request with this method.
     fn response(&self, method: &str, status: u16, headers: &str, sdp: &str) -> Option<String> {
         let request = self.sent(&format!("{method} ")).pop()?;
         let mut text = format!("SIP/2.0 {status} x\r\n");
@@ -120,8 +120,8 @@ impl Line {
         Some(text)
     }
 
-    /// The peer asks something within the dialog.
-    fn ask(&mut self, method: &str, cseq: u32, headers: &str, body: &str) {
+    /// Delivers an in-dialog request from the peer.
+    fn receive_request(&mut self, method: &str, cseq: u32, headers: &str, body: &str) {
         let ids = &self.call.invite.ids;
         let text = format!(
             "{method} sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bK{cseq}{method}\r\n\
@@ -136,8 +136,8 @@ impl Line {
         self.call.on_message(&Message::parse(text), self.trunk, self.now, &mut self.out);
     }
 
-    /// The same from somebody else's address.
-    fn receive_from_stranger(&mut self, text: &str) {
+    /// Delivers a message from an address outside the trunk.
+    fn receive_from_unknown_peer(&mut self, text: &str) {
         self.receive_from("10.6.6.6:5060", text);
     }
 
@@ -147,18 +147,18 @@ impl Line {
     }
 
     fn hang_up(&mut self) {
-        self.call.on_hang_up(HangUpWhy::Requested, self.now, &mut self.out);
+        self.call.on_hang_up(HangUpReason::Requested, self.now, &mut self.out);
     }
 
-    /// The connection is lost and made anew, from another port of ours.
+    /// Simulates a reconnection from another local port.
     fn reconnect(&mut self) {
         let advertised = "10.0.0.9:6000".parse().unwrap();
         let local = LocalParty { advertised, ..self.call.invite.local.clone() };
         self.call.on_reconnected(local, self.now, &mut self.out);
     }
 
-    /// Time passes, every timer at its moment.
-    fn pass(&mut self, ms: u64) {
+    /// Advances the time, firing each timer at its deadline.
+    fn advance(&mut self, ms: u64) {
         let until = self.now + Duration::from_millis(ms);
         while let Some(at) = self.call.deadline().filter(|at| *at <= until) {
             self.now = self.now.max(at);
@@ -171,13 +171,13 @@ impl Line {
 #[test]
 fn an_invite_is_repeated_until_timer_b() {
     let mut line = Line::dial(Transport::Udp);
-    line.pass(32_000);
+    line.advance(32_000);
     assert_eq!(line.sent("INVITE").len(), 7);
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::NoReply)]);
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
 
     let mut line = Line::dial(Transport::Tcp);
-    line.pass(32_000);
+    line.advance(32_000);
     assert_eq!((line.sent("INVITE").len(), line.ended().len()), (1, 1));
 }
 
@@ -185,24 +185,24 @@ fn an_invite_is_repeated_until_timer_b() {
 fn a_ringing_phone_may_ring_as_long_as_the_platform_lets_it() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 180, "", "");
-    line.pass(600_000);
+    line.advance(600_000);
     assert_eq!((line.sent("INVITE").len(), line.ended().len()), (1, 0));
 }
 
 #[test]
-fn a_held_cancel_leaves_with_the_first_sign_of_life() {
+fn a_held_cancel_is_sent_on_the_first_provisional_response() {
     let mut line = Line::dial(Transport::Udp);
     line.hang_up();
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
     assert_eq!(line.sent("CANCEL").len(), 0, "RFC 3261 §9.1");
-    line.pass(10_000);
+    line.advance(10_000);
     assert_eq!(line.sent("INVITE").len(), 1, "nothing is repeated any more");
     line.respond("INVITE", 100, "", "");
     assert_eq!(line.sent("CANCEL").len(), 1);
     line.respond("CANCEL", 200, "", "");
     line.respond("INVITE", 487, "", "");
     assert_eq!(line.sent("ACK").len(), 1);
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
 }
 
 #[test]
@@ -220,18 +220,18 @@ fn a_hang_up_between_challenge_and_first_reply_holds_the_cancel() {
 fn a_trunk_that_challenged_and_then_fell_silent_gave_no_reply() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 401, "WWW-Authenticate: Digest realm=r, nonce=n\r\n", "");
-    line.call.on_hang_up(HangUpWhy::NoReply, line.now, &mut line.out);
+    line.call.on_hang_up(HangUpReason::NoReply, line.now, &mut line.out);
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::NoReply)]);
 }
 
 #[test]
-fn a_phone_that_rings_behind_our_cancel_is_told_until_the_report() {
+fn ringing_after_our_cancel_is_reported_until_the_leg_ends() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 100, "", "");
-    line.call.on_hang_up(HangUpWhy::NoReply, line.now, &mut line.out);
+    line.call.on_hang_up(HangUpReason::NoReply, line.now, &mut line.out);
     line.respond("INVITE", 180, "", "");
     assert_eq!(line.out.last(), Some(&Output::Ringing { code: 180, early_media: false }));
-    line.pass(4_000);
+    line.advance(4_000);
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
     line.respond("INVITE", 180, "", "");
     let ringing = |output: &&Output| matches!(output, Output::Ringing { .. });
@@ -239,20 +239,20 @@ fn a_phone_that_rings_behind_our_cancel_is_told_until_the_report() {
 }
 
 #[test]
-fn a_cancel_without_an_answer_is_reported_after_the_farewell_and_goes_on() {
+fn an_unanswered_cancel_is_reported_after_the_teardown_timeout_and_continues() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 180, "", "");
     line.hang_up();
-    line.pass(3_999);
+    line.advance(3_999);
     assert_eq!(line.ended().len(), 0);
-    line.pass(1);
+    line.advance(1);
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::Cancelled)]);
-    // A 200 long after: nobody may be left talking to nobody.
-    line.pass(10_000);
+    // A very late 200 must not leave the callee in a dead call.
+    line.advance(10_000);
     line.respond("INVITE", 200, "", SDP);
     assert_eq!((line.sent("ACK").len(), line.sent("BYE").len()), (1, 1));
     line.respond("BYE", 200, "", "");
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
     assert_eq!(line.ended().len(), 1);
 }
 
@@ -270,53 +270,53 @@ fn both_sides_hang_up_at_once() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "", SDP);
     line.hang_up();
-    line.ask("BYE", 1, "", "");
+    line.receive_request("BYE", 1, "", "");
     assert_eq!(line.sent("SIP/2.0 200").len(), 1);
     assert_eq!(line.ended(), [&Termination::new(TerminationKind::LocalBye)]);
-    // Its 200 was lost.
-    let remains = line.call.into_remains();
+    // The 200 for the peer's BYE was lost.
+    let cache = line.call.into_retransmit_cache();
     let bye = Message::parse(
         "BYE sip:2@10.0.0.9 SIP/2.0\r\nVia: SIP/2.0/UDP 10.0.0.1;branch=z9hG4bK1BYE\r\n\
          From: <sip:1@10.0.0.1>;tag=b\r\nTo: <sip:2@10.0.0.9>\r\nCall-ID: c\r\nCSeq: 1 BYE\r\n\r\n",
     );
-    assert!(matches!(remains.on_message(&bye), Late::RepeatBack(_)));
+    assert!(matches!(cache.on_message(&bye), LateAction::ResendToSource(_)));
 }
 
 #[test]
 fn an_answer_to_a_re_invite_is_repeated_until_its_acknowledgement() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "", SDP);
-    line.ask("INVITE", 5, "", "");
-    line.pass(1_600);
+    line.receive_request("INVITE", 5, "", "");
+    line.advance(1_600);
     assert_eq!(line.sent("SIP/2.0 200").len(), 3);
     // The same request again, then its ACK with the answer to our offer.
-    line.ask("INVITE", 5, "", "");
+    line.receive_request("INVITE", 5, "", "");
     assert_eq!(line.sent("SIP/2.0 200").len(), 4);
-    line.ask("ACK", 5, "", SDP);
-    assert!(matches!(line.out.last(), Some(Output::Changed(_))));
-    line.pass(60_000);
+    line.receive_request("ACK", 5, "", SDP);
+    assert!(matches!(line.out.last(), Some(Output::MediaChanged(_))));
+    line.advance(60_000);
     assert_eq!(line.sent("SIP/2.0 200").len(), 4);
 }
 
-/// RFC 3261 §14.2: a peer that never acknowledges is gone.
+/// RFC 3261 §14.2: a peer that never sends the ACK is considered gone.
 #[test]
 fn a_re_invite_that_is_never_acknowledged_ends_the_call() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "", SDP);
-    line.ask("INVITE", 5, "", SDP);
-    line.pass(31_999);
+    line.receive_request("INVITE", 5, "", SDP);
+    line.advance(31_999);
     assert_eq!((line.sent("BYE ").len(), line.ended().len()), (0, 0));
-    line.pass(1);
+    line.advance(1);
     assert!(line.sent("BYE ")[0].contains("Reason: Q.850;cause=102"));
     line.respond("BYE", 200, "", "");
     assert_eq!(line.ended()[0].kind, TerminationKind::LocalBye);
     assert_eq!(line.ended()[0].text, "the peer never acknowledged our answer to its re-INVITE");
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
 }
 
-/// RFC 3261 §17.2.3: a proxy takes what carries a known branch for a repetition.
+/// RFC 3261 §17.2.3: a proxy treats a request with a known branch as a retransmission.
 #[test]
-fn no_two_requests_of_two_branches_of_a_call_share_their_via() {
+fn requests_to_different_forks_have_different_branches() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "", SDP);
     let other = line.sent("INVITE ")[0].replace("INVITE sip:1@10.0.0.1 SIP/2.0", "SIP/2.0 200 OK");
@@ -333,9 +333,9 @@ fn no_two_requests_of_two_branches_of_a_call_share_their_via() {
 #[test]
 fn requests_of_another_dialog_are_refused() {
     let mut line = Line::dial(Transport::Udp);
-    line.ask("INFO", 1, "", "");
-    line.ask("UPDATE", 2, "", "");
-    line.ask("PRACK", 3, "RAck: 1 1 INVITE\r\n", "");
+    line.receive_request("INFO", 1, "", "");
+    line.receive_request("UPDATE", 2, "", "");
+    line.receive_request("PRACK", 3, "RAck: 1 1 INVITE\r\n", "");
     line.respond("INVITE", 200, "", SDP);
     let call_id = line.call.invite.ids.call_id.clone();
     line.receive(&format!(
@@ -348,33 +348,34 @@ fn requests_of_another_dialog_are_refused() {
 }
 
 #[test]
-fn a_failed_sending_ends_a_call_only_if_it_is_the_first() {
+fn only_a_failed_first_send_ends_the_call() {
     let mut line = Line::dial(Transport::Udp);
     line.call.on_send_failed(Purpose::Invite, "no route", line.now, &mut line.out);
     assert_eq!(line.ended()[0].kind, TerminationKind::Unreachable);
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
 
     let mut line = Line::dial(Transport::Udp);
-    line.pass(600);
+    line.advance(600);
     line.call.on_send_failed(Purpose::Invite, "no route", line.now, &mut line.out);
     assert_eq!(line.ended().len(), 0);
 }
 
-/// RFC 3261 §8.2.2.3: what we do not have is named; a BYE ends the call whatever it requires.
+/// RFC 3261 §8.2.2.3. A BYE ends the call whatever it requires.
 #[test]
-fn what_a_peer_requires_and_we_do_not_have_is_named() {
+fn unsupported_required_options_are_listed() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "", SDP);
-    line.ask("INVITE", 1, "Require: precondition, timer\r\n", SDP);
+    line.receive_request("INVITE", 1, "Require: precondition, timer\r\n", SDP);
     let refusal = line.sent("SIP/2.0 420").pop().unwrap();
     assert!(refusal.contains("Unsupported: precondition\r\n"), "{refusal}");
-    line.ask("BYE", 2, "Require: precondition\r\n", "");
+    line.receive_request("BYE", 2, "Require: precondition\r\n", "");
     assert_eq!(line.ended()[0].kind, TerminationKind::RemoteBye);
 }
 
-/// Before any reply to the last INVITE another trunk may be tried; behind one a phone may ring.
+/// Until the last INVITE has a response, another trunk may be tried. Afterwards, a phone may be
+/// ringing.
 #[test]
-fn a_lost_connection_is_told_by_what_had_come_before() {
+fn a_lost_connection_is_classified_by_earlier_responses() {
     let challenge = "WWW-Authenticate: Digest realm=r, nonce=n\r\n";
     let rows = [
         (None, TerminationKind::Unreachable),
@@ -391,13 +392,13 @@ fn a_lost_connection_is_told_by_what_had_come_before() {
         let mut termination = Termination::new(expected);
         termination.text = "the connection was lost".to_owned();
         assert_eq!(line.ended(), [&termination], "{reply:?}");
-        line.pass(40_000);
-        assert!(line.call.is_over(), "{reply:?}");
+        line.advance(40_000);
+        assert!(line.call.is_finished(), "{reply:?}");
     }
 }
 
 #[test]
-fn what_nothing_was_said_to_goes_once_more_over_a_new_connection() {
+fn an_invite_without_a_response_is_resent_over_a_new_connection() {
     let challenge = "WWW-Authenticate: Digest realm=r, nonce=n\r\n";
     for (reply, cseq) in [(None, 1), (Some(401), 2)] {
         let mut line = Line::dial(Transport::Tcp);
@@ -422,28 +423,28 @@ fn what_nothing_was_said_to_goes_once_more_over_a_new_connection() {
     }
 }
 
-/// What comes of a BYE whose connection is lost: it goes once more, and the call is over.
+/// The BYE is resent once, and the call ends whatever happens next.
 #[test]
-fn a_bye_that_its_connection_took_with_it_goes_once_more() {
+fn a_bye_is_resent_once_after_connection_loss() {
     let rows: [fn(&mut Line); 4] = [
         |line| line.respond("BYE", 200, "", ""),
         |line| line.respond("BYE", 481, "", ""),
         |line| line.call.on_connection_lost(line.now, &mut line.out),
         |line| line.call.on_send_failed(Purpose::Bye, "x", line.now, &mut line.out),
     ];
-    for (row, then) in rows.into_iter().enumerate() {
+    for (row, next_event) in rows.into_iter().enumerate() {
         let mut line = Line::dial(Transport::Tcp);
         line.respond("INVITE", 200, "", SDP);
-        assert!(!line.call.hangs_on_connection(), "a call outlives its connection");
+        assert!(!line.call.depends_on_connection(), "a call outlives its connection");
         line.hang_up();
-        assert!(line.call.hangs_on_connection());
+        assert!(line.call.depends_on_connection());
         line.call.on_connection_lost(line.now, &mut line.out);
         assert_eq!(line.ended().len(), 0, "{row}");
-        then(&mut line);
+        next_event(&mut line);
         let byes = line.sent("BYE ");
         assert!(byes.len() == 2 && byes[0] == byes[1], "{row}: {byes:?}");
         assert_eq!(line.ended(), [&Termination::new(TerminationKind::LocalBye)], "{row}");
-        assert!(line.call.is_over(), "{row}");
+        assert!(line.call.is_finished(), "{row}");
     }
 }
 
@@ -459,12 +460,12 @@ fn invented_branches_cost_a_bounded_amount() {
             &answer.replace("200 x", "486 x").replace(";tag=b\r\n", &format!(";tag=c{number}\r\n")),
         );
     }
-    assert!(line.count("BYE ") <= MOST_ACKS, "{}", line.count("BYE "));
-    assert!(line.call.acks.len() <= MOST_ACKS);
-    let bye_of_ours = |bye: &String| bye.contains(";tag=b\r\n");
-    assert!(!line.sent("BYE ").iter().any(bye_of_ours), "ours goes on");
+    assert!(line.count("BYE ") <= MAX_ACKS, "{}", line.count("BYE "));
+    assert!(line.call.acks.len() <= MAX_ACKS);
+    let is_our_dialog = |bye: &String| bye.contains(";tag=b\r\n");
+    assert!(!line.sent("BYE ").iter().any(is_our_dialog), "ours goes on");
     line.hang_up();
     line.respond("BYE", 200, "", "");
-    line.pass(40_000);
-    assert!(line.call.is_over());
+    line.advance(40_000);
+    assert!(line.call.is_finished());
 }

@@ -1,24 +1,25 @@
-//! Keys in SIP INFO bodies. No standard describes them; these two forms are what gateways send.
+//! DTMF in SIP INFO bodies. There is no standard; gateways send these two forms.
 
-/// The key in an INFO body, upper case, or nothing if the body is not one of the two forms.
-pub(crate) fn key_of_info(content_type: &str, body: &[u8]) -> Option<char> {
+/// Returns the DTMF digit of an INFO body in upper case, or `None` if the body has neither form.
+pub(crate) fn parse_info(content_type: &str, body: &[u8]) -> Option<char> {
     let media_type = content_type.split(';').next()?.trim();
     let text = std::str::from_utf8(body).ok()?;
     if media_type.eq_ignore_ascii_case("application/dtmf-relay") {
-        // `Signal=5` and `Duration=160`, one a line, in any order, spaces round the sign.
+        // `Signal=5` and `Duration=160`, one per line, in any order, with optional spaces around
+        // `=`.
         text.lines().find_map(|line| {
             let (name, value) = line.split_once(['=', ':'])?;
-            name.trim().eq_ignore_ascii_case("signal").then(|| key(value))?
+            name.trim().eq_ignore_ascii_case("signal").then(|| parse_digit(value))?
         })
     } else if media_type.eq_ignore_ascii_case("application/dtmf") {
-        key(text)
+        parse_digit(text)
     } else {
         None
     }
 }
 
-/// A key by its sign, or by its RFC 4733 event number where one sends `10` for `*` and so on.
-fn key(text: &str) -> Option<char> {
+/// Parses a digit, or an RFC 4733 event number such as `10` for `*`.
+fn parse_digit(text: &str) -> Option<char> {
     match text.trim() {
         "10" => Some('*'),
         "11" => Some('#'),
@@ -28,9 +29,9 @@ fn key(text: &str) -> Option<char> {
         "15" => Some('D'),
         single => {
             let mut chars = single.chars();
-            let key = chars.next()?.to_ascii_uppercase();
-            (chars.next().is_none() && matches!(key, '0'..='9' | '*' | '#' | 'A'..='D'))
-                .then_some(key)
+            let digit = chars.next()?.to_ascii_uppercase();
+            (chars.next().is_none() && matches!(digit, '0'..='9' | '*' | '#' | 'A'..='D'))
+                .then_some(digit)
         }
     }
 }
@@ -53,7 +54,7 @@ mod tests {
             ("text/plain", "5", None),
         ];
         for (content_type, body, expected) in rows {
-            assert_eq!(key_of_info(content_type, body.as_bytes()), expected, "{body:?}");
+            assert_eq!(parse_info(content_type, body.as_bytes()), expected, "{body:?}");
         }
     }
 }

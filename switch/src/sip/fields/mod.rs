@@ -1,4 +1,4 @@
-//! Parsers of header values, borrowing from the message; tolerant of what carriers really send.
+//! Parsers of header values. They borrow from the message and tolerate what carriers really send.
 
 pub(crate) mod dtmf;
 pub(crate) mod multipart;

@@ -7,7 +7,7 @@ const MAX_DEPTH: u8 = 2;
 /// RFC 2046 §5.1.1.
 const MAX_BOUNDARY_LEN: usize = 70;
 
-/// The SDP of a body. One without a Content-Type is taken for SDP.
+/// Returns the SDP of a body. A body without a Content-Type is treated as SDP.
 pub(crate) fn sdp<'a>(content_type: Option<&str>, body: &'a [u8]) -> Option<&'a [u8]> {
     find(content_type.unwrap_or("application/sdp"), body, MAX_DEPTH).filter(|sdp| !sdp.is_empty())
 }
@@ -85,13 +85,18 @@ mod tests {
     }
 
     #[test]
-    fn any_body_is_survived() {
+    fn survives_arbitrary_bodies() {
         let target = Target {
             name: "sip_multipart",
-            run_by: "test -p yunling-switch --lib multipart",
+            cargo_args: "test -p yunling-switch --lib multipart",
             seeds: vec![BODY.to_vec()],
-            words: &["--b 1\r\n", "Content-Type: multipart/mixed;boundary=x\r\n", "--x\n", "\r\n"],
-            longest: 16_384,
+            dictionary: &[
+                "--b 1\r\n",
+                "Content-Type: multipart/mixed;boundary=x\r\n",
+                "--x\n",
+                "\r\n",
+            ],
+            max_len: 16_384,
             limits: crate::fuzzing::LIMITS,
         };
         target.run(|body| {

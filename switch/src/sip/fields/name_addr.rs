@@ -12,7 +12,7 @@ pub(crate) struct NameAddr<'a> {
 }
 
 impl<'a> NameAddr<'a> {
-    /// Reads one entry; nothing if there is no URI in it.
+    /// Parses one entry. Returns `None` if it has no URI.
     pub(crate) fn parse(value: &'a str) -> Option<Self> {
         let value = value.trim();
         let start = unquoted_bracket(value);
@@ -29,18 +29,18 @@ impl<'a> NameAddr<'a> {
         (!uri.is_empty()).then_some(Self { uri, params: params.trim() })
     }
 
-    /// A parameter of the header, not of the URI.
+    /// Returns a parameter of the header, not of the URI.
     pub(crate) fn param(&self, name: &str) -> Option<&'a str> {
         params::param(self.params, name)
     }
 
-    /// The `tag` parameter, if it has one.
+    /// Returns the `tag` parameter, unless it is empty.
     pub(crate) fn tag(&self) -> Option<&'a str> {
         self.param("tag").filter(|tag| !tag.is_empty())
     }
 }
 
-/// Where the `<` stands that opens the URI: the first one outside a quoted display name.
+/// Returns the index of the `<` that opens the URI: the first outside a quoted display name.
 fn unquoted_bracket(value: &str) -> Option<usize> {
     let mut quoted = false;
     let mut escaped = false;

@@ -1,7 +1,7 @@
-//! Lists and parameters, the two shapes that most header values share (RFC 3261 §7.3.1).
+//! Lists and parameters, the syntax that most header values share (RFC 3261 §7.3.1).
 
-/// The parts of `text` between `separator`s that stand outside quotes and angle brackets, trimmed.
-pub(crate) fn split_outside(text: &str, separator: u8) -> impl Iterator<Item = &str> {
+/// Splits `text` at each `separator` outside quotes and angle brackets, and trims the parts.
+pub(crate) fn split_unquoted(text: &str, separator: u8) -> impl Iterator<Item = &str> {
     let mut rest = Some(text);
     std::iter::from_fn(move || {
         let current = rest?;
@@ -30,21 +30,21 @@ pub(crate) fn split_outside(text: &str, separator: u8) -> impl Iterator<Item = &
     })
 }
 
-/// The entries of a comma-separated header value; empty ones are left out.
+/// Returns the non-empty entries of a comma-separated header value.
 pub(crate) fn list(value: &str) -> impl Iterator<Item = &str> {
-    split_outside(value, b',').filter(|entry| !entry.is_empty())
+    split_unquoted(value, b',').filter(|entry| !entry.is_empty())
 }
 
-/// The value of a parameter in `;name=value;flag`, its quotes removed. A parameter without a value
-/// gives `""`. Names are compared without case.
+/// Returns the unquoted value of a parameter in `;name=value;flag`, or `""` for a flag. Names are
+/// case-insensitive.
 pub(crate) fn param<'a>(params: &'a str, name: &str) -> Option<&'a str> {
-    split_outside(params, b';').find_map(|piece| {
+    split_unquoted(params, b';').find_map(|piece| {
         let (key, value) = piece.split_once('=').unwrap_or((piece, ""));
         key.trim().eq_ignore_ascii_case(name).then(|| unquote(value.trim()))
     })
 }
 
-/// A quoted string without its quotes (escapes stay as they are), anything else as it is.
+/// Removes the quotes of a quoted string, but not its escapes. Returns other text unchanged.
 pub(crate) fn unquote(value: &str) -> &str {
     value.strip_prefix('"').map_or(value, |inner| inner.strip_suffix('"').unwrap_or(inner))
 }

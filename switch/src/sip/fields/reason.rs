@@ -1,21 +1,21 @@
-//! The Reason header (RFC 3326): why a call really failed, in the words of the telephone network.
+//! The Reason header (RFC 3326), which carries the telephone network's cause for ending a call.
 
-use yunling_switch_contract::HangUpWhy;
+use yunling_switch_contract::HangUpReason;
 
 use super::params;
 
-/// What a Reason header says.
+/// A parsed Reason header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Reason<'a> {
     /// The Q.850 cause.
     pub q850: Option<u8>,
-    /// The text beside it.
+    /// The `text` parameter.
     pub text: Option<&'a str>,
 }
 
 impl<'a> Reason<'a> {
-    /// Reads all Reason headers of a message: the Q.850 cause wherever it stands, its text, else
-    /// the first text of another protocol.
+    /// Parses all Reason headers of a message. Returns the Q.850 cause from any entry, with its
+    /// text or else the first text of another protocol.
     pub(crate) fn from_headers(values: impl Iterator<Item = &'a str>) -> Self {
         let mut found = Self::default();
         for entry in values.flat_map(params::list) {
@@ -32,24 +32,24 @@ impl<'a> Reason<'a> {
     }
 }
 
-/// Somebody was waited for in vain (ITU-T Q.850 §2.2.5, cause 102).
+/// A timer expired (ITU-T Q.850 §2.2.5, cause 102).
 pub(crate) const TIMER_EXPIRY: &str = "Q.850;cause=102;text=\"Recovery on timer expiry\"";
 
 /// The peer's media cannot be used.
 pub(crate) const INCOMPATIBLE: &str = "Q.850;cause=88;text=\"Incompatible destination\"";
 
-/// The Reason header of a CANCEL or BYE of ours. Where the network has no better word for it the
-/// cause is 16, normal clearing (ITU-T Q.850 §2.2.5).
-pub(crate) fn of_hang_up(why: HangUpWhy) -> &'static str {
-    match why {
-        HangUpWhy::Normal | HangUpWhy::Requested | HangUpWhy::OtherPartyLeft => {
+/// Returns the Reason header for our CANCEL or BYE. Without a more specific cause it is 16, normal
+/// clearing (ITU-T Q.850 §2.2.5).
+pub(crate) fn hang_up_reason(cause: HangUpReason) -> &'static str {
+    match cause {
+        HangUpReason::Normal | HangUpReason::Requested | HangUpReason::OtherPartyLeft => {
             "Q.850;cause=16;text=\"Normal call clearing\""
         }
-        HangUpWhy::RingTimeout => "Q.850;cause=19;text=\"No answer from user\"",
-        HangUpWhy::AnsweredElsewhere => "SIP;cause=200;text=\"Call completed elsewhere\"",
-        HangUpWhy::NoReply => TIMER_EXPIRY,
-        HangUpWhy::MaxDuration => "Q.850;cause=16;text=\"Call duration limit\"",
-        HangUpWhy::PlatformFault => "Q.850;cause=41;text=\"Temporary failure\"",
+        HangUpReason::RingTimeout => "Q.850;cause=19;text=\"No answer from user\"",
+        HangUpReason::AnsweredElsewhere => "SIP;cause=200;text=\"Call completed elsewhere\"",
+        HangUpReason::NoReply => TIMER_EXPIRY,
+        HangUpReason::MaxDuration => "Q.850;cause=16;text=\"Call duration limit\"",
+        HangUpReason::PlatformFault => "Q.850;cause=41;text=\"Temporary failure\"",
     }
 }
 

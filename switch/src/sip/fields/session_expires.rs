@@ -2,26 +2,25 @@
 
 use super::params;
 
-/// Who refreshes, as the request that carries the header, or is answered with it, sees it.
+/// The refresher, relative to the transaction that carries the header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RefresherRole {
     /// The sender of the request.
     Uac,
-    /// Its receiver.
+    /// The receiver of the request.
     Uas,
 }
 
-/// What a Session-Expires header says.
+/// A parsed Session-Expires header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct SessionExpires {
-    /// The interval, seconds.
     pub interval_s: u32,
-    /// Absent: the receiver chooses.
+    /// `None` lets the receiver choose.
     pub refresher: Option<RefresherRole>,
 }
 
 impl SessionExpires {
-    /// Reads the header. What cannot be read is as if it were not there.
+    /// Parses the header. An invalid value is treated as absent.
     pub(crate) fn parse(value: &str) -> Option<Self> {
         let interval_s = delta_seconds(value)?;
         let params = value.find(';').map_or("", |at| &value[at..]);
@@ -34,8 +33,8 @@ impl SessionExpires {
     }
 }
 
-/// Whole seconds in front of any parameters: Min-SE, Session-Expires, and Retry-After, which may
-/// have a comment behind (RFC 3261 §20.33). More than an `u32` holds counts as the most of it.
+/// Parses the leading seconds of Min-SE, Session-Expires or Retry-After, ignoring parameters and
+/// any comment (RFC 3261 §20.33). Saturates at `u32::MAX`.
 pub(crate) fn delta_seconds(value: &str) -> Option<u32> {
     let digits = value.trim_start();
     let digits = &digits[..digits.find(|c: char| !c.is_ascii_digit()).unwrap_or(digits.len())];

@@ -1,4 +1,4 @@
-//! SIP URIs (RFC 3261 §19.1), as far as routing needs them, and their user part.
+//! The parts of SIP URIs (RFC 3261 §19.1) that routing needs, and the user part.
 
 use std::fmt::Write as _;
 
@@ -13,19 +13,19 @@ pub(crate) struct UriParts<'a> {
     pub host: &'a str,
     /// The port, if the URI names one.
     pub port: Option<u16>,
-    /// The transport, if the URI names one that we speak.
+    /// The transport, if the URI names a supported one.
     pub transport: Option<Transport>,
 }
 
 impl<'a> UriParts<'a> {
-    /// Reads a `sip:` URI. Other schemes, and hosts that are none, give nothing.
+    /// Parses a `sip:` URI. Returns `None` for other schemes and invalid hosts.
     pub(crate) fn parse(uri: &'a str) -> Option<Self> {
         let scheme = uri.get(..4)?;
         if !scheme.eq_ignore_ascii_case("sip:") {
             return None;
         }
         let rest = uri[4..].split('?').next()?;
-        // The user part may hold `;` and `?`-less parameters: the host begins behind the last `@`.
+        // The user part may contain `;` parameters, so the host starts after the last `@`.
         let rest = rest.rsplit_once('@').map_or(rest, |(_, host)| host);
         let (host_port, params) = rest.split_at(rest.find(';').unwrap_or(rest.len()));
         let (host, port) = split_port(host_port)?;
@@ -60,18 +60,18 @@ pub(crate) fn split_port(text: &str) -> Option<(&str, Option<u16>)> {
     }
 }
 
-/// A host as a URI writes it: IPv6 in brackets.
+/// Formats a host for a URI, with IPv6 in brackets.
 pub(crate) fn bracketed(host: &str) -> String {
     if host.contains(':') && !host.starts_with('[') { format!("[{host}]") } else { host.to_owned() }
 }
 
-/// A host as a setting gives it, without whatever no host has (RFC 3261 §25.1): it cannot break out
-/// of its URI.
+/// Removes the characters that no host may contain (RFC 3261 §25.1), so that a configured host
+/// cannot break out of its URI.
 pub(crate) fn clean_host(host: &str) -> String {
     host.chars().filter(|c| c.is_ascii_alphanumeric() || "-._:[]".contains(*c)).collect()
 }
 
-/// A user part as a URI may carry it: what RFC 3261 §25.1 does not allow there is escaped.
+/// Escapes the characters that RFC 3261 §25.1 does not allow in a user part.
 pub(crate) fn escape_user(user: &str) -> String {
     let mut escaped = String::with_capacity(user.len());
     for byte in user.bytes() {
@@ -87,7 +87,7 @@ pub(crate) fn escape_user(user: &str) -> String {
     escaped
 }
 
-/// The user of a `sip:`, `sips:` or `tel:` URI: unescaped, without parameters or control
+/// Returns the user of a `sip:`, `sips:` or `tel:` URI: unescaped, without parameters or control
 /// characters, and at most 128 characters long. Empty if there is none.
 pub(crate) fn user_of(uri: &str) -> String {
     let user = match uri.split_once(':') {

@@ -1,4 +1,4 @@
-//! Via (RFC 3261 §20.42): who a response belongs to and where it goes.
+//! The Via header (RFC 3261 §20.42), which matches a response to its transaction and routes it.
 
 use super::{params, uri};
 
@@ -13,7 +13,7 @@ pub(crate) struct Via<'a> {
 }
 
 impl<'a> Via<'a> {
-    /// Reads the first entry of a Via header.
+    /// Parses the first entry of a Via header.
     pub(crate) fn parse(value: &'a str) -> Option<Self> {
         let entry = params::list(value).next()?;
         let (head, params) = entry.split_at(entry.find(';').unwrap_or(entry.len()));
@@ -22,12 +22,13 @@ impl<'a> Via<'a> {
         Some(Self { host, port, params })
     }
 
-    /// The branch: names the transaction (RFC 3261 §17.1.3).
+    /// Returns the branch, which identifies the transaction (RFC 3261 §17.1.3).
     pub(crate) fn branch(&self) -> Option<&'a str> {
         params::param(self.params, "branch")
     }
 
-    /// `rport`, present with or without a value (RFC 3581): the reply goes to the source port.
+    /// Whether `rport` is present, with or without a value. The response then goes to the source
+    /// port (RFC 3581).
     pub(crate) fn wants_source_port(&self) -> bool {
         params::param(self.params, "rport").is_some()
     }
@@ -35,7 +36,7 @@ impl<'a> Via<'a> {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
 

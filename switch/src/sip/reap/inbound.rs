@@ -1,24 +1,24 @@
 //! The final response to an inbound INVITE that an earlier process may not have answered.
 //!
-//! The stored dialog does not say whether the call was answered, so the BYE goes first. The response
-//! follows when the BYE is answered or overdue.
+//! The stored dialog does not show whether the call was answered, so the BYE is sent first. This
+//! response follows once the BYE has a response or is overdue.
 
 use std::time::Instant;
 
 use bytes::Bytes;
 use yunling_switch_contract::DialogState;
 
-use super::{Output, Reaping, sending};
+use super::{Output, Reaper, send_output};
 use crate::sip::call::Hop;
 use crate::sip::compose::Composer;
 use crate::sip::transaction::ClientTransaction;
 
-pub(super) const STATUS: u16 = 503;
+pub(super) const REJECTION_STATUS: u16 = 503;
 
-/// The response, if the dialog is of an INVITE that may be pending.
-pub(super) fn refusal(dialog: &DialogState) -> Option<Bytes> {
+/// Builds the response, if the dialog's INVITE may be pending.
+pub(super) fn rejection(dialog: &DialogState) -> Option<Bytes> {
     let (cseq, vias) = dialog.origin.as_ref()?.invite.as_ref()?;
-    let response = Composer::status_line(STATUS, "Service Unavailable");
+    let response = Composer::status_line(REJECTION_STATUS, "Service Unavailable");
     let tag = if dialog.remote_tag.is_empty() { "" } else { ";tag=" };
     let response = vias
         .iter()
@@ -27,14 +27,14 @@ pub(super) fn refusal(dialog: &DialogState) -> Option<Bytes> {
         .header("To", format_args!("<{}>;tag={}", dialog.local_uri, dialog.local_tag))
         .header("Call-ID", &dialog.call_id)
         .header("CSeq", format_args!("{cseq} INVITE"));
-    Some(response.bare())
+    Some(response.finish())
 }
 
-impl Reaping {
-    pub(super) fn send_refusal(&mut self, now: Instant, out: &mut Vec<Output>) {
-        let Some((bytes, _)) = self.refusal.take() else { return };
-        out.push(sending(bytes.clone(), Hop::Known(self.trunk)));
-        self.refusing =
-            Some(ClientTransaction::other(bytes, self.trunk.is_reliable(), &self.timers, now));
+impl Reaper {
+    pub(super) fn send_rejection(&mut self, now: Instant, out: &mut Vec<Output>) {
+        let Some((bytes, _)) = self.pending_rejection.take() else { return };
+        out.push(send_output(bytes.clone(), Hop::Known(self.trunk)));
+        self.sent_rejection =
+            Some(ClientTransaction::non_invite(bytes, self.trunk.is_reliable(), &self.timers, now));
     }
 }

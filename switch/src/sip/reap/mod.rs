@@ -1,6 +1,6 @@
-//! Ending what an earlier process left behind: a pure machine beside [`super::call`], fed in the
-//! same way. [`Output::Reaped`] comes exactly once; the machine lives on behind it until 64·T1 to
-//! acknowledge and end what answers late.
+//! Ends the calls that an earlier process left behind. A pure state machine, driven like
+//! [`super::call`]. [`Output::Reaped`] is emitted exactly once. The machine then runs on until
+//! 64·T1, to acknowledge and end a late answer.
 
 mod inbound;
 #[cfg(test)]
@@ -11,75 +11,77 @@ use std::ops::Range;
 use std::time::Instant;
 
 use bytes::Bytes;
-use yunling_switch_contract::{HangUpWhy, ReapOutcome, SessionTimer, Termination, TerminationKind};
+use yunling_switch_contract::{
+    HangUpReason, ReapOutcome, SessionTimer, Termination, TerminationKind,
+};
 
-use super::authorizer::{Authorizer, MOST_SENDINGS, Tries};
-use super::call::{Hop, MOST_RAISES, Purpose, Sending, termination_of};
+use super::authorizer::{AuthTries, Authorizer, MAX_AUTH_ATTEMPTS};
+use super::call::{Hop, MAX_INTERVAL_RAISES, OutgoingMessage, Purpose, termination_from};
 use super::compose::Composer;
 use super::dialog::Dialog;
-use super::fields::reason::of_hang_up;
+use super::fields::reason::hang_up_reason;
 use super::invite::Invite;
-use super::stack::{Message, Method, Start, Target};
+use super::stack::{Message, Method, StartLine, Target};
 use super::timers::Timers;
-use super::transaction::{ClientTransaction, Due};
+use super::transaction::{ClientTransaction, TimerAction};
 
-/// What the shell carries out.
+/// An action or event for the reaper's task.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Output {
-    Send(Sending),
-    /// Somebody who is not the trunk asked for its password: to be counted.
+    Send(OutgoingMessage),
+    /// A host other than the trunk sent a challenge. Reported for metrics.
     ForeignChallenge(SocketAddr),
-    /// Once.
+    /// Emitted exactly once.
     Reaped(ReapOutcome),
 }
 
-/// See the module's head.
+/// The state machine that ends one orphaned call.
 #[derive(Debug)]
-pub(crate) struct Reaping {
+pub(crate) struct Reaper {
     trunk: Target,
     timers: Timers,
     authorizer: Authorizer,
-    tries: Tries,
-    /// Absent if the leg had been answered.
+    tries: AuthTries,
+    /// `None` if the leg was answered.
     invite: Option<Invite>,
-    /// INVITEs of the earlier process that may be pending: its first, and those that answered
-    /// challenges.
-    cancels: Vec<Cancelling>,
-    /// CSeqs that are cancelled too if nobody knows those: of INVITEs that asked for a longer
-    /// session, which is rare.
-    later: Range<u32>,
-    bye: Option<Byeing>,
-    /// The final response to an inbound INVITE, and when it is sent at the latest.
-    refusal: Option<(Bytes, Instant)>,
-    /// That response until its ACK.
-    refusing: Option<ClientTransaction>,
+    /// One for each INVITE of the earlier process that may be pending: the first, and the retries
+    /// after challenges.
+    cancels: Vec<PendingCancel>,
+    /// CSeqs to cancel only if none of `cancels` is pending. They belong to retries with a longer
+    /// session interval, which are rare.
+    deferred_cseqs: Range<u32>,
+    bye: Option<PendingBye>,
+    /// The final response to an inbound INVITE, and the latest time to send it.
+    pending_rejection: Option<(Bytes, Instant)>,
+    /// That response, while it awaits its ACK.
+    sent_rejection: Option<ClientTransaction>,
     tag: String,
     report_at: Instant,
-    over_at: Instant,
+    finish_at: Instant,
     reported: bool,
 }
 
 #[derive(Debug)]
-struct Cancelling {
+struct PendingCancel {
     cseq: u32,
     transaction: Option<ClientTransaction>,
-    /// The CANCEL found nothing (481).
-    unknown: bool,
-    /// The INVITE ended with a demand for another one.
+    /// The CANCEL got a 481.
+    not_found: bool,
+    /// The INVITE's final response required a retry.
     challenged: bool,
 }
 
 #[derive(Debug)]
-struct Byeing {
+struct PendingBye {
     dialog: Dialog,
     transaction: Option<ClientTransaction>,
-    /// Reported when the BYE is answered.
+    /// Reported when the BYE gets its response.
     outcome: ReapOutcome,
 }
 
-impl Reaping {
+impl Reaper {
     /// Cancels an INVITE that may be pending.
-    pub(crate) fn invited(
+    pub(crate) fn cancel_invite(
         invite: Invite,
         trunk: Target,
         authorizer: Authorizer,
@@ -87,32 +89,38 @@ impl Reaping {
         now: Instant,
         out: &mut Vec<Output>,
     ) -> Self {
-        // A challenged INVITE was repeated with the next CSeq, if there was a password. Which one is
-        // pending is not known: a CANCEL for nothing does no harm.
-        let first = if authorizer.has_password() { MOST_SENDINGS } else { 1 };
-        let raises = if invite.session_timer == SessionTimer::Off { 0 } else { MOST_RAISES };
+        // With a password, a challenged INVITE was retried with the next CSeq. The pending one is
+        // unknown, and an unmatched CANCEL is harmless.
+        let first = if authorizer.has_password() { MAX_AUTH_ATTEMPTS } else { 1 };
+        let raises =
+            if invite.session_timer == SessionTimer::Off { 0 } else { MAX_INTERVAL_RAISES };
         let tag = invite.ids.tag.clone();
-        let mut reaping = Self::new(Some(invite), tag, (authorizer, trunk, timers), now);
-        reaping.send_cancels(1..first + 1, now, out);
-        reaping.later = first + 1..first + 1 + raises;
-        reaping
+        let mut reaper = Self::new(Some(invite), tag, (authorizer, trunk, timers), now);
+        reaper.send_cancels(1..first + 1, now, out);
+        reaper.deferred_cseqs = first + 1..first + 1 + raises;
+        reaper
     }
 
     fn send_cancels(&mut self, cseqs: Range<u32>, now: Instant, out: &mut Vec<Output>) {
         let Some(invite) = &self.invite else { return };
-        let reason = of_hang_up(HangUpWhy::PlatformFault);
+        let reason = hang_up_reason(HangUpReason::PlatformFault);
         for cseq in cseqs {
             let request = invite.cancel(cseq, Some(reason));
-            out.push(sending(request.clone(), Hop::Known(self.trunk)));
+            out.push(send_output(request.clone(), Hop::Known(self.trunk)));
             let transaction =
-                ClientTransaction::other(request, self.trunk.is_reliable(), &self.timers, now);
+                ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
             let transaction = Some(transaction);
-            self.cancels.push(Cancelling { cseq, transaction, unknown: false, challenged: false });
+            self.cancels.push(PendingCancel {
+                cseq,
+                transaction,
+                not_found: false,
+                challenged: false,
+            });
         }
     }
 
     /// Ends a stored dialog with BYE.
-    pub(crate) fn answered(
+    pub(crate) fn end_dialog(
         dialog: Dialog,
         trunk: Target,
         authorizer: Authorizer,
@@ -121,12 +129,12 @@ impl Reaping {
         out: &mut Vec<Output>,
     ) -> Self {
         let tag = dialog.state().local_tag.clone();
-        let mut reaping = Self::new(None, tag, (authorizer, trunk, timers), now);
+        let mut reaper = Self::new(None, tag, (authorizer, trunk, timers), now);
         let outcome = ReapOutcome::Ended(Termination::new(TerminationKind::LocalBye));
-        reaping.refusal =
-            inbound::refusal(dialog.state()).map(|bytes| (bytes, now + timers.t1 * 4));
-        reaping.send_bye(dialog, outcome, now, out);
-        reaping
+        reaper.pending_rejection =
+            inbound::rejection(dialog.state()).map(|bytes| (bytes, now + timers.t1 * 4));
+        reaper.send_bye(dialog, outcome, now, out);
+        reaper
     }
 
     fn new(
@@ -138,34 +146,33 @@ impl Reaping {
         Self {
             trunk,
             authorizer,
-            tries: Tries::default(),
+            tries: AuthTries::default(),
             invite,
             cancels: Vec::new(),
-            later: 0..0,
+            deferred_cseqs: 0..0,
             bye: None,
-            refusal: None,
-            refusing: None,
+            pending_rejection: None,
+            sent_rejection: None,
             tag,
             report_at: now + timers.reap,
-            over_at: now + timers.t1x64(),
+            finish_at: now + timers.t1x64(),
             timers,
             reported: false,
         }
     }
 
-    /// Nothing is left to be done.
-    pub(crate) fn is_over(&self, now: Instant) -> bool {
-        self.reported && now >= self.over_at
+    pub(crate) fn is_finished(&self, now: Instant) -> bool {
+        self.reported && now >= self.finish_at
     }
 
-    /// When [`Reaping::on_time`] wants to be called next.
+    /// Returns when [`Reaper::on_time`] is next due.
     pub(crate) fn deadline(&self) -> Instant {
         let report = (!self.reported).then_some(self.report_at);
         self.transactions()
             .filter_map(ClientTransaction::deadline)
             .chain(report)
-            .chain(self.refusal.as_ref().map(|(_, at)| *at))
-            .fold(self.over_at, Instant::min)
+            .chain(self.pending_rejection.as_ref().map(|(_, at)| *at))
+            .fold(self.finish_at, Instant::min)
     }
 
     fn transactions(&self) -> impl Iterator<Item = &ClientTransaction> {
@@ -174,23 +181,23 @@ impl Reaping {
             .iter()
             .filter_map(|cancel| cancel.transaction.as_ref())
             .chain(bye)
-            .chain(&self.refusing)
+            .chain(&self.sent_rejection)
     }
 
-    /// A message with the orphan's Call-ID.
+    /// Handles a message with the orphaned call's Call-ID.
     pub(crate) fn on_message(
         &mut self,
         message: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let status = match message.start() {
-            Start::Request(method) => return self.on_request(message, *method, back, out),
-            Start::Response { status, .. } => *status,
+        let status = match message.start_line() {
+            StartLine::Request(method) => return self.on_request(message, *method, reply_to, out),
+            StartLine::Response { status, .. } => *status,
         };
-        if self.authorizer.is_foreign(status, back) {
-            out.push(Output::ForeignChallenge(back.address));
+        if self.authorizer.is_foreign_challenge(status, reply_to) {
+            out.push(Output::ForeignChallenge(reply_to.address));
             return;
         }
         match message.cseq_method() {
@@ -205,31 +212,31 @@ impl Reaping {
     pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
         for cancel in &mut self.cancels {
             if let Some(transaction) = &mut cancel.transaction
-                && transaction.on_time(&self.timers, now) == Due::Resend
+                && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
             {
-                out.push(sending(transaction.request().clone(), Hop::Known(self.trunk)));
+                out.push(send_output(transaction.request().clone(), Hop::Known(self.trunk)));
             }
         }
         if let Some(bye) = &mut self.bye
             && let Some(transaction) = &mut bye.transaction
-            && transaction.on_time(&self.timers, now) == Due::Resend
+            && transaction.on_time(&self.timers, now) == TimerAction::Retransmit
         {
             let hop = bye.dialog.hop();
-            out.push(sending(transaction.request().clone(), hop));
+            out.push(send_output(transaction.request().clone(), hop));
         }
-        if self.refusal.as_ref().is_some_and(|(_, at)| *at <= now) {
-            self.send_refusal(now, out);
+        if self.pending_rejection.as_ref().is_some_and(|(_, at)| *at <= now) {
+            self.send_rejection(now, out);
         }
-        if let Some(refusing) = &mut self.refusing
-            && refusing.on_time(&self.timers, now) == Due::Resend
+        if let Some(sent_rejection) = &mut self.sent_rejection
+            && sent_rejection.on_time(&self.timers, now) == TimerAction::Retransmit
         {
-            out.push(sending(refusing.request().clone(), Hop::Known(self.trunk)));
+            out.push(send_output(sent_rejection.request().clone(), Hop::Known(self.trunk)));
         }
         if now >= self.report_at {
             let outcome = match &self.bye {
-                // Its 200 came to us, so it had been answered whatever becomes of the BYE.
+                // We received the 200, so the call was answered whatever happens to the BYE.
                 Some(bye) if self.invite.is_some() => bye.outcome.clone(),
-                _ => self.unknown(),
+                _ => self.unknown_outcome(),
             };
             self.report(outcome, out);
         }
@@ -248,11 +255,11 @@ impl Reaping {
         match status {
             ..200 => {}
             200..300 => {
-                let dialog = Dialog::of_answer(invite, response, self.trunk);
+                let dialog = Dialog::from_response(invite, response, self.trunk);
                 let hop = dialog.hop();
-                out.push(sending(dialog.ack(response.cseq(), &[]), hop));
+                out.push(send_output(dialog.ack(response.cseq(), &[]), hop));
                 let kind = TerminationKind::CancelledAfterAnswer;
-                let outcome = ReapOutcome::Ended(termination_of(kind, response));
+                let outcome = ReapOutcome::Ended(termination_from(kind, response));
                 if self.bye.is_none() {
                     for cancel in &mut self.cancels {
                         cancel.transaction = None;
@@ -261,20 +268,20 @@ impl Reaping {
                 }
             }
             _ => {
-                out.push(sending(invite.ack_of_failure(response), Hop::Known(self.trunk)));
+                out.push(send_output(invite.failure_ack(response), Hop::Known(self.trunk)));
                 let has_successor = match status {
                     401 | 407 => self.authorizer.has_password(),
                     422 => true,
                     _ => false,
                 };
-                let known = self.cancels.iter().map(|cancel| cancel.cseq).max();
-                let is_last = known == Some(response.cseq()) && self.later.is_empty();
+                let last_cseq = self.cancels.iter().map(|cancel| cancel.cseq).max();
+                let is_last = last_cseq == Some(response.cseq()) && self.deferred_cseqs.is_empty();
                 let cancel = self.cancels.iter_mut().find(|c| c.cseq == response.cseq());
                 if let Some(cancel) = cancel
                     && has_successor
                     && !is_last
                 {
-                    // Its successor decides.
+                    // The retry of this INVITE decides the outcome.
                     (cancel.challenged, cancel.transaction) = (true, None);
                     self.settle_if_nothing_is_pending(now, out);
                     return;
@@ -284,7 +291,7 @@ impl Reaping {
                 } else {
                     TerminationKind::Rejected
                 };
-                self.report(ReapOutcome::NeverAnswered(termination_of(kind, response)), out);
+                self.report(ReapOutcome::NeverAnswered(termination_from(kind, response)), out);
             }
         }
     }
@@ -302,20 +309,20 @@ impl Reaping {
         let cancel = self.cancels.iter_mut().find(|cancel| cancel.cseq == response.cseq());
         if let Some(cancel) = cancel {
             cancel.transaction = None;
-            cancel.unknown = status == 481;
+            cancel.not_found = status == 481;
         }
         self.settle_if_nothing_is_pending(now, out);
     }
 
-    /// An INVITE was challenged and no later one is known: it never rang. If nothing at all
-    /// is known (only 481s), a 200 may still be under way: that waits until `report_at`.
+    /// If an INVITE was challenged and the peer knows no later one, the call never rang. If there
+    /// were only 481s, a 200 may still be in transit, so the report waits until `report_at`.
     fn settle_if_nothing_is_pending(&mut self, now: Instant, out: &mut Vec<Output>) {
-        if !self.cancels.iter().all(|cancel| cancel.challenged || cancel.unknown) {
+        if !self.cancels.iter().all(|cancel| cancel.challenged || cancel.not_found) {
             return;
         }
-        let later = std::mem::replace(&mut self.later, 0..0);
-        if !later.is_empty() {
-            return self.send_cancels(later, now, out);
+        let deferred_cseqs = std::mem::replace(&mut self.deferred_cseqs, 0..0);
+        if !deferred_cseqs.is_empty() {
+            return self.send_cancels(deferred_cseqs, now, out);
         }
         if self.cancels.iter().any(|cancel| cancel.challenged) {
             let termination = Termination::new(TerminationKind::Cancelled);
@@ -331,12 +338,12 @@ impl Reaping {
         out: &mut Vec<Output>,
     ) {
         let authorization = self.authorizer.headers("BYE", dialog.request_uri());
-        let reason = of_hang_up(HangUpWhy::PlatformFault);
+        let reason = hang_up_reason(HangUpReason::PlatformFault);
         let request = dialog.bye(&authorization, Some(reason));
-        out.push(sending(request.clone(), dialog.hop()));
+        out.push(send_output(request.clone(), dialog.hop()));
         let transaction =
-            ClientTransaction::other(request, self.trunk.is_reliable(), &self.timers, now);
-        self.bye = Some(Byeing { dialog, transaction: Some(transaction), outcome });
+            ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
+        self.bye = Some(PendingBye { dialog, transaction: Some(transaction), outcome });
     }
 
     fn on_bye_response(
@@ -346,27 +353,27 @@ impl Reaping {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let ours = |bye: &&mut Byeing| {
+        let ours = |bye: &&mut PendingBye| {
             bye.dialog.state().local_cseq == response.cseq()
-                && bye.dialog.is_answered_by(response, Method::Bye)
+                && bye.dialog.matches_response(response, Method::Bye)
         };
         let Some(bye) = self.bye.as_mut().filter(ours) else { return };
         bye.transaction = None;
-        if self.authorizer.take(&mut self.tries, response, status).is_ok() {
+        if self.authorizer.on_challenge(&mut self.tries, response, status).is_ok() {
             let (dialog, outcome) = (bye.dialog.clone(), bye.outcome.clone());
             return self.send_bye(dialog, outcome, now, out);
         }
         let outcome = if self.invite.is_none() && !(200..300).contains(&status) {
-            ReapOutcome::Unknown(termination_of(TerminationKind::LocalBye, response))
+            ReapOutcome::Unknown(termination_from(TerminationKind::LocalBye, response))
         } else {
             bye.outcome.clone()
         };
-        self.send_refusal(now, out);
-        if status >= 300 && self.refusing.is_some() {
+        self.send_rejection(now, out);
+        if status >= 300 && self.sent_rejection.is_some() {
             // An ACK will show that the call was still ringing.
             return;
         }
-        self.refusing = None;
+        self.sent_rejection = None;
         self.report(outcome, out);
     }
 
@@ -374,33 +381,33 @@ impl Reaping {
         &mut self,
         request: &Message,
         method: Method,
-        back: Target,
+        reply_to: Target,
         out: &mut Vec<Output>,
     ) {
-        let known = self.bye.as_ref().is_some_and(|bye| bye.dialog.owns(request));
+        let in_dialog = self.bye.as_ref().is_some_and(|bye| bye.dialog.owns(request));
         let (status, phrase) = match method {
-            Method::Ack if known && self.refusing.take().is_some() => {
+            Method::Ack if in_dialog && self.sent_rejection.take().is_some() => {
                 let termination = Termination {
-                    sip_code: Some(inbound::STATUS),
+                    sip_code: Some(inbound::REJECTION_STATUS),
                     ..Termination::new(TerminationKind::Cancelled)
                 };
                 return self.report(ReapOutcome::NeverAnswered(termination), out);
             }
             Method::Ack => return,
-            Method::Bye if known => (200, "OK"),
+            Method::Bye if in_dialog => (200, "OK"),
             _ => (481, "Call/Transaction Does Not Exist"),
         };
-        let response = Composer::response(request, status, phrase, &self.tag).bare();
-        out.push(sending(response, Hop::Back(back)));
+        let response = Composer::response(request, status, phrase, &self.tag).finish();
+        out.push(send_output(response, Hop::ReplyTo(reply_to)));
         if status == 200 {
             let termination = Termination::new(TerminationKind::RemoteBye);
             self.report(ReapOutcome::Ended(termination), out);
         }
     }
 
-    fn unknown(&self) -> ReapOutcome {
+    fn unknown_outcome(&self) -> ReapOutcome {
         let mut termination = Termination::new(TerminationKind::NoReply);
-        if self.cancels.iter().any(|cancel| cancel.unknown) {
+        if self.cancels.iter().any(|cancel| cancel.not_found) {
             termination.sip_code = Some(481);
         }
         ReapOutcome::Unknown(termination)
@@ -414,6 +421,6 @@ impl Reaping {
     }
 }
 
-fn sending(bytes: Bytes, hop: Hop) -> Output {
-    Output::Send(Sending { bytes, hop, purpose: Purpose::Reply })
+fn send_output(bytes: Bytes, hop: Hop) -> Output {
+    Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Reply })
 }

@@ -1,6 +1,6 @@
-//! The reaping machine against a scripted peer, in simulated time.
+//! Tests of the reaper against a scripted peer, in simulated time.
 
-#![expect(clippy::unwrap_used, reason = "tests may panic")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::sip::ids::IdSource;
 use crate::sip::invite::LocalParty;
 
 struct Orphan {
-    reaping: Reaping,
+    reaper: Reaper,
     now: Instant,
     out: Vec<Output>,
     trunk: Target,
@@ -46,8 +46,8 @@ impl Orphan {
         let timers = Timers::default();
         let servers = [trunk.address.ip()].into();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let reaping = Reaping::invited(invite, trunk, authorizer, timers, now, &mut out);
-        Self { reaping, now, out, trunk }
+        let reaper = Reaper::cancel_invite(invite, trunk, authorizer, timers, now, &mut out);
+        Self { reaper, now, out, trunk }
     }
 
     fn answered() -> Self {
@@ -67,23 +67,23 @@ impl Orphan {
         let dialog = Dialog::restored(state, ids, local(), trunk);
         let authorizer = Authorizer::new(None, Default::default(), String::new());
         let timers = Timers::default();
-        let reaping = Reaping::answered(dialog, trunk, authorizer, timers, now, &mut out);
-        Self { reaping, now, out, trunk }
+        let reaper = Reaper::end_dialog(dialog, trunk, authorizer, timers, now, &mut out);
+        Self { reaper, now, out, trunk }
     }
 
     fn sent(&self, method: &str) -> Vec<String> {
         self.out
             .iter()
             .filter_map(|output| match output {
-                Output::Send(sending) if sending.bytes.starts_with(method.as_bytes()) => {
-                    Some(String::from_utf8(sending.bytes.to_vec()).unwrap())
+                Output::Send(message) if message.bytes.starts_with(method.as_bytes()) => {
+                    Some(String::from_utf8(message.bytes.to_vec()).unwrap())
                 }
                 _ => None,
             })
             .collect()
     }
 
-    /// Responds to a request of ours, or to the INVITE that the same branch names.
+    /// Responds to our request, or to the INVITE with the same branch.
     fn respond(&mut self, request: &str, to: &str, status: u16) {
         let mut text = format!("SIP/2.0 {status} x\r\n");
         for line in request.lines().take_while(|line| !line.is_empty()) {
@@ -99,19 +99,19 @@ impl Orphan {
         }
         text += "Contact: <sip:b@10.0.0.1>\r\n\r\n";
         let message = Message::parse(&text);
-        self.reaping.on_message(&message, self.trunk, self.now, &mut self.out);
+        self.reaper.on_message(&message, self.trunk, self.now, &mut self.out);
     }
 
-    fn pass(&mut self, ms: u64) {
+    fn advance(&mut self, ms: u64) {
         let until = self.now + Duration::from_millis(ms);
-        while self.reaping.deadline() <= until && !self.reaping.is_over(self.now) {
-            self.now = self.now.max(self.reaping.deadline());
-            self.reaping.on_time(self.now, &mut self.out);
+        while self.reaper.deadline() <= until && !self.reaper.is_finished(self.now) {
+            self.now = self.now.max(self.reaper.deadline());
+            self.reaper.on_time(self.now, &mut self.out);
         }
         self.now = until;
     }
 
-    /// What was reported: exactly one thing.
+    /// Returns the reported outcome, and asserts that there is at most one.
     fn outcome(&self) -> Option<&ReapOutcome> {
         let reaped: Vec<&ReapOutcome> = self
             .out
@@ -137,17 +137,17 @@ fn a_cancelled_orphan_was_never_answered() {
     );
     orphan.respond(&cancel, "INVITE", 487);
     assert_eq!(orphan.sent("ACK").len(), 2, "each 487 is acknowledged");
-    orphan.pass(40_000);
-    assert!(orphan.reaping.is_over(orphan.now) && orphan.outcome().is_some());
+    orphan.advance(40_000);
+    assert!(orphan.reaper.is_finished(orphan.now) && orphan.outcome().is_some());
 }
 
 #[test]
-fn a_late_answer_is_ended_even_behind_the_report() {
+fn a_late_answer_is_ended_even_after_the_report() {
     let mut orphan = Orphan::invited(false);
     let cancel = orphan.sent("CANCEL")[0].clone();
     orphan.respond(&cancel, "CANCEL", 481);
     assert_eq!(orphan.outcome(), None, "an answer may still be on its way");
-    orphan.pass(6_000);
+    orphan.advance(6_000);
     assert!(matches!(orphan.outcome(), Some(ReapOutcome::Unknown(t)) if t.sip_code == Some(481)));
     orphan.respond(&cancel, "INVITE", 200);
     orphan.respond(&cancel, "INVITE", 200);
@@ -155,12 +155,12 @@ fn a_late_answer_is_ended_even_behind_the_report() {
 }
 
 #[test]
-fn an_answer_whose_bye_is_lost_had_been_answered_all_the_same() {
+fn a_call_counts_as_answered_even_if_its_bye_is_lost() {
     let mut orphan = Orphan::invited(false);
     let cancel = orphan.sent("CANCEL")[0].clone();
     orphan.respond(&cancel, "INVITE", 200);
     assert_eq!(orphan.outcome(), None);
-    orphan.pass(6_000);
+    orphan.advance(6_000);
     assert!(matches!(orphan.outcome(), Some(ReapOutcome::Ended(_))));
     assert!(orphan.sent("BYE").len() > 1);
 }
@@ -181,8 +181,8 @@ fn a_challenged_orphan_that_was_not_repeated_never_rang() {
     assert!(matches!(orphan.outcome(), Some(ReapOutcome::NeverAnswered(_))));
 }
 
-/// Challenged by a proxy and by the server, each with a nonce that went stale: any of five INVITEs
-/// may be the one that rings.
+/// If a proxy and the server each challenged and each nonce went stale, any of five INVITEs may be
+/// ringing.
 #[test]
 fn every_invite_that_can_have_been_sent_is_cancelled() {
     for pending in 0..5 {
@@ -199,10 +199,10 @@ fn every_invite_that_can_have_been_sent_is_cancelled() {
     assert_eq!(Orphan::invited(false).sent("CANCEL").len(), 1, "nothing was ever answered");
 }
 
-/// A 422 made the earlier process send its INVITE again: that one rings. The 422 may come again, or
-/// its INVITE be forgotten.
+/// After a 422, the earlier process retried its INVITE, and the retry is ringing. The peer may
+/// retransmit the 422 or have forgotten the first INVITE.
 #[test]
-fn an_invite_that_asked_for_a_longer_session_is_cancelled_too() {
+fn an_invite_retried_after_422_is_cancelled_too() {
     for forgotten in [false, true] {
         let mut orphan = Orphan::invited(false);
         let cancel = orphan.sent("CANCEL")[0].clone();
@@ -220,7 +220,7 @@ fn an_invite_that_asked_for_a_longer_session_is_cancelled_too() {
     }
 }
 
-/// The digest of a password is nothing for a stranger, whatever it knows of the call.
+/// An unknown peer gets no password digest, even if it knows the call's identifiers.
 #[test]
 fn a_foreign_challenge_is_dropped() {
     let mut orphan = Orphan::invited(true);
@@ -238,20 +238,20 @@ fn a_foreign_challenge_is_dropped() {
 }
 
 #[test]
-fn nobody_answers() {
+fn without_a_response_the_outcome_is_unknown() {
     let mut orphan = Orphan::invited(false);
-    orphan.pass(4_999);
+    orphan.advance(4_999);
     assert_eq!(orphan.outcome(), None);
-    orphan.pass(1);
+    orphan.advance(1);
     assert!(matches!(orphan.outcome(), Some(ReapOutcome::Unknown(_))));
     assert!(orphan.sent("CANCEL").len() > 2);
 }
 
-/// The response to the BYE of a stored dialog, and what it means.
+/// Each row has the response to the BYE and the expected outcome.
 #[test]
 fn a_stored_dialog_is_ended() {
-    type Meaning = fn(&ReapOutcome) -> bool;
-    let rows: [(u16, Meaning); 3] = [
+    type OutcomeCheck = fn(&ReapOutcome) -> bool;
+    let rows: [(u16, OutcomeCheck); 3] = [
         (200, |outcome| matches!(outcome, ReapOutcome::Ended(_))),
         (481, |outcome| matches!(outcome, ReapOutcome::Unknown(t) if t.sip_code == Some(481))),
         (500, |outcome| matches!(outcome, ReapOutcome::Unknown(_))),
@@ -259,7 +259,7 @@ fn a_stored_dialog_is_ended() {
     for (status, expected) in rows {
         let mut orphan = Orphan::answered();
         let bye = orphan.sent("BYE")[0].clone();
-        // Far ahead of the stored number: refreshes since may have used those in between.
+        // Far ahead of the stored CSeq, because refreshes may have used those in between.
         assert!(bye.contains("CSeq: 20005 BYE") && bye.contains(";tag=r"), "{bye}");
         orphan.respond(&bye, "BYE", status);
         assert!(orphan.outcome().is_some_and(expected), "{status}: {:?}", orphan.outcome());

@@ -1,6 +1,6 @@
-//! UDP: reads datagrams, drops what a stranger sends too much of, mends and parses the rest, and
-//! hands each message on before it reads the next. What comes faster than that waits in the kernel's
-//! buffer, and beyond it is lost: SIP repeats it.
+//! SIP over UDP: reads datagrams, applies the flood limits, repairs and parses them, and dispatches
+//! each before reading the next. A backlog waits in the kernel's buffer. Overflow is lost, and SIP
+//! retransmits it.
 
 use std::io;
 use std::net::SocketAddr;
@@ -12,21 +12,20 @@ use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::UdpSocket;
 use tokio_util::sync::CancellationToken;
 
-use super::flood::Flood;
-use super::repair::{self, Verdict};
-use crate::supervision::Vitals;
+use super::flood::FloodGuard;
+use super::repair::{self, Inspection};
+use crate::supervision::TaskSupervisor;
 
-/// Kernel buffer each way: some 2,000 messages, a second of a busy node.
+/// The kernel buffer size in each direction: about 2,000 messages, or one second on a busy node.
 const BUFFER_BYTES: usize = 4 << 20;
 
-/// The longest datagram that there is.
-const DATAGRAM_LEN: usize = 65_536;
+const MAX_DATAGRAM_LEN: usize = 65_536;
 
-/// Datagrams that are read before the runtime's other tasks get their turn.
-const TURN: u32 = 64;
+/// The number of datagrams to read before yielding to other tasks.
+const YIELD_AFTER: u32 = 64;
 
-/// Takes each message and where it came from; must not block.
-pub(super) type Take = Arc<dyn Fn(SipMessage, SocketAddr) + Send + Sync>;
+/// Handles each message and its source. Must not block.
+pub(super) type DatagramHandler = Arc<dyn Fn(SipMessage, SocketAddr) + Send + Sync>;
 
 /// One UDP socket.
 pub(super) struct Datagrams {
@@ -35,11 +34,10 @@ pub(super) struct Datagrams {
 }
 
 impl Datagrams {
-    /// Binds the socket.
     pub(super) fn bind(address: SocketAddr) -> io::Result<Self> {
         let socket = Socket::new(Domain::for_address(address), Type::DGRAM, Some(Protocol::UDP))?;
         socket.set_nonblocking(true)?;
-        // The kernel grants what its limit allows; less is no reason not to start.
+        // The kernel may grant less, which is no reason to fail the start.
         let _granted = socket.set_recv_buffer_size(BUFFER_BYTES);
         let _granted = socket.set_send_buffer_size(BUFFER_BYTES);
         socket.bind(&address.into())?;
@@ -52,20 +50,20 @@ impl Datagrams {
         self.local
     }
 
-    /// Begins to read; messages go to `take` until `stop`. The parser is a third party's and its
-    /// input anybody's, so the reader is kept up on the same socket.
+    /// Starts reading, and passes messages to `handler` until `stop`. The parser is third-party
+    /// code with untrusted input, so the reader is restarted on the same socket if it fails.
     pub(super) fn serve(
         &self,
-        flood: Arc<Flood>,
-        take: Take,
+        flood: Arc<FloodGuard>,
+        handler: DatagramHandler,
         stop: CancellationToken,
-        vitals: &Vitals,
+        supervisor: &TaskSupervisor,
     ) {
-        let reader = Arc::new(Reader { socket: Arc::clone(&self.socket), flood, take });
-        vitals.keep_up("reader of SIP datagrams", move || {
+        let reader = Arc::new(Reader { socket: Arc::clone(&self.socket), flood, handler });
+        supervisor.spawn("reader of SIP datagrams", move || {
             let (reader, stop) = (Arc::clone(&reader), stop.clone());
             async move {
-                let _stopped = stop.run_until_cancelled(reader.read()).await;
+                let _stopped = stop.run_until_cancelled(reader.run()).await;
                 Ok(())
             }
         });
@@ -82,43 +80,43 @@ impl Datagrams {
     }
 }
 
-/// What reads one socket.
+/// The reader of one socket.
 struct Reader {
     socket: Arc<UdpSocket>,
-    flood: Arc<Flood>,
-    take: Take,
+    flood: Arc<FloodGuard>,
+    handler: DatagramHandler,
 }
 
 impl Reader {
-    async fn read(&self) {
-        let mut buffer = vec![0; DATAGRAM_LEN];
-        let mut turn = 0;
+    async fn run(&self) {
+        let mut buffer = vec![0; MAX_DATAGRAM_LEN];
+        let mut since_yield = 0;
         loop {
             match self.socket.recv_from(&mut buffer).await {
-                Ok((length, source)) => self.datagram(&buffer[..length], source),
-                // The kernel's word about some earlier datagram; the socket itself lives.
+                Ok((length, source)) => self.on_datagram(&buffer[..length], source),
+                // The error concerns an earlier datagram. The socket still works.
                 Err(error) => tracing::debug!(%error, "failed to receive a SIP datagram"),
             }
-            turn += 1;
-            if turn == TURN {
-                turn = 0;
+            since_yield += 1;
+            if since_yield == YIELD_AFTER {
+                since_yield = 0;
                 tokio::task::yield_now().await;
             }
         }
     }
 
-    fn datagram(&self, datagram: &[u8], source: SocketAddr) {
+    fn on_datagram(&self, datagram: &[u8], source: SocketAddr) {
         if !self.flood.allow_message(source.ip()) {
             return;
         }
-        match read(datagram, source) {
-            Read::Message(message) => (self.take)(message, source),
-            Read::Answer(reply) => {
-                // Best effort: whoever asked asks again.
+        match parse(datagram, source) {
+            ParsedDatagram::Message(message) => (self.handler)(message, source),
+            ParsedDatagram::Reject(reply) => {
+                // Best effort: the sender retransmits.
                 let _sent = self.socket.try_send_to(&reply, source);
             }
-            Read::KeepAlive => {}
-            Read::Malformed => {
+            ParsedDatagram::KeepAlive => {}
+            ParsedDatagram::Malformed => {
                 tracing::debug!(%source, length = datagram.len(), "ignored a message that is not SIP");
                 metrics::counter!("switch_sip_dropped_total", "why" => "malformed").increment(1);
             }
@@ -126,34 +124,33 @@ impl Reader {
     }
 }
 
-/// What a datagram turns out to be.
-pub(super) enum Read {
+pub(super) enum ParsedDatagram {
     Message(SipMessage),
-    /// A request that can only be refused, by this.
-    Answer(Vec<u8>),
+    /// A request that must be rejected with this response.
+    Reject(Vec<u8>),
     KeepAlive,
     Malformed,
 }
 
-/// Mends and parses a datagram, and notes in a request's Via where it really came from (RFC 3261
-/// §18.2.1, RFC 3581 §4).
-pub(super) fn read(datagram: &[u8], source: SocketAddr) -> Read {
+/// Repairs and parses a datagram, and records a request's real source in its Via (RFC 3261 §18.2.1,
+/// RFC 3581 §4).
+pub(super) fn parse(datagram: &[u8], source: SocketAddr) -> ParsedDatagram {
     if is_keep_alive(datagram) {
-        return Read::KeepAlive;
+        return ParsedDatagram::KeepAlive;
     }
     let parsed = match repair::inspect(datagram) {
-        Verdict::Parse => SipMessage::try_from(datagram),
-        Verdict::Mended(mended) => SipMessage::try_from(&mended[..]),
-        Verdict::Answer(reply) => return Read::Answer(reply),
+        Inspection::Intact => SipMessage::try_from(datagram),
+        Inspection::Repaired(repaired) => SipMessage::try_from(&repaired[..]),
+        Inspection::Reject(reply) => return ParsedDatagram::Reject(reply),
     };
     let received = parsed.ok().and_then(|message| {
         SipConnection::update_msg_received(message, source, WireTransport::Udp).ok()
     });
-    received.map_or(Read::Malformed, Read::Message)
+    received.map_or(ParsedDatagram::Malformed, ParsedDatagram::Message)
 }
 
-/// Line ends alone keep a NAT's binding open (RFC 5626 §3.5.1 gives streams an answer to them;
-/// datagrams get none).
+/// Whether a datagram is only whitespace, sent to keep a NAT binding open. RFC 5626 §3.5.1 defines
+/// a response for streams only.
 fn is_keep_alive(datagram: &[u8]) -> bool {
     datagram.iter().all(u8::is_ascii_whitespace)
 }

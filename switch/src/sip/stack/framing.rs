@@ -1,26 +1,24 @@
-//! Cuts a stream into messages (RFC 3261 §18.3) and keep-alives (RFC 5626 §3.5.1). Pure: bytes in,
-//! frames out.
+//! Splits a stream into messages (RFC 3261 §18.3) and keep-alives (RFC 5626 §3.5.1). Pure.
 
 use bytes::{Buf as _, BytesMut};
 
-/// The longest message that is taken, as long as the longest datagram.
-pub(super) const LONGEST: usize = 65_535;
+/// The same limit as for a datagram.
+pub(super) const MAX_MESSAGE_LEN: usize = 65_535;
 
-/// One thing that a stream carries.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Frame {
-    /// A message, head and body.
+    /// A message, with headers and body.
     Message(BytesMut),
-    /// Two line ends: to be answered with one.
+    /// A double CRLF, which requires a pong.
     Ping,
-    /// One line end: the answer.
+    /// A single CRLF, the response to a ping.
     Pong,
 }
 
-/// Why a stream cannot be read on: nobody can tell any more where a message ends.
+/// An error that makes the message boundaries unknown, so the stream cannot be read further.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Torn {
-    #[error("a message exceeds {LONGEST} bytes")]
+pub(super) enum FramingError {
+    #[error("a message exceeds {MAX_MESSAGE_LEN} bytes")]
     TooLong,
     #[error("a message has no Content-Length, which a stream needs (RFC 3261 §20.14)")]
     NoLength,
@@ -28,26 +26,26 @@ pub(super) enum Torn {
     BadLength,
 }
 
-/// Where a stream's reader stands.
+/// The framing state of one stream.
 #[derive(Debug, Default)]
-pub(super) struct Framing {
-    /// So much of the buffer holds no end of a head.
+pub(super) struct Framer {
+    /// The length of the buffer prefix that is known not to contain the end of the headers.
     searched: usize,
-    /// A line end came alone: another one makes it a ping that was cut in two.
+    /// A single CRLF arrived. A second one completes a ping that was split in two.
     half_ping: bool,
 }
 
-impl Framing {
-    /// The line end that came alone was the answer to a ping of ours, and no half of the peer's.
-    pub(super) fn pong_awaited(&mut self) {
+impl Framer {
+    /// Records that the last single CRLF was the pong to our ping, not half of the peer's ping.
+    pub(super) fn confirm_pong(&mut self) {
         self.half_ping = false;
     }
 
-    /// Takes the next frame off the buffer; nothing until more has come.
+    /// Takes the next frame from the buffer. Returns `None` if more bytes are needed.
     ///
     /// # Errors
-    /// [`Torn`]: the stream must be ended.
-    pub(super) fn next(&mut self, buffer: &mut BytesMut) -> Result<Option<Frame>, Torn> {
+    /// After a [`FramingError`], the stream must be closed.
+    pub(super) fn next(&mut self, buffer: &mut BytesMut) -> Result<Option<Frame>, FramingError> {
         if buffer.starts_with(b"\r\n\r\n") {
             buffer.advance(4);
             self.half_ping = false;
@@ -61,11 +59,15 @@ impl Framing {
         let end = buffer[self.searched..].windows(4).position(|window| window == b"\r\n\r\n");
         let Some(end) = end.map(|at| self.searched + at + 4) else {
             self.searched = buffer.len().saturating_sub(3);
-            return if buffer.len() > LONGEST { Err(Torn::TooLong) } else { Ok(None) };
+            return if buffer.len() > MAX_MESSAGE_LEN {
+                Err(FramingError::TooLong)
+            } else {
+                Ok(None)
+            };
         };
         let length = body_length(&buffer[..end])?.saturating_add(end);
-        if length > LONGEST {
-            return Err(Torn::TooLong);
+        if length > MAX_MESSAGE_LEN {
+            return Err(FramingError::TooLong);
         }
         if buffer.len() < length {
             self.searched = end - 4;
@@ -76,8 +78,8 @@ impl Framing {
     }
 }
 
-/// What Content-Length says.
-fn body_length(head: &[u8]) -> Result<usize, Torn> {
+/// Returns the value of Content-Length.
+fn body_length(head: &[u8]) -> Result<usize, FramingError> {
     let mut length = None;
     for line in head.split(|byte| *byte == b'\n').skip(1) {
         let Some(colon) = line.iter().position(|byte| *byte == b':') else { continue };
@@ -86,20 +88,20 @@ fn body_length(head: &[u8]) -> Result<usize, Torn> {
             continue;
         }
         let value = std::str::from_utf8(line[colon + 1..].trim_ascii()).unwrap_or_default();
-        // `parse` alone would take a sign.
+        // `parse` alone would accept a sign.
         let digits = value.bytes().all(|byte| byte.is_ascii_digit());
-        let value = value.parse().ok().filter(|_| digits).ok_or(Torn::BadLength)?;
+        let value = value.parse().ok().filter(|_| digits).ok_or(FramingError::BadLength)?;
         if length.is_some_and(|known| known != value) {
-            return Err(Torn::BadLength);
+            return Err(FramingError::BadLength);
         }
         length = Some(value);
     }
-    length.ok_or(Torn::NoLength)
+    length.ok_or(FramingError::NoLength)
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use proptest::prelude::*;
 
@@ -108,13 +110,13 @@ mod tests {
     const BYE: &[u8] = b"BYE sip:a SIP/2.0\r\nContent-Length: 0\r\n\r\n";
     const INFO: &[u8] = b"INFO sip:a SIP/2.0\r\nX: y\r\nl : 6\r\n\r\n1\r\n\r\n2";
 
-    /// All frames of a stream that comes in pieces of so many bytes.
-    fn frames(stream: &[u8], piece: usize) -> Result<Vec<Frame>, Torn> {
-        let (mut framing, mut buffer) = (Framing::default(), BytesMut::new());
+    /// Returns all frames of a stream that arrives in chunks of this size.
+    fn frames(stream: &[u8], chunk_len: usize) -> Result<Vec<Frame>, FramingError> {
+        let (mut framer, mut buffer) = (Framer::default(), BytesMut::new());
         let mut frames = Vec::new();
-        for bytes in stream.chunks(piece) {
+        for bytes in stream.chunks(chunk_len) {
             buffer.extend_from_slice(bytes);
-            while let Some(frame) = framing.next(&mut buffer)? {
+            while let Some(frame) = framer.next(&mut buffer)? {
                 frames.push(frame);
             }
         }
@@ -122,32 +124,32 @@ mod tests {
     }
 
     #[test]
-    fn messages_and_keep_alives_are_told_apart_however_they_are_cut() {
+    fn frames_messages_and_keep_alives_for_any_chunk_size() {
         let stream = [BYE, b"\r\n\r\n", INFO, BYE, b"\r\n", INFO].concat();
         let message = |bytes| Frame::Message(BytesMut::from(bytes));
         let expected =
             [message(BYE), Frame::Ping, message(INFO), message(BYE), Frame::Pong, message(INFO)];
-        for piece in [1, 2, 3, 7, 64, stream.len()] {
-            let mut found = frames(&stream, piece).unwrap();
-            // Cut in two, a ping looks like an answer first.
+        for chunk_len in [1, 2, 3, 7, 64, stream.len()] {
+            let mut found = frames(&stream, chunk_len).unwrap();
+            // The first half of a split ping looks like a pong.
             if found[1..3] == [Frame::Pong, Frame::Ping] {
                 found.remove(1);
             }
-            assert_eq!(found, expected, "{piece}");
+            assert_eq!(found, expected, "{chunk_len}");
         }
     }
 
-    /// Which frames three line ends make that come alone, without and with a ping of ours before.
+    /// Frames three separate CRLFs, with and without a preceding ping from us.
     #[test]
-    fn answers_to_our_pings_are_no_halves_of_the_peers() {
+    fn pongs_are_not_mistaken_for_halves_of_a_ping() {
         for (pinged, second) in [(false, Frame::Ping), (true, Frame::Pong)] {
-            let (mut framing, mut buffer) = (Framing::default(), BytesMut::new());
+            let (mut framer, mut buffer) = (Framer::default(), BytesMut::new());
             let mut found = Vec::new();
             for _ in 0..3 {
                 buffer.extend_from_slice(b"\r\n");
-                found.extend(framing.next(&mut buffer).unwrap());
+                found.extend(framer.next(&mut buffer).unwrap());
                 if pinged {
-                    framing.pong_awaited();
+                    framer.confirm_pong();
                 }
             }
             assert_eq!(found, [Frame::Pong, second, Frame::Pong], "{pinged}");
@@ -155,30 +157,30 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_whose_ends_cannot_be_known_is_torn() {
-        let long = [b"BYE sip:a SIP/2.0\r\nX: ", &[b'x'; LONGEST][..]].concat();
-        let rows: [(&[u8], Torn); 7] = [
-            (b"BYE sip:a SIP/2.0\r\nX: y\r\n\r\n", Torn::NoLength),
-            (b"BYE sip:a SIP/2.0\r\nContent-Length: -1\r\n\r\n", Torn::BadLength),
-            (b"BYE sip:a SIP/2.0\r\nContent-Length: +1\r\n\r\n", Torn::BadLength),
-            (b"BYE sip:a SIP/2.0\r\nContent-Length: \r\n\r\n", Torn::BadLength),
-            (b"BYE sip:a SIP/2.0\r\nl: 1\r\nContent-Length: 2\r\n\r\n", Torn::BadLength),
-            (b"BYE sip:a SIP/2.0\r\nl: 65536\r\n\r\n", Torn::TooLong),
-            (&long, Torn::TooLong),
+    fn unknown_message_boundaries_are_errors() {
+        let long = [b"BYE sip:a SIP/2.0\r\nX: ", &[b'x'; MAX_MESSAGE_LEN][..]].concat();
+        let rows: [(&[u8], FramingError); 7] = [
+            (b"BYE sip:a SIP/2.0\r\nX: y\r\n\r\n", FramingError::NoLength),
+            (b"BYE sip:a SIP/2.0\r\nContent-Length: -1\r\n\r\n", FramingError::BadLength),
+            (b"BYE sip:a SIP/2.0\r\nContent-Length: +1\r\n\r\n", FramingError::BadLength),
+            (b"BYE sip:a SIP/2.0\r\nContent-Length: \r\n\r\n", FramingError::BadLength),
+            (b"BYE sip:a SIP/2.0\r\nl: 1\r\nContent-Length: 2\r\n\r\n", FramingError::BadLength),
+            (b"BYE sip:a SIP/2.0\r\nl: 65536\r\n\r\n", FramingError::TooLong),
+            (&long, FramingError::TooLong),
         ];
-        for (stream, torn) in rows {
+        for (stream, error) in rows {
             let name = String::from_utf8_lossy(&stream[..stream.len().min(60)]);
-            assert_eq!(frames(stream, 1_000), Err(torn), "{name}");
+            assert_eq!(frames(stream, 1_000), Err(error), "{name}");
         }
     }
 
     proptest! {
-        /// Whatever comes, what is kept waiting is bounded and nothing is invented.
+        /// For any input, the buffer is bounded and the frames cover no more bytes than arrived.
         #[test]
-        fn what_waits_is_bounded(stream in prop::collection::vec(any::<u8>(), 0..2_000)) {
-            let (mut framing, mut buffer) = (Framing::default(), BytesMut::from(&stream[..]));
+        fn buffered_bytes_are_bounded(stream in prop::collection::vec(any::<u8>(), 0..2_000)) {
+            let (mut framer, mut buffer) = (Framer::default(), BytesMut::from(&stream[..]));
             let mut taken = 0;
-            while let Ok(Some(frame)) = framing.next(&mut buffer) {
+            while let Ok(Some(frame)) = framer.next(&mut buffer) {
                 taken += match frame {
                     Frame::Message(bytes) => bytes.len(),
                     Frame::Ping => 4,

@@ -1,15 +1,15 @@
-//! A parsed message as the rest of the engine sees it: the parser's own storage, moved and not
-//! copied, behind accessors that name nothing of the parser's.
+//! A parsed SIP message. It takes over the parser's storage without copying, and hides the parser's
+//! types.
 
 use std::fmt::Write as _;
 
 use rsipstack::sip::{self, Headers, SipMessage};
 
-use super::{Path, Target};
+use super::{MessagePath, Target};
 use crate::sip::fields::{self, NameAddr, Via};
 use crate::sip::limits;
 
-/// A request's method, as far as we treat them differently.
+/// The request methods that we distinguish.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Method {
     Invite,
@@ -23,12 +23,12 @@ pub(crate) enum Method {
     Refer,
     Notify,
     Register,
-    /// One that the parser knows and we do not offer.
+    /// A method that the parser knows and we do not support.
     Other,
 }
 
 impl Method {
-    /// As the start line and CSeq write it.
+    /// Returns the method as written in the start line and CSeq.
     pub(crate) const fn as_str(self) -> &'static str {
         match self {
             Self::Invite => "INVITE",
@@ -46,7 +46,7 @@ impl Method {
         }
     }
 
-    fn read(text: &str) -> Self {
+    fn parse(text: &str) -> Self {
         let known = [
             Self::Invite,
             Self::Ack,
@@ -67,80 +67,78 @@ impl Method {
     }
 }
 
-/// What a message is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Start {
+pub(crate) enum StartLine {
     Request(Method),
     Response {
         /// 100 to 699.
         status: u16,
-        /// The peer's own words.
+        /// The peer's reason phrase.
         phrase: String,
     },
 }
 
-/// Why a message is dropped although it can be parsed.
+/// The reason why a parsed message is dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Flaw {
+pub(super) enum MessageError {
     #[error("{0} is missing or invalid")]
     Incomplete(&'static str),
     #[error("{0} is repeated with different values")]
     Repeated(&'static str),
     #[error("the CSeq method does not match the request")]
-    OtherMethod,
+    MethodMismatch,
     #[error("limit exceeded: {0}")]
-    TooMuch(&'static str),
+    LimitExceeded(&'static str),
 }
 
-impl Flaw {
-    /// The label under which it is counted.
-    pub(super) const fn why(self) -> &'static str {
+impl MessageError {
+    pub(super) const fn metric_label(self) -> &'static str {
         match self {
             Self::Incomplete(_) => "incomplete",
             Self::Repeated(_) => "repeated",
-            Self::OtherMethod => "cseq",
-            Self::TooMuch(_) => "too_much",
+            Self::MethodMismatch => "cseq",
+            Self::LimitExceeded(_) => "too_much",
         }
     }
 }
 
-/// A message that has all that routing it takes: Call-ID, CSeq, From, To and a top Via.
+/// A message with all headers needed to route it: Call-ID, CSeq, From, To and a top Via.
 #[derive(Debug, Clone)]
 pub(crate) struct Message {
-    start: Start,
+    start_line: StartLine,
     cseq: u32,
     cseq_method: Method,
     headers: Headers,
     body: Vec<u8>,
     sdp: Option<Box<str>>,
-    /// The method and URI of a request as they came, for [`Message::written`].
+    /// A request's original method and URI, for [`Message::to_text`].
     request: Option<(sip::Method, sip::Uri)>,
-    /// How it arrived.
-    pub path: Option<Path>,
+    /// The transport and addresses on which the message arrived.
+    pub path: Option<MessagePath>,
 }
 
 impl Message {
-    /// Takes over what the parser made.
+    /// Validates the parser's output.
     ///
     /// # Errors
-    /// [`Flaw`]: nobody can tell whose the message is, or two would tell it differently. It is not
-    /// answered either (RFC 3261 §8.1.1 lists what an answer would be made of).
-    pub(super) fn from_parser(message: SipMessage) -> Result<Self, Flaw> {
+    /// Returns [`MessageError`] if the message cannot be routed unambiguously. It gets no response
+    /// either, because a response is built from the same headers (RFC 3261 §8.1.1).
+    pub(super) fn from_parser(message: SipMessage) -> Result<Self, MessageError> {
         let (start, headers, body, request) = match message {
             SipMessage::Request(request) => {
-                let method = Method::read(&request.method.to_string());
+                let method = Method::parse(&request.method.to_string());
                 let line = Some((request.method, request.uri));
-                (Start::Request(method), request.headers, request.body, line)
+                (StartLine::Request(method), request.headers, request.body, line)
             }
             SipMessage::Response(response) => {
                 let phrase =
                     response.wire_reason.unwrap_or_else(|| response.status_code.text().to_owned());
                 let status = response.status_code.code();
-                (Start::Response { status, phrase }, response.headers, response.body, None)
+                (StartLine::Response { status, phrase }, response.headers, response.body, None)
             }
         };
         let mut message = Self {
-            start,
+            start_line: start,
             cseq: 0,
             cseq_method: Method::Other,
             headers,
@@ -150,15 +148,15 @@ impl Message {
             path: None,
         };
         let headers = message.headers.iter().map(|header| (header.name(), header.value()));
-        if let Some(what) = limits::excess(headers, message.body.len()) {
-            return Err(Flaw::TooMuch(what));
+        if let Some(limit) = limits::exceeded_limit(headers, message.body.len()) {
+            return Err(MessageError::LimitExceeded(limit));
         }
         if let Some(header) = message.ambiguous_header() {
-            return Err(Flaw::Repeated(header));
+            return Err(MessageError::Repeated(header));
         }
         let (number, method) = message.required("CSeq", |cseq| cseq.split_once([' ', '\t']))?;
-        let method = Method::read(method.trim());
-        let number = number.parse().map_err(|_| Flaw::Incomplete("CSeq"))?;
+        let method = Method::parse(method.trim());
+        let number = number.parse().map_err(|_| MessageError::Incomplete("CSeq"))?;
         (message.cseq, message.cseq_method) = (number, method);
         message.required("Call-ID", |id| (!id.is_empty()).then_some(()))?;
         message.required("From", NameAddr::parse)?;
@@ -167,22 +165,22 @@ impl Message {
         // Some gateways write the session's name in a legacy encoding.
         message.sdp = fields::multipart::sdp(message.header("Content-Type"), &message.body)
             .map(|sdp| String::from_utf8_lossy(sdp).into());
-        match message.start {
-            Start::Request(start) if start != method => Err(Flaw::OtherMethod),
-            Start::Request(_) | Start::Response { .. } => Ok(message),
+        match message.start_line {
+            StartLine::Request(start) if start != method => Err(MessageError::MethodMismatch),
+            StartLine::Request(_) | StartLine::Response { .. } => Ok(message),
         }
     }
 
     fn required<'a, T>(
         &'a self,
         name: &'static str,
-        read: impl FnOnce(&'a str) -> Option<T>,
-    ) -> Result<T, Flaw> {
-        self.header(name).and_then(read).ok_or(Flaw::Incomplete(name))
+        parse: impl FnOnce(&'a str) -> Option<T>,
+    ) -> Result<T, MessageError> {
+        self.header(name).and_then(parse).ok_or(MessageError::Incomplete(name))
     }
 
-    /// A header that says whose the message is, or how long it is, and that stands there twice:
-    /// another element may believe the other one.
+    /// Returns a routing or length header that is repeated. Another SIP element might use the other
+    /// value.
     fn ambiguous_header(&self) -> Option<&'static str> {
         let single = ["CSeq", "Call-ID", "From", "To"];
         let repeated = single.into_iter().find(|name| self.headers(name).nth(1).is_some());
@@ -197,18 +195,17 @@ impl Message {
     #[cfg(test)]
     pub(crate) fn parse(text: &str) -> Self {
         let mut datagram = text.as_bytes().to_vec();
-        super::repair::complete(&mut datagram);
+        super::repair::fix_content_length(&mut datagram);
         let parsed = sip::parser::parse_message(&datagram).expect("the test's message parses");
         Self::from_parser(parsed).expect("the test's message is complete")
     }
 
-    /// Request or response.
-    pub(crate) fn start(&self) -> &Start {
-        &self.start
+    pub(crate) fn start_line(&self) -> &StartLine {
+        &self.start_line
     }
 
-    /// The first value of a header, by its long name, without white space around it (one that is
-    /// folded behind its colon would begin with a space).
+    /// Returns the first value of a header, by its long name. The value is trimmed, because one
+    /// that is folded after the colon starts with a space.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers
             .iter()
@@ -216,7 +213,8 @@ impl Message {
             .map(|header| header.value().trim())
     }
 
-    /// All values of a header, by its long name, in order. Comma-separated lists are not split.
+    /// Returns all values of a header, by its long name, in order. Comma-separated lists are not
+    /// split.
     pub(crate) fn headers<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
         self.headers
             .iter()
@@ -224,28 +222,25 @@ impl Message {
             .map(|header| header.value().trim())
     }
 
-    /// Call-ID.
     pub(crate) fn call_id(&self) -> &str {
         self.header("Call-ID").unwrap_or_default()
     }
 
-    /// The number of CSeq.
     pub(crate) fn cseq(&self) -> u32 {
         self.cseq
     }
 
-    /// The method of CSeq: what a response answers.
+    /// Returns the CSeq method. For a response, this is the method of its request.
     pub(crate) fn cseq_method(&self) -> Method {
         self.cseq_method
     }
 
-    /// The tag of From.
-    pub(crate) fn tag_of_from(&self) -> Option<&str> {
+    #[expect(clippy::wrong_self_convention, reason = "named after the From header")]
+    pub(crate) fn from_tag(&self) -> Option<&str> {
         self.header("From").and_then(NameAddr::parse)?.tag()
     }
 
-    /// The tag of To.
-    pub(crate) fn tag_of_to(&self) -> Option<&str> {
+    pub(crate) fn to_tag(&self) -> Option<&str> {
         self.header("To").and_then(NameAddr::parse)?.tag()
     }
 
@@ -267,9 +262,9 @@ impl Message {
         NameAddr::parse(first).map(|party| party.uri)
     }
 
-    /// `back` with the port that the message came from, whatever its Via says.
-    pub(crate) fn source(&self, back: Target) -> Target {
-        Target { address: self.path.map_or(back.address, |path| path.remote), ..back }
+    /// Returns `reply_to` with the message's real source port, regardless of its Via.
+    pub(crate) fn source(&self, reply_to: Target) -> Target {
+        Target { address: self.path.map_or(reply_to.address, |path| path.remote), ..reply_to }
     }
 
     /// The URI of the first Contact.
@@ -278,17 +273,19 @@ impl Message {
         NameAddr::parse(entry).map(|contact| contact.uri)
     }
 
-    /// The message written anew, for people: what came, but for compact names of headers, folded
-    /// lines and bytes that are not UTF-8. `instead` gives what to show in place of a header's value.
-    pub(crate) fn written(&self, instead: impl Fn(&str) -> Option<&'static str>) -> String {
+    /// Formats the message for display, as received except for compact header names, folded lines
+    /// and non-UTF-8 bytes. `replacement` returns the text to show instead of a header's value.
+    pub(crate) fn to_text(&self, replacement: impl Fn(&str) -> Option<&'static str>) -> String {
         let mut text = String::with_capacity(1_024 + self.body.len());
-        let _infallible = match (&self.start, &self.request) {
-            (Start::Response { status, phrase }, _) => write!(text, "SIP/2.0 {status} {phrase}"),
-            (Start::Request(_), Some((method, uri))) => write!(text, "{method} {uri} SIP/2.0"),
-            (Start::Request(method), None) => write!(text, "{} SIP/2.0", method.as_str()),
+        let _infallible = match (&self.start_line, &self.request) {
+            (StartLine::Response { status, phrase }, _) => {
+                write!(text, "SIP/2.0 {status} {phrase}")
+            }
+            (StartLine::Request(_), Some((method, uri))) => write!(text, "{method} {uri} SIP/2.0"),
+            (StartLine::Request(method), None) => write!(text, "{} SIP/2.0", method.as_str()),
         };
         for header in self.headers.iter() {
-            let value = instead(header.name()).unwrap_or(header.value());
+            let value = replacement(header.name()).unwrap_or(header.value());
             let _infallible = write!(text, "\r\n{}: {value}", header.name());
         }
         text.push_str("\r\n\r\n");
@@ -296,7 +293,7 @@ impl Message {
         text
     }
 
-    /// The body as it came.
+    /// The raw body.
     pub(crate) fn body(&self) -> &[u8] {
         &self.body
     }

@@ -1,54 +1,52 @@
-//! The sockets, and the only place that names `rsipstack`, of which we use the parser alone.
-//! Transactions and dialogs are ours ([`crate::sip::call`]), because a leg's identifiers
-//! are derived and not drawn, because an orphan of an earlier process must be spoken for without a
-//! transaction of its own, because a time-out of ours must not look like a 408 of the network's,
-//! and because every queue of ours has an end.
+//! The SIP sockets. This is the only module that uses `rsipstack`, and only for its parser.
+//! Transactions and dialogs are ours ([`crate::sip::call`]), because a leg's identifiers are
+//! derived instead of random, an earlier process's calls must be ended without their transactions,
+//! a local timeout must differ from a 408, and every queue must be bounded.
 //!
-//! Its defects that we know (0.7.14), and what we do about them:
-//! 1. A byte that is not UTF-8 in a header ends the header list: mended before the parser sees
-//!    it ([`repair`]).
-//! 2. A body without Content-Length over UDP is dropped, against RFC 3261 §18.3: mended likewise.
-//! 3. An unknown method fails to parse and is dropped in silence, over TCP with its connection:
-//!    answered with 501.
-//! 4. Digest: refuses `SHA-256` by name, counts `nc` in decimal, quotes `qop`: our own,
+//! Known defects of `rsipstack` 0.7.14, and our workarounds:
+//! 1. A non-UTF-8 byte in a header ends the header list. We repair it before parsing ([`repair`]).
+//! 2. A UDP body without Content-Length is dropped, against RFC 3261 §18.3. We repair that too.
+//! 3. An unknown method fails to parse and is silently dropped, along with its TCP connection. We
+//!    respond 501.
+//! 4. Digest rejects the name `SHA-256`, writes `nc` in decimal and quotes `qop`. We use
 //!    [`crate::sip::digest`].
-//! 5. The TCP listener only logs when it cannot bind, a connection is made once for each caller
-//!    that asks at the same time, each has 128 KiB of buffers, and one bad message ends it: we
-//!    listen, connect, frame and read ourselves ([`streams`], [`framing`], [`reader`]).
-//! 6. Its channels are unbounded and its readers log, and answer, whatever comes: we read
-//!    datagrams ourselves too ([`datagrams`]), one after the other.
-//! 7. `Headers::unique_push` deletes all custom headers, and responses lose their own reason
-//!    phrase: we write messages ourselves ([`crate::sip::compose`]).
+//! 5. The TCP listener only logs a bind failure, concurrent callers each open a connection, each
+//!    connection has 128 KiB of buffers, and one bad message closes it. We listen, connect, frame
+//!    and read ourselves ([`streams`], [`framing`], [`reader`]).
+//! 6. Its channels are unbounded, and its readers log and respond to everything. We read datagrams
+//!    ourselves, one at a time ([`datagrams`]).
+//! 7. `Headers::unique_push` deletes all custom headers, and responses lose their reason phrase. We
+//!    write messages ourselves ([`crate::sip::compose`]).
 //!
-//! What strangers may send is limited before any of it is parsed ([`flood`]); what the tortuous
-//! messages of RFC 4475 lead to is in docs/development/security.md.
+//! Traffic from unknown peers is rate-limited before parsing ([`flood`]).
+//! docs/development/security.md lists the results for the torture messages of RFC 4475.
 
 mod datagrams;
+mod dns;
+mod failed_targets;
 mod flood;
 mod framing;
 mod message;
-mod names;
+mod observer;
 mod own_certificate;
-mod reach;
 mod reader;
 mod repair;
 mod resolver;
-mod services;
-mod shunned;
+mod server_selection;
+mod srv;
 mod streams;
 mod target;
 mod tls;
 mod verifier;
-mod watch;
 mod websockets;
 
-pub(crate) use flood::Source as FloodSource;
-pub(crate) use message::{Message, Method, Start, reason_phrase};
 #[cfg(test)]
-pub(crate) use names::Questions;
-pub(crate) use reach::Reached;
+pub(crate) use dns::DnsLookups;
+pub(crate) use flood::Source as FloodSource;
+pub(crate) use message::{Message, Method, StartLine, reason_phrase};
+pub(crate) use observer::{MessageObserver, MessagePath};
+pub(crate) use server_selection::ConnectedServer;
 pub(crate) use target::Target;
-pub(crate) use watch::{Path, Watch};
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -61,35 +59,34 @@ use yunling_switch_contract::{Peer, Transport};
 
 use super::timers::Timers;
 use crate::config::{FloodLimits, SipListen, StartError, TlsIdentity};
-use crate::supervision::Vitals;
+use crate::supervision::TaskSupervisor;
 use datagrams::Datagrams;
-use flood::Flood;
+use failed_targets::FailedTargets;
+use flood::FloodGuard;
+use observer::ObserverSlot;
 use resolver::Resolver;
-use shunned::Shunned;
-use streams::{Link, Pace, Streams};
-use tls::{Tls, TlsServer};
-use watch::Watched;
+use streams::{Connection, StreamTimeouts, Streams};
+use tls::{TlsClient, TlsServer};
 
-/// Whose a message turned out to be.
+/// The recipient that an incoming message matched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Belongs {
-    /// A call's, live or just ended: its sender knows a Call-ID that nobody can guess.
-    ToACall,
-    ToNobody,
+pub(crate) enum Recipient {
+    /// A live or recently ended call. The sender knows its unguessable Call-ID.
+    Call,
+    Unmatched,
 }
 
-/// Takes each message that arrives; must not block.
-pub(crate) type OnMessage = Box<dyn Fn(Message, Target) -> Belongs + Send + Sync>;
+/// Handles each incoming message. Must not block.
+pub(crate) type OnMessage = Box<dyn Fn(Message, Target) -> Recipient + Send + Sync>;
 
-/// Cancelled when a connection is lost; absent where none is taken.
-pub(crate) type Lost = Option<CancellationToken>;
+/// Cancelled when a connection is lost. `None` if no connection is used.
+pub(crate) type LostToken = Option<CancellationToken>;
 
-/// What the sockets need to be told.
 pub(crate) struct StackConfig<'a> {
     pub listen: &'a [SipListen],
-    /// Whom we show ourselves as over TLS.
+    /// Our TLS certificate and key.
     pub tls: Option<&'a TlsIdentity>,
-    /// The name servers to ask; those of the system if absent.
+    /// The name servers to query. `None` uses the system's.
     pub dns: Option<&'a [SocketAddr]>,
     pub user_agent: &'a str,
     pub flood: FloodLimits,
@@ -101,7 +98,7 @@ struct Listener {
     transport: Transport,
     local: SocketAddr,
     advertised: SocketAddr,
-    /// Absent for streams.
+    /// `None` for TCP and TLS.
     datagrams: Option<Arc<Datagrams>>,
 }
 
@@ -110,18 +107,18 @@ pub(crate) struct Stack {
     listeners: Arc<[Listener]>,
     streams: Arc<Streams>,
     websockets: Mutex<websockets::WebSockets>,
-    dispatch: Arc<Dispatch>,
+    dispatcher: Arc<Dispatcher>,
     resolver: Resolver,
-    shunned: Mutex<Shunned>,
-    /// How long connecting may take.
-    connect: Duration,
-    flood: Arc<Flood>,
+    failed_targets: Mutex<FailedTargets>,
+    connect_timeout: Duration,
+    flood: Arc<FloodGuard>,
     user_agent: Arc<str>,
-    watched: Arc<Watched>,
+    observer: Arc<ObserverSlot>,
     stop: CancellationToken,
 }
 
-/// Why something could not be sent: the network's fault or the trunk's, never the engine's.
+/// The reason why a message could not be sent. The fault lies with the network or the trunk, never
+/// with the engine.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Unreachable {
     #[error("the host name {0} cannot be resolved")]
@@ -132,10 +129,10 @@ pub(crate) enum Unreachable {
     NoListener(Transport, IpAddr),
     #[error("{0} cannot be reached: {1}")]
     Network(SocketAddr, String),
-    /// Whether anything got there is not known.
+    /// The message may or may not have arrived.
     #[error("the connection to {0} was lost: {1}")]
     Broken(SocketAddr, String),
-    /// Says by itself whose fault it is.
+    /// The text names the side at fault.
     #[error("{0}")]
     Tls(String),
     #[error("{0:?} is not a dialable SIP URI")]
@@ -144,14 +141,14 @@ pub(crate) enum Unreachable {
     Phone,
 }
 
-/// A socket that is bound and not read yet.
-enum Bound {
+/// A bound socket that is not being read yet.
+enum BoundSocket {
     Datagrams(Arc<Datagrams>),
     Streams(tokio::net::TcpListener, Option<TlsServer>),
 }
 
-impl Bound {
-    fn of(wanted: &SipListen, tls: Option<&TlsServer>) -> Result<(Self, SocketAddr), StartError> {
+impl BoundSocket {
+    fn bind(wanted: &SipListen, tls: Option<&TlsServer>) -> Result<(Self, SocketAddr), StartError> {
         let failed = |source| StartError::Bind { listen: wanted.clone(), source };
         if wanted.transport == Transport::Udp {
             let datagrams = Arc::new(Datagrams::bind(wanted.address).map_err(failed)?);
@@ -170,18 +167,18 @@ impl Bound {
 }
 
 impl Stack {
-    /// Binds all sockets and begins to read.
+    /// Binds all sockets and starts reading.
     pub(crate) async fn bind(
         config: StackConfig<'_>,
-        vitals: &Vitals,
+        supervisor: &TaskSupervisor,
         on_message: OnMessage,
     ) -> Result<Self, StartError> {
-        let ours = config.tls.map(own_certificate::OwnCertificate::new).transpose()?;
-        let server = ours.as_ref().map(TlsServer::new).transpose()?;
+        let certificate = config.tls.map(own_certificate::OwnCertificate::new).transpose()?;
+        let server = certificate.as_ref().map(TlsServer::new).transpose()?;
         let mut listeners = Vec::with_capacity(config.listen.len());
         let mut accepting = Vec::new();
         for (index, wanted) in config.listen.iter().enumerate() {
-            let (bound, local) = Bound::of(wanted, server.as_ref())?;
+            let (bound, local) = BoundSocket::bind(wanted, server.as_ref())?;
             let advertised = match wanted.advertised {
                 Some(address) if address.port() != 0 => address,
                 Some(address) => SocketAddr::new(address.ip(), local.port()),
@@ -191,8 +188,8 @@ impl Stack {
                 None => local,
             };
             let datagrams = match bound {
-                Bound::Datagrams(datagrams) => Some(datagrams),
-                Bound::Streams(socket, server) => {
+                BoundSocket::Datagrams(datagrams) => Some(datagrams),
+                BoundSocket::Streams(socket, server) => {
                     accepting.push((index, socket, server));
                     None
                 }
@@ -201,73 +198,73 @@ impl Stack {
         }
         let listeners: Arc<[Listener]> = listeners.into();
         let stop = CancellationToken::new();
-        let flood = Arc::new(Flood::new(config.flood));
-        let watched = Arc::<Watched>::default();
-        let dispatch = Arc::new(Dispatch {
-            watched: Arc::clone(&watched),
+        let flood = Arc::new(FloodGuard::new(config.flood));
+        let observer = Arc::<ObserverSlot>::default();
+        let dispatcher = Arc::new(Dispatcher {
+            observer: Arc::clone(&observer),
             flood: Arc::clone(&flood),
             on_message,
         });
         for (index, listener) in listeners.iter().enumerate() {
             if let Some(datagrams) = &listener.datagrams {
-                let (dispatch, local) = (Arc::clone(&dispatch), listener.local);
-                let take: datagrams::Take = Arc::new(move |message, address| {
+                let (dispatcher, local) = (Arc::clone(&dispatcher), listener.local);
+                let handler: datagrams::DatagramHandler = Arc::new(move |message, address| {
                     let from = Target { transport: Transport::Udp, address, listener: index };
-                    dispatch.message(message, from, local);
+                    dispatcher.dispatch(message, from, local);
                 });
-                datagrams.serve(Arc::clone(&flood), take, stop.clone(), vitals);
+                datagrams.serve(Arc::clone(&flood), handler, stop.clone(), supervisor);
             }
         }
-        let shared = Arc::clone(&dispatch);
-        let take: reader::Take =
-            Arc::new(move |message, from, local| shared.message(message, from, local));
+        let shared = Arc::clone(&dispatcher);
+        let handler: reader::StreamHandler =
+            Arc::new(move |message, from, local| shared.dispatch(message, from, local));
         let streams = Arc::new(Streams::new(
-            Tls::new(listeners.len(), ours),
+            TlsClient::new(listeners.len(), certificate),
             Arc::clone(&flood),
-            take,
-            Pace::with_patience(config.timers.connect),
+            handler,
+            StreamTimeouts::new(config.timers.connect),
             stop.clone(),
         ));
         for (index, socket, server) in accepting {
-            streams.serve(socket, index, server, vitals);
+            streams.serve(socket, index, server, supervisor);
         }
         Ok(Self {
             listeners,
             streams,
             websockets: Mutex::default(),
-            dispatch,
-            resolver: Resolver::new(names::Questions::to(config.dns)),
-            shunned: Mutex::default(),
-            connect: config.timers.connect,
+            dispatcher,
+            resolver: Resolver::new(dns::DnsLookups::new(config.dns)),
+            failed_targets: Mutex::default(),
+            connect_timeout: config.timers.connect,
             flood,
             user_agent: config.user_agent.into(),
-            watched,
+            observer,
             stop,
         })
     }
 
-    /// Resolves names otherwise than by asking name servers.
+    /// Replaces the DNS lookups.
     #[cfg(test)]
-    pub(crate) fn with_resolver(mut self, questions: Questions) -> Self {
-        self.resolver = Resolver::new(questions);
+    pub(crate) fn with_resolver(mut self, lookups: DnsLookups) -> Self {
+        self.resolver = Resolver::new(lookups);
         self
     }
 
-    /// Shows every message to a watch from now on. Only the first one is taken.
-    pub(crate) fn watch(&self, watch: Arc<dyn Watch>) {
-        self.watched.by(watch);
+    /// Sets the observer of all messages. Only the first call has an effect.
+    pub(crate) fn set_observer(&self, observer: Arc<dyn MessageObserver>) {
+        self.observer.set(observer);
     }
 
     /// Handles a datagram as if it had come from `source` to our socket.
     pub(crate) fn inject(&self, datagram: &[u8], source: SocketAddr) {
         if let Some(from) = self.udp_target(source)
-            && let datagrams::Read::Message(message) = datagrams::read(datagram, source)
+            && let datagrams::ParsedDatagram::Message(message) = datagrams::parse(datagram, source)
         {
-            self.dispatch.message(message, from, self.listeners[from.listener].local);
+            self.dispatcher.dispatch(message, from, self.listeners[from.listener].local);
         }
     }
 
-    /// What each socket is really bound to.
+    /// Returns the address that each socket is bound to.
     pub(crate) fn addresses(&self) -> Vec<(Transport, SocketAddr)> {
         self.listeners.iter().map(|listener| (listener.transport, listener.local)).collect()
     }
@@ -276,33 +273,41 @@ impl Stack {
         self.streams.tls().replace_certificate(identity)
     }
 
-    /// The certificate that a TLS trunk showed when it was last connected to, in DER.
+    /// Returns the DER certificate that a TLS trunk presented on its last connection.
     pub(crate) fn certificate_of(&self, peer: &Peer) -> Option<Vec<u8>> {
-        self.streams.tls().shown(peer)
+        self.streams.tls().last_certificate(peer)
     }
 
-    /// Whether bytes can be sent without making a connection first.
-    pub(crate) fn is_linked(&self, target: &Target) -> bool {
+    /// Whether bytes can be sent without opening a connection first.
+    pub(crate) fn is_connected(&self, target: &Target) -> bool {
         if target.is_websocket() {
             return self.websocket(*target).is_some();
         }
-        target.transport == Transport::Udp || self.streams.link(*target).is_some()
+        target.transport == Transport::Udp || self.streams.connection(*target).is_some()
     }
 
-    /// Sends bytes over what there is: no connection is made.
-    pub(crate) async fn send_back(&self, bytes: &[u8], target: Target) -> Result<(), Unreachable> {
-        self.put(bytes, target, OverWhat::ThereIs).await?;
+    /// Sends bytes without opening a connection.
+    pub(crate) async fn send_existing(
+        &self,
+        bytes: &[u8],
+        target: Target,
+    ) -> Result<(), Unreachable> {
+        self.transmit(bytes, target, ConnectMode::ExistingOnly).await?;
         Ok(())
     }
 
-    /// Sends bytes of our own accord: whoever gets them is known from then on ([`flood`]). Gives what
-    /// is cancelled when their connection is lost, if they took one.
-    pub(crate) async fn send(&self, bytes: &[u8], target: Target) -> Result<Lost, Unreachable> {
-        self.flood.vouch(target.address.ip());
-        self.put(bytes, target, OverWhat::ItTakes).await
+    /// Sends bytes on our own initiative, and marks the destination as known ([`flood`]). Returns
+    /// the token that is cancelled when the connection is lost, if one is used.
+    pub(crate) async fn send(
+        &self,
+        bytes: &[u8],
+        target: Target,
+    ) -> Result<LostToken, Unreachable> {
+        self.flood.mark_known(target.address.ip());
+        self.transmit(bytes, target, ConnectMode::ConnectIfNeeded).await
     }
 
-    /// Whether a source is one that we deal with, and no stranger.
+    /// Whether a source is a known peer.
     pub(crate) fn is_known(&self, source: IpAddr) -> bool {
         self.flood.is_known(source)
     }
@@ -312,17 +317,25 @@ impl Stack {
         self.flood.trust(networks);
     }
 
-    /// Lifts the limits for strangers from an address where a phone has authenticated.
-    pub(crate) fn vouch(&self, source: IpAddr) {
-        self.flood.vouch(source);
+    /// Lifts the flood limits for an address from which a phone has authenticated.
+    pub(crate) fn mark_known(&self, source: IpAddr) {
+        self.flood.mark_known(source);
     }
 
-    /// What is cancelled when the TCP or TLS connection to a target closes.
-    pub(crate) fn lost(&self, target: Target) -> Lost {
-        self.streams.link(target).filter(|_| !target.is_websocket()).map(|link| link.lost)
+    /// Returns the token that is cancelled when the TCP or TLS connection to a target closes.
+    pub(crate) fn lost_token(&self, target: Target) -> LostToken {
+        self.streams
+            .connection(target)
+            .filter(|_| !target.is_websocket())
+            .map(|connection| connection.lost)
     }
 
-    async fn put(&self, bytes: &[u8], target: Target, over: OverWhat) -> Result<Lost, Unreachable> {
+    async fn transmit(
+        &self,
+        bytes: &[u8],
+        target: Target,
+        mode: ConnectMode,
+    ) -> Result<LostToken, Unreachable> {
         tracing::trace!(to = %target.address, message = %String::from_utf8_lossy(bytes), "sent");
         let at = Instant::now();
         let (local, lost) = match self.datagrams(&target) {
@@ -336,15 +349,15 @@ impl Stack {
                 (self.listeners[0].local, None)
             }
             None => {
-                let Link { local, lost, .. } = match over {
-                    OverWhat::ItTakes => self.streams.send(bytes, target).await?,
-                    OverWhat::ThereIs => self.streams.send_back(bytes, target).await?,
+                let Connection { local, lost, .. } = match mode {
+                    ConnectMode::ConnectIfNeeded => self.streams.send(bytes, target).await?,
+                    ConnectMode::ExistingOnly => self.streams.send_existing(bytes, target).await?,
                 };
                 (local, Some(lost))
             }
         };
-        let path = Path { transport: target.transport, local, remote: target.address };
-        self.watched.sent(bytes, path, at);
+        let path = MessagePath { transport: target.transport, local, remote: target.address };
+        self.observer.sent(bytes, path, at);
         Ok(lost)
     }
 
@@ -353,9 +366,9 @@ impl Stack {
         Some((listener.datagrams.as_deref()?, listener.local))
     }
 
-    /// Waits for something, but not behind the sockets' end.
-    pub(crate) async fn while_open<T>(&self, awaited: impl Future<Output = T>) -> Option<T> {
-        self.stop.run_until_cancelled(awaited).await
+    /// Runs a future. Returns `None` if the sockets close first.
+    pub(crate) async fn while_open<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+        self.stop.run_until_cancelled(future).await
     }
 
     /// Closes all sockets.
@@ -370,51 +383,51 @@ impl Drop for Stack {
     }
 }
 
-/// What bytes may be sent over.
+/// Whether sending may open a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum OverWhat {
-    /// A connection that is open.
-    ThereIs,
-    /// A new one if need be.
-    ItTakes,
+enum ConnectMode {
+    ExistingOnly,
+    ConnectIfNeeded,
 }
 
-/// Reads one datagram as the sockets do. Nothing: it is dropped in silence; `Err`: it can only be
-/// refused, by these bytes.
+/// Parses one datagram as the sockets do. Returns `None` if it is silently dropped, or `Err` with
+/// the response that rejects it.
 #[cfg(test)]
 pub(crate) fn read(datagram: &[u8], source: SocketAddr) -> Option<Result<Message, Vec<u8>>> {
-    match datagrams::read(datagram, source) {
-        datagrams::Read::Message(message) => Message::from_parser(message).ok().map(Ok),
-        datagrams::Read::Answer(reply) => Some(Err(reply)),
-        datagrams::Read::KeepAlive | datagrams::Read::Malformed => None,
+    match datagrams::parse(datagram, source) {
+        datagrams::ParsedDatagram::Message(message) => Message::from_parser(message).ok().map(Ok),
+        datagrams::ParsedDatagram::Reject(reply) => Some(Err(reply)),
+        datagrams::ParsedDatagram::KeepAlive | datagrams::ParsedDatagram::Malformed => None,
     }
 }
 
-/// Hands each message to its leg.
-struct Dispatch {
-    watched: Arc<Watched>,
-    flood: Arc<Flood>,
+/// Passes each message to its leg.
+struct Dispatcher {
+    observer: Arc<ObserverSlot>,
+    flood: Arc<FloodGuard>,
     on_message: OnMessage,
 }
 
-impl Dispatch {
-    /// Hands a message to whoever it is for; it came from there to our end `local`.
-    fn message(&self, message: SipMessage, from: Target, local: SocketAddr) {
+impl Dispatcher {
+    /// Passes on a message that arrived from `from` at our address `local`.
+    fn dispatch(&self, message: SipMessage, from: Target, local: SocketAddr) {
         let source = from.address;
         match Message::from_parser(message) {
             Ok(mut message) => {
                 tracing::trace!(from = %source, ?message, "received");
-                let path = Path { transport: from.transport, local, remote: source };
+                let path = MessagePath { transport: from.transport, local, remote: source };
                 message.path = Some(path);
-                self.watched.received(&message, path);
-                let back = Target::back(&message, from.transport, source, from.listener);
-                if (self.on_message)(message, back) == Belongs::ToACall && !from.is_websocket() {
-                    self.flood.vouch(source.ip());
+                self.observer.received(&message, path);
+                let reply_to =
+                    Target::for_response(&message, from.transport, source, from.listener);
+                if (self.on_message)(message, reply_to) == Recipient::Call && !from.is_websocket() {
+                    self.flood.mark_known(source.ip());
                 }
             }
-            Err(flaw) => {
-                tracing::debug!(%source, %flaw, "invalid SIP message");
-                metrics::counter!("switch_sip_dropped_total", "why" => flaw.why()).increment(1);
+            Err(error) => {
+                tracing::debug!(%source, flaw = %error, "invalid SIP message");
+                metrics::counter!("switch_sip_dropped_total", "why" => error.metric_label())
+                    .increment(1);
             }
         }
     }

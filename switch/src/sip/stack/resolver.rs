@@ -1,5 +1,4 @@
-//! Names to where they lead, remembered for a while: a trunk is asked for hundreds of times a
-//! second.
+//! A caching DNS resolver. A trunk's name is resolved hundreds of times a second.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -13,123 +12,130 @@ use tokio::time::timeout;
 use yunling_switch_contract::Transport;
 
 use super::Unreachable;
-use super::names::{Ask, Questions};
-use super::services::{self, Service};
+use super::dns::{DnsLookups, LookupFn};
+use super::srv::{self, SrvRecord};
 
-/// How long it is believed that a name has no address, or that nobody answers for it: peers that
-/// name themselves by what only their own network knows must not cost a lookup for each message.
-const FAILURE_LIFE: Duration = Duration::from_secs(5);
+/// How long an empty or failed lookup is cached. Peers that use names known only to their own
+/// network must not cost a lookup per message.
+const NEGATIVE_TTL: Duration = Duration::from_secs(5);
 
-/// How long all lookups for one message may take: a call's first words wait for some of them.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// The timeout for all lookups of one message. Some of them delay a call's first audio.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Questions at once; the system's resolver takes a thread of the runtime's for each until it has
-/// answered, also when nobody waits for it any more. Beyond, they wait, and may run out of time.
-const AT_ONCE: usize = 64;
+/// The system's resolver occupies a runtime thread per lookup until it returns, even if the caller
+/// has given up. Further lookups wait and may time out.
+const MAX_CONCURRENT_LOOKUPS: usize = 64;
 
-/// Names that are remembered; beyond, all are forgotten and asked for again.
-const LIMIT: usize = 1_024;
+/// At this size, the cache is cleared.
+const MAX_NAMES: usize = 1_024;
 
-/// Addresses that one name may lead to; beyond, they are not tried.
-const MOST_ADDRESSES: usize = 16;
+/// The number of addresses to try for one name.
+const MAX_ADDRESSES: usize = 16;
 
-/// How long what was last known of a name stands in for an answer that does not come: name servers
-/// that are down must not take the trunks with them (RFC 8767).
-const STALE: Duration = Duration::from_secs(3_600);
+/// How long stale records may be used when lookups fail, so that a DNS outage does not take the
+/// trunks down (RFC 8767).
+const MAX_STALE_AGE: Duration = Duration::from_secs(3_600);
 
-/// How long nobody asks again then.
-const STALE_LIFE: Duration = Duration::from_secs(30);
+/// How long stale records are used before the next lookup.
+const STALE_TTL: Duration = Duration::from_secs(30);
 
-/// What was found for a name, and when.
 #[derive(Clone)]
-struct Known<T> {
+struct CachedRecords<T> {
     records: Vec<T>,
     found_at: Instant,
-    until: Instant,
+    expires_at: Instant,
 }
 
-/// What is remembered of one name.
+/// The cache entry of one name.
 struct Entry<T> {
-    /// None if nobody knew.
-    answer: OnceCell<Option<Known<T>>>,
-    asked_at: Instant,
-    /// What the entry before this one knew.
-    before: Option<Known<T>>,
+    /// Holds `None` if the lookup failed.
+    answer: OnceCell<Option<CachedRecords<T>>>,
+    queried_at: Instant,
+    /// The records of the previous entry.
+    previous: Option<CachedRecords<T>>,
 }
 
 impl<T> Entry<T> {
-    fn is_believed(&self, now: Instant) -> bool {
+    fn is_valid(&self, now: Instant) -> bool {
         match self.answer.get() {
-            Some(Some(known)) if !known.records.is_empty() => now < known.until,
-            Some(_) => now.duration_since(self.asked_at) < FAILURE_LIFE,
-            None => now.duration_since(self.asked_at) < PATIENCE * 2,
+            Some(Some(cached)) if !cached.records.is_empty() => now < cached.expires_at,
+            Some(_) => now.duration_since(self.queried_at) < NEGATIVE_TTL,
+            None => now.duration_since(self.queried_at) < LOOKUP_TIMEOUT * 2,
         }
     }
 }
 
 impl<T: Clone> Entry<T> {
-    /// What the next entry may fall back on.
-    fn knowledge(&self, now: Instant) -> Option<Known<T>> {
-        let known = match self.answer.get() {
-            Some(Some(known)) => known,
-            Some(None) | None => self.before.as_ref()?,
+    /// Returns the records that the next entry may fall back on.
+    fn stale_records(&self, now: Instant) -> Option<CachedRecords<T>> {
+        let cached = match self.answer.get() {
+            Some(Some(cached)) => cached,
+            Some(None) | None => self.previous.as_ref()?,
         };
-        let is_of_use = !known.records.is_empty() && now.duration_since(known.found_at) < STALE;
-        is_of_use.then(|| known.clone())
+        let is_usable =
+            !cached.records.is_empty() && now.duration_since(cached.found_at) < MAX_STALE_AGE;
+        is_usable.then(|| cached.clone())
     }
 }
 
-/// Answers to one kind of question. A name is asked for once however many wait for it.
-struct Memory<T> {
-    ask: Ask<T>,
-    asking: Arc<Semaphore>,
+/// The cache for one record type. Concurrent requests for a name share one lookup.
+struct DnsCache<T> {
+    lookup: LookupFn<T>,
+    permits: Arc<Semaphore>,
     names: Mutex<HashMap<String, Arc<Entry<T>>>>,
 }
 
-impl<T: Clone + Send + 'static> Memory<T> {
-    fn new(ask: Ask<T>) -> Self {
-        Self { ask, asking: Arc::new(Semaphore::new(AT_ONCE)), names: Mutex::default() }
+impl<T: Clone + Send + 'static> DnsCache<T> {
+    fn new(lookup: LookupFn<T>) -> Self {
+        Self {
+            lookup,
+            permits: Arc::new(Semaphore::new(MAX_CONCURRENT_LOOKUPS)),
+            names: Mutex::default(),
+        }
     }
 
-    /// The records of a name; none if it has none, or if that cannot be told in time.
-    async fn records(&self, name: &str, patience: Duration) -> Vec<T> {
+    /// Returns the records of a name. Empty if it has none or the lookup times out.
+    async fn records(&self, name: &str, max_wait: Duration) -> Vec<T> {
         let entry = self.entry(name, Instant::now());
-        let answer = entry.answer.get_or_init(|| self.ask(name, patience, entry.before.as_ref()));
-        answer.await.as_ref().map(|known| known.records.clone()).unwrap_or_default()
+        let answer =
+            entry.answer.get_or_init(|| self.lookup(name, max_wait, entry.previous.as_ref()));
+        answer.await.as_ref().map(|cached| cached.records.clone()).unwrap_or_default()
     }
 
-    /// What [`Memory::records`] gives, if it would give it at once.
-    fn known(&self, name: &str) -> Option<Vec<T>> {
+    /// Returns the result of [`DnsCache::records`], if it needs no lookup.
+    fn cached(&self, name: &str) -> Option<Vec<T>> {
         let names = self.names.lock();
-        let entry = names.get(name).filter(|entry| entry.is_believed(Instant::now()))?;
+        let entry = names.get(name).filter(|entry| entry.is_valid(Instant::now()))?;
         let answer = entry.answer.get()?;
-        Some(answer.as_ref().map(|known| known.records.clone()).unwrap_or_default())
+        Some(answer.as_ref().map(|cached| cached.records.clone()).unwrap_or_default())
     }
 
-    async fn ask(
+    async fn lookup(
         &self,
         name: &str,
-        patience: Duration,
-        before: Option<&Known<T>>,
-    ) -> Option<Known<T>> {
-        let (question, asking) = ((self.ask)(name.to_owned()), Arc::clone(&self.asking));
-        let answer = timeout(patience, async {
-            let turn = asking.acquire_owned().await.ok()?;
-            // A task of its own: the turn lasts until the answer has come.
-            let asked = tokio::spawn(async move {
-                let _turn = turn;
-                question.await
+        max_wait: Duration,
+        previous: Option<&CachedRecords<T>>,
+    ) -> Option<CachedRecords<T>> {
+        let (query, permits) = ((self.lookup)(name.to_owned()), Arc::clone(&self.permits));
+        let answer = timeout(max_wait, async {
+            let permit = permits.acquire_owned().await.ok()?;
+            // A separate task holds the permit until the lookup finishes.
+            let query_count = tokio::spawn(async move {
+                let _permit = permit;
+                query.await
             });
-            asked.await.ok()?.ok()
+            query_count.await.ok()?.ok()
         });
         let (found, now) = (answer.await.ok().flatten(), Instant::now());
-        match (found, before) {
-            (Some(found), _) => {
-                Some(Known { records: found.records, found_at: now, until: now + found.life })
-            }
-            (None, Some(before)) => {
+        match (found, previous) {
+            (Some(found), _) => Some(CachedRecords {
+                records: found.records,
+                found_at: now,
+                expires_at: now + found.ttl,
+            }),
+            (None, Some(previous)) => {
                 tracing::warn!(name, "no name server responds; using cached addresses");
-                Some(Known { until: now + STALE_LIFE, ..before.clone() })
+                Some(CachedRecords { expires_at: now + STALE_TTL, ..previous.clone() })
             }
             (None, None) => None,
         }
@@ -137,112 +143,113 @@ impl<T: Clone + Send + 'static> Memory<T> {
 
     fn entry(&self, name: &str, now: Instant) -> Arc<Entry<T>> {
         let mut names = self.names.lock();
-        let before = match names.get(name) {
-            Some(entry) if entry.is_believed(now) => return Arc::clone(entry),
-            Some(entry) => entry.knowledge(now),
+        let previous = match names.get(name) {
+            Some(entry) if entry.is_valid(now) => return Arc::clone(entry),
+            Some(entry) => entry.stale_records(now),
             None => None,
         };
-        if names.len() >= LIMIT {
+        if names.len() >= MAX_NAMES {
             names.clear();
         }
-        let entry = Arc::new(Entry { answer: OnceCell::new(), asked_at: now, before });
+        let entry = Arc::new(Entry { answer: OnceCell::new(), queried_at: now, previous });
         names.insert(name.to_owned(), Arc::clone(&entry));
         entry
     }
 }
 
-/// Resolves names.
 pub(super) struct Resolver {
-    addresses: Memory<IpAddr>,
-    services: Memory<Service>,
+    addresses: DnsCache<IpAddr>,
+    services: DnsCache<SrvRecord>,
 }
 
 impl Resolver {
-    pub(super) fn new(questions: Questions) -> Self {
+    pub(super) fn new(queries: DnsLookups) -> Self {
         Self {
-            addresses: Memory::new(questions.addresses),
-            services: Memory::new(questions.services),
+            addresses: DnsCache::new(queries.addresses),
+            services: DnsCache::new(queries.services),
         }
     }
 
-    /// Where a host is reached, in the order in which to try it, at least one: at that port, or
-    /// without one where its SRV records say, or at the transport's usual port (RFC 3263 §4.2).
-    /// `lot` decides between records of the same priority. A literal address is itself.
+    /// Returns at least one address for a host, in the order to try them. Without `port`, it uses
+    /// the SRV records, or else the transport's default port (RFC 3263 §4.2). `seed` orders records
+    /// of equal priority. An IP literal needs no lookup.
     pub(super) async fn locate(
         &self,
         host: &str,
         port: Option<u16>,
         transport: Transport,
-        lot: u64,
+        seed: u64,
     ) -> Result<Vec<(IpAddr, u16)>, Unreachable> {
         let unknown = || Unreachable::Name(host.to_owned());
-        let usual = transport.usual_port();
-        if let Some(address) = literal(host) {
-            return Ok(vec![(address, port.unwrap_or(usual))]);
+        let default_port = transport.default_port();
+        if let Some(address) = parse_ip_literal(host) {
+            return Ok(vec![(address, port.unwrap_or(default_port))]);
         }
-        let (port, patience) = match port {
-            Some(port) => (port, PATIENCE),
+        let (port, max_wait) = match port {
+            Some(port) => (port, LOOKUP_TIMEOUT),
             None => {
-                // Two questions in a row share the time.
-                let patience = PATIENCE / 2;
-                let name = services::service_name(host, transport);
-                let services = self.services.records(&name, patience).await;
+                // Two consecutive lookups share the timeout.
+                let max_wait = LOOKUP_TIMEOUT / 2;
+                let name = srv::service_name(host, transport);
+                let services = self.services.records(&name, max_wait).await;
                 if !services.is_empty() {
-                    let services = services::order(&services, lot);
-                    let asked = services.iter().map(|service| self.host(&service.host, patience));
-                    let found = join_all(asked).await;
+                    let services = srv::order(&services, seed);
+                    let query_count =
+                        services.iter().map(|service| self.host_addresses(&service.host, max_wait));
+                    let found = join_all(query_count).await;
                     return merge(&services, found.into_iter().map(Some), host)
                         .unwrap_or_else(|| Err(unknown()));
                 }
-                (usual, patience)
+                (default_port, max_wait)
             }
         };
-        let addresses = self.host(host, patience).await;
-        if addresses.is_empty() { Err(unknown()) } else { Ok(at(addresses, port)) }
+        let addresses = self.host_addresses(host, max_wait).await;
+        if addresses.is_empty() { Err(unknown()) } else { Ok(with_port(addresses, port)) }
     }
 
-    /// What [`Resolver::locate`] gives, if it would give it at once.
-    pub(super) fn located(
+    /// Returns the result of [`Resolver::locate`], if it needs no lookup.
+    pub(super) fn locate_cached(
         &self,
         host: &str,
         port: Option<u16>,
         transport: Transport,
-        lot: u64,
+        seed: u64,
     ) -> Option<Result<Vec<(IpAddr, u16)>, Unreachable>> {
-        let usual = transport.usual_port();
-        if let Some(address) = literal(host) {
-            return Some(Ok(vec![(address, port.unwrap_or(usual))]));
+        let default_port = transport.default_port();
+        if let Some(address) = parse_ip_literal(host) {
+            return Some(Ok(vec![(address, port.unwrap_or(default_port))]));
         }
         if port.is_none() {
-            let services = self.services.known(&services::service_name(host, transport))?;
+            let services = self.services.cached(&srv::service_name(host, transport))?;
             if !services.is_empty() {
-                let services = services::order(&services, lot);
-                let found = services.iter().map(|service| self.host_known(&service.host));
+                let services = srv::order(&services, seed);
+                let found =
+                    services.iter().map(|service| self.cached_host_addresses(&service.host));
                 return merge(&services, found, host);
             }
         }
-        let addresses = self.addresses.known(host)?;
+        let addresses = self.addresses.cached(host)?;
         if addresses.is_empty() {
             return Some(Err(Unreachable::Name(host.to_owned())));
         }
-        Some(Ok(at(addresses, port.unwrap_or(usual))))
+        Some(Ok(with_port(addresses, port.unwrap_or(default_port))))
     }
 
-    async fn host(&self, host: &str, patience: Duration) -> Vec<IpAddr> {
-        match literal(host) {
+    async fn host_addresses(&self, host: &str, max_wait: Duration) -> Vec<IpAddr> {
+        match parse_ip_literal(host) {
             Some(address) => vec![address],
-            None => self.addresses.records(host, patience).await,
+            None => self.addresses.records(host, max_wait).await,
         }
     }
 
-    fn host_known(&self, host: &str) -> Option<Vec<IpAddr>> {
-        literal(host).map(|address| vec![address]).or_else(|| self.addresses.known(host))
+    fn cached_host_addresses(&self, host: &str) -> Option<Vec<IpAddr>> {
+        parse_ip_literal(host).map(|address| vec![address]).or_else(|| self.addresses.cached(host))
     }
 }
 
-/// The servers' addresses in the servers' order; nothing if one of them is not known.
+/// Returns the servers' addresses in the servers' order, or `None` if one is not cached.
 fn merge(
-    services: &[&Service],
+    services: &[&SrvRecord],
     found: impl Iterator<Item = Option<Vec<IpAddr>>>,
     host: &str,
 ) -> Option<Result<Vec<(IpAddr, u16)>, Unreachable>> {
@@ -251,23 +258,23 @@ fn merge(
     }
     let mut located = Vec::new();
     for (service, addresses) in services.iter().zip(found) {
-        located.extend(at(addresses?, service.port));
+        located.extend(with_port(addresses?, service.port));
     }
-    located.truncate(MOST_ADDRESSES);
+    located.truncate(MAX_ADDRESSES);
     Some(if located.is_empty() { Err(Unreachable::Name(host.to_owned())) } else { Ok(located) })
 }
 
-fn at(addresses: Vec<IpAddr>, port: u16) -> Vec<(IpAddr, u16)> {
-    addresses.into_iter().take(MOST_ADDRESSES).map(|address| (address, port)).collect()
+fn with_port(addresses: Vec<IpAddr>, port: u16) -> Vec<(IpAddr, u16)> {
+    addresses.into_iter().take(MAX_ADDRESSES).map(|address| (address, port)).collect()
 }
 
-fn literal(host: &str) -> Option<IpAddr> {
+fn parse_ip_literal(host: &str) -> Option<IpAddr> {
     host.trim_start_matches('[').trim_end_matches(']').parse().ok()
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use std::io;
     use std::sync::atomic::{AtomicUsize, Ordering};
@@ -275,21 +282,21 @@ mod tests {
     use futures_util::FutureExt as _;
 
     use super::*;
-    use crate::sip::stack::names::Found;
+    use crate::sip::stack::dns::DnsAnswer;
 
-    const LIFE: Duration = Duration::from_secs(60);
+    const TTL: Duration = Duration::from_secs(60);
 
-    fn found<T>(records: Vec<T>) -> io::Result<Found<T>> {
-        Ok(Found { records, life: LIFE })
+    fn found<T>(records: Vec<T>) -> io::Result<DnsAnswer<T>> {
+        Ok(DnsAnswer { records, ttl: TTL })
     }
 
-    /// A resolver that knows some names, and the count of its questions.
+    /// Returns a resolver with some fixed names, and its query counter.
     fn resolver() -> (Resolver, Arc<AtomicUsize>) {
-        let questions = Arc::new(AtomicUsize::new(0));
-        let counts = [Arc::clone(&questions), Arc::clone(&questions)];
-        let [of_addresses, of_services] = counts;
-        let addresses: Ask<IpAddr> = Box::new(move |host| {
-            of_addresses.fetch_add(1, Ordering::Relaxed);
+        let queries = Arc::new(AtomicUsize::new(0));
+        let counts = [Arc::clone(&queries), Arc::clone(&queries)];
+        let [address_queries, srv_queries] = counts;
+        let addresses: LookupFn<IpAddr> = Box::new(move |host| {
+            address_queries.fetch_add(1, Ordering::Relaxed);
             let answer = match host.as_str() {
                 "known" => found(vec!["10.0.0.1".parse().unwrap()]),
                 "first" => found(vec!["10.0.1.1".parse().unwrap(), "10.0.1.2".parse().unwrap()]),
@@ -302,9 +309,9 @@ mod tests {
             }
             async { answer }.boxed()
         });
-        let services: Ask<Service> = Box::new(move |name| {
-            of_services.fetch_add(1, Ordering::Relaxed);
-            let server = |priority, port, host: &str| Service {
+        let services: LookupFn<SrvRecord> = Box::new(move |name| {
+            srv_queries.fetch_add(1, Ordering::Relaxed);
+            let server = |priority, port, host: &str| SrvRecord {
                 priority,
                 weight: 0,
                 port,
@@ -321,7 +328,7 @@ mod tests {
             }
             async { answer }.boxed()
         });
-        (Resolver::new(Questions { addresses, services }), questions)
+        (Resolver::new(DnsLookups { addresses, services }), queries)
     }
 
     async fn located(resolver: &Resolver, host: &str, port: Option<u16>) -> Option<Vec<String>> {
@@ -329,16 +336,16 @@ mod tests {
         Some(found.into_iter().map(|(ip, port)| format!("{ip}:{port}")).collect())
     }
 
-    /// Host, port, and where they lead.
+    /// A host, a port and the expected addresses.
     type Row = (&'static str, Option<u16>, Option<&'static [&'static str]>);
 
     #[tokio::test]
-    async fn names_lead_where_their_records_say() {
+    async fn names_resolve_according_to_their_records() {
         let rows: [Row; 8] = [
             ("known", Some(9), Some(&["10.0.0.1:9"])),
             ("known", None, Some(&["10.0.0.1:5060"])),
             ("cluster", None, Some(&["10.0.1.1:6", "10.0.1.2:6", "10.0.2.1:7"])),
-            // A port says that the records are not asked for.
+            // An explicit port skips the SRV lookup.
             ("cluster", Some(9), None),
             ("half", None, Some(&["10.0.2.1:7"])),
             ("denied", None, None),
@@ -346,73 +353,76 @@ mod tests {
             ("unknown", Some(9), None),
         ];
         for (host, port, expected) in rows {
-            let (resolver, questions) = resolver();
-            assert!(resolver.located(host, port, Transport::Udp, 1).is_none(), "{host}");
+            let (resolver, queries) = resolver();
+            assert!(resolver.locate_cached(host, port, Transport::Udp, 1).is_none(), "{host}");
             let found = located(&resolver, host, port).await;
             let expected = expected.map(|e| e.iter().map(|t| (*t).to_owned()).collect::<Vec<_>>());
             assert_eq!(found, expected, "{host} {port:?}");
-            let asked = questions.load(Ordering::Relaxed);
+            let query_count = queries.load(Ordering::Relaxed);
             assert_eq!(located(&resolver, host, port).await, found, "{host}");
-            let known = resolver.located(host, port, Transport::Udp, 1).unwrap();
-            assert_eq!(known.is_ok(), found.is_some(), "{host}");
-            assert_eq!(questions.load(Ordering::Relaxed), asked, "{host} is remembered");
+            let cached = resolver.locate_cached(host, port, Transport::Udp, 1).unwrap();
+            assert_eq!(cached.is_ok(), found.is_some(), "{host}");
+            assert_eq!(queries.load(Ordering::Relaxed), query_count, "{host} is remembered");
         }
     }
 
     #[tokio::test]
-    async fn an_answer_is_believed_as_long_as_it_says_and_a_failure_for_a_shorter_time() {
+    async fn answers_are_cached_for_their_ttl_and_failures_briefly() {
         let (resolver, _) = resolver();
-        for (host, life) in [("known", LIFE), ("unknown", FAILURE_LIFE), ("empty", FAILURE_LIFE)] {
-            let _answer = resolver.addresses.records(host, PATIENCE).await;
+        for (host, ttl) in [("known", TTL), ("unknown", NEGATIVE_TTL), ("empty", NEGATIVE_TTL)] {
+            let _answer = resolver.addresses.records(host, LOOKUP_TIMEOUT).await;
             let entry = resolver.addresses.entry(host, Instant::now());
             let slack = Duration::from_secs(1);
-            assert!(entry.is_believed(entry.asked_at + life - slack), "{host}");
-            assert!(!entry.is_believed(entry.asked_at + life + slack), "{host}");
+            assert!(entry.is_valid(entry.queried_at + ttl - slack), "{host}");
+            assert!(!entry.is_valid(entry.queried_at + ttl + slack), "{host}");
         }
     }
 
-    /// A name server that dies: its last word holds for a while, and is not asked for each time.
+    /// After the name server dies, its last answer is used for a while, without a query each time.
     #[tokio::test]
-    async fn what_was_last_known_stands_in_while_no_name_server_answers() {
-        let questions = Arc::new(AtomicUsize::new(0));
-        let counted = Arc::clone(&questions);
-        let memory = Memory::<u8>::new(Box::new(move |_| {
+    async fn stale_records_are_used_while_no_name_server_responds() {
+        let queries = Arc::new(AtomicUsize::new(0));
+        let counted = Arc::clone(&queries);
+        let cache = DnsCache::<u8>::new(Box::new(move |_| {
             let first = counted.fetch_add(1, Ordering::Relaxed) == 0;
             let answer = if first {
-                Ok(Found { records: vec![7], life: Duration::ZERO })
+                Ok(DnsAnswer { records: vec![7], ttl: Duration::ZERO })
             } else {
                 Err(io::ErrorKind::TimedOut.into())
             };
             async { answer }.boxed()
         }));
-        assert_eq!(memory.records("carrier", PATIENCE).await, [7]);
+        assert_eq!(cache.records("carrier", LOOKUP_TIMEOUT).await, [7]);
         for _ in 0..3 {
-            assert_eq!(memory.records("carrier", PATIENCE).await, [7]);
+            assert_eq!(cache.records("carrier", LOOKUP_TIMEOUT).await, [7]);
         }
-        assert_eq!(questions.load(Ordering::Relaxed), 2);
-        let entry = memory.entry("carrier", Instant::now());
-        assert!(entry.knowledge(Instant::now()).is_some());
-        assert!(entry.knowledge(Instant::now() + STALE).is_none(), "it is too old by then");
+        assert_eq!(queries.load(Ordering::Relaxed), 2);
+        let entry = cache.entry("carrier", Instant::now());
+        assert!(entry.stale_records(Instant::now()).is_some());
+        assert!(
+            entry.stale_records(Instant::now() + MAX_STALE_AGE).is_none(),
+            "it is too old by then"
+        );
     }
 
     #[tokio::test]
     async fn a_lookup_that_takes_too_long_has_failed() {
-        let (resolver, questions) = resolver();
-        let began = Instant::now();
+        let (resolver, queries) = resolver();
+        let started_at = Instant::now();
         assert!(located(&resolver, "slow", None).await.is_none());
-        assert!(began.elapsed() < PATIENCE * 5, "{:?}", began.elapsed());
-        assert_eq!(questions.load(Ordering::Relaxed), 2, "the service and the host itself");
+        assert!(started_at.elapsed() < LOOKUP_TIMEOUT * 5, "{:?}", started_at.elapsed());
+        assert_eq!(queries.load(Ordering::Relaxed), 2, "the service and the host itself");
         assert!(located(&resolver, "slow", None).await.is_none());
-        assert_eq!(questions.load(Ordering::Relaxed), 2);
+        assert_eq!(queries.load(Ordering::Relaxed), 2);
     }
 
     #[tokio::test]
-    async fn an_address_is_itself() {
-        let (resolver, questions) = resolver();
+    async fn an_ip_literal_needs_no_lookup() {
+        let (resolver, queries) = resolver();
         for host in ["::1", "[::1]"] {
             assert_eq!(located(&resolver, host, None).await.unwrap(), ["::1:5060"]);
-            assert!(resolver.located(host, Some(7), Transport::Udp, 1).is_some());
+            assert!(resolver.locate_cached(host, Some(7), Transport::Udp, 1).is_some());
         }
-        assert_eq!(questions.load(Ordering::Relaxed), 0);
+        assert_eq!(queries.load(Ordering::Relaxed), 0);
     }
 }

@@ -1,5 +1,5 @@
-//! TCP and TLS: connections to trunks and from them, one for each far end, made once however many
-//! ask. Each is read by a task of its own ([`super::reader`]).
+//! Inbound and outbound TCP and TLS connections. There is one per remote address, and concurrent
+//! callers share one attempt. Each has its own reader task ([`super::reader`]).
 
 use std::collections::HashMap;
 use std::io;
@@ -19,44 +19,41 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::Transport;
 
-use super::flood::{Flood, Source};
-use super::reader::{Reader, Take};
-use super::tls::{Tls, TlsServer};
+use super::flood::{FloodGuard, Source};
+use super::reader::{Reader, StreamHandler};
+use super::tls::{TlsClient, TlsServer};
 use super::{Target, Unreachable};
-use crate::supervision::Vitals;
+use crate::supervision::TaskSupervisor;
 
-/// Connections that may be open. Beyond, new ones of strangers are closed at once.
-const LIMIT: usize = 4_096;
+/// Above this limit, new connections from unknown peers are closed at once.
+const MAX_CONNECTIONS: usize = 4_096;
 
-/// Connections that those we deal with may have besides, so that strangers cannot take all there
-/// are.
-const HEADROOM: usize = 1_024;
+/// Extra connections reserved for known peers, so that unknown ones cannot take them all.
+const KNOWN_HEADROOM: usize = 1_024;
 
-/// Connections that one source may hold open to us, unless we deal with it: each has buffers and a
-/// task.
-const STRANGERS_LIMIT: usize = 8;
-/// The same limit for a trunk, or an office of phones behind one address.
-const KNOWN_LIMIT: usize = 2_048;
+/// Each connection holds buffers and a task.
+const MAX_PER_UNKNOWN_SOURCE: usize = 8;
+/// The limit for a trunk, or an office of phones behind one address.
+const MAX_PER_KNOWN_SOURCE: usize = 2_048;
 
-/// How long things may take.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Pace {
-    /// Connecting with its TLS handshake, or writing to a peer that does not read.
-    pub patience: Duration,
-    /// Nothing comes for so long over a connection that we made: we send a keep-alive, so that no
-    /// NAT forgets it.
+pub(super) struct StreamTimeouts {
+    /// The timeout for connecting, including the TLS handshake, and for writing.
+    pub io: Duration,
+    /// After this long without input on a connection that we opened, we send a ping to keep NAT
+    /// bindings open.
     pub keep_alive: Duration,
-    /// A peer that has answered keep-alives and now takes longer is gone.
+    /// A peer that has answered pings before is considered gone if it takes longer than this.
     pub pong: Duration,
-    /// A connection that says nothing for so long is closed.
+    /// A connection without input for this long is closed.
     pub idle: Duration,
 }
 
-impl Pace {
-    /// The times of RFC 5626 §4.4.1, and ten minutes of silence.
-    pub(super) const fn with_patience(patience: Duration) -> Self {
+impl StreamTimeouts {
+    /// Uses the keep-alive times of RFC 5626 §4.4.1 and an idle timeout of ten minutes.
+    pub(super) const fn new(max_wait: Duration) -> Self {
         Self {
-            patience,
+            io: max_wait,
             keep_alive: Duration::from_secs(95),
             pong: Duration::from_secs(10),
             idle: Duration::from_secs(600),
@@ -64,51 +61,55 @@ impl Pace {
     }
 }
 
-/// What a connection runs over.
-pub(super) trait Wire: AsyncRead + AsyncWrite + Send + Unpin {}
+/// A TCP or TLS stream.
+pub(super) trait ByteStream: AsyncRead + AsyncWrite + Send + Unpin {}
 
-impl<T: AsyncRead + AsyncWrite + Send + Unpin> Wire for T {}
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> ByteStream for T {}
 
-/// Who made a connection.
+/// The side that opened a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum MadeBy {
+pub(super) enum OpenedBy {
     Us,
     Peer,
 }
 
 /// A live connection.
 #[derive(Clone)]
-pub(super) struct Link {
-    writing: Arc<tokio::sync::Mutex<WriteHalf<Box<dyn Wire>>>>,
-    patience: Duration,
-    /// Our end.
+pub(super) struct Connection {
+    write_half: Arc<tokio::sync::Mutex<WriteHalf<Box<dyn ByteStream>>>>,
+    write_timeout: Duration,
     pub local: SocketAddr,
-    /// Cancelled when it is lost.
+    /// Cancelled when the connection is lost.
     pub lost: CancellationToken,
 }
 
-impl Link {
-    /// Writes take at most `patience`; `lost` is cancelled when the connection is no good any more.
+impl Connection {
+    /// `lost` is cancelled when the connection becomes unusable.
     pub(super) fn new(
-        writing: WriteHalf<Box<dyn Wire>>,
-        patience: Duration,
+        write_half: WriteHalf<Box<dyn ByteStream>>,
+        max_wait: Duration,
         local: SocketAddr,
         lost: CancellationToken,
     ) -> Self {
-        Self { writing: Arc::new(tokio::sync::Mutex::new(writing)), patience, local, lost }
+        Self {
+            write_half: Arc::new(tokio::sync::Mutex::new(write_half)),
+            write_timeout: max_wait,
+            local,
+            lost,
+        }
     }
 
-    /// Writes all or gives the connection up: a message that was written in part spoils all that
+    /// Writes all bytes or closes the connection, because a partial message corrupts all that
     /// follow.
     pub(super) async fn write(&self, bytes: &[u8]) -> io::Result<()> {
-        // Dropped in the middle, it has written in part as well.
+        // Dropping this future midway also leaves a partial message.
         let unfinished = self.lost.clone().drop_guard();
         let writing = async {
-            let mut writing = self.writing.lock().await;
+            let mut writing = self.write_half.lock().await;
             writing.write_all(bytes).await?;
             writing.flush().await
         };
-        match timeout(self.patience, writing).await {
+        match timeout(self.write_timeout, writing).await {
             Ok(Ok(())) => {
                 unfinished.disarm();
                 Ok(())
@@ -118,35 +119,35 @@ impl Link {
         }
     }
 
-    /// Says farewell (TLS's `close_notify`) and ends our direction.
+    /// Sends TLS's `close_notify` and shuts down the write half.
     async fn close(&self) {
-        let closing = async { self.writing.lock().await.shutdown().await };
-        let _best_effort = timeout(self.patience, closing).await;
+        let closing = async { self.write_half.lock().await.shutdown().await };
+        let _best_effort = timeout(self.write_timeout, closing).await;
     }
 }
 
-/// Names a connection. For TCP the far end is enough; over TLS the same far end may have been asked
-/// for different certificates.
-type Name = (Transport, SocketAddr, usize);
+/// Identifies a connection. The remote address is enough for TCP. Over TLS, different trunks at one
+/// address may require different certificates.
+type ConnectionKey = (Transport, SocketAddr, usize);
 
-fn name(target: Target) -> Name {
-    let outlet = if target.transport == Transport::Tls { target.listener } else { 0 };
-    (target.transport, target.address, outlet)
+fn connection_key(target: Target) -> ConnectionKey {
+    let tls_id = if target.transport == Transport::Tls { target.listener } else { 0 };
+    (target.transport, target.address, tls_id)
 }
 
-type Cell = Arc<OnceCell<Link>>;
+type ConnectionCell = Arc<OnceCell<Connection>>;
 
 /// The connections of one engine.
 pub(super) struct Streams {
-    links: Mutex<HashMap<Name, Cell>>,
-    tls: Tls,
-    flood: Arc<Flood>,
-    take: Take,
-    pace: Pace,
+    connections: Mutex<HashMap<ConnectionKey, ConnectionCell>>,
+    tls: TlsClient,
+    flood: Arc<FloodGuard>,
+    handler: StreamHandler,
+    timeouts: StreamTimeouts,
     stop: CancellationToken,
 }
 
-/// Binds a socket for connections from outside.
+/// Binds a socket for inbound connections.
 pub(super) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
     let socket = Socket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP))?;
     socket.set_nonblocking(true)?;
@@ -159,25 +160,25 @@ pub(super) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
 
 impl Streams {
     pub(super) fn new(
-        tls: Tls,
-        flood: Arc<Flood>,
-        take: Take,
-        pace: Pace,
+        tls: TlsClient,
+        flood: Arc<FloodGuard>,
+        handler: StreamHandler,
+        timeouts: StreamTimeouts,
         stop: CancellationToken,
     ) -> Self {
-        Self { links: Mutex::default(), tls, flood, take, pace, stop }
+        Self { connections: Mutex::default(), tls, flood, handler, timeouts, stop }
     }
 
-    /// Begins to take connections from outside; `listener` is the socket's number.
+    /// Starts accepting connections. `listener` is the socket's index.
     pub(super) fn serve(
         self: &Arc<Self>,
         socket: TcpListener,
         listener: usize,
         tls: Option<TlsServer>,
-        vitals: &Vitals,
+        supervisor: &TaskSupervisor,
     ) {
         let (streams, socket) = (Arc::clone(self), Arc::new(socket));
-        vitals.keep_up("acceptance of SIP connections", move || {
+        supervisor.spawn("acceptance of SIP connections", move || {
             let (streams, socket) = (Arc::clone(&streams), Arc::clone(&socket));
             let tls = tls.clone();
             async move {
@@ -200,12 +201,13 @@ impl Streams {
                 Ok(accepted) => accepted,
                 Err(error) => {
                     tracing::warn!(%error, "failed to accept a SIP connection");
-                    // Out of file descriptors: others must end first.
+                    // Out of file descriptors: wait for other connections to close.
                     tokio::time::sleep(Duration::from_millis(100)).await;
                     continue;
                 }
             };
-            // First, so that an office that connects all at once keeps enough allowance to register.
+            // Checked before the flood limit, so that an office that connects all at once keeps
+            // enough allowance to register.
             if self.is_full_for(peer.ip()) {
                 metrics::counter!("switch_sip_dropped_total", "why" => "connections").increment(1);
                 continue;
@@ -215,148 +217,163 @@ impl Streams {
             }
             let transport = if tls.is_some() { Transport::Tls } else { Transport::Tcp };
             let target = Target { transport, address: peer, listener };
-            let cell = Cell::default();
-            self.links.lock().insert(name(target), Arc::clone(&cell));
+            let cell = ConnectionCell::default();
+            self.connections.lock().insert(connection_key(target), Arc::clone(&cell));
             let (streams, tls) = (Arc::clone(self), tls.cloned());
-            let welcome = async move {
-                let made = cell.get_or_try_init(|| async {
+            let set_up = async move {
+                let opened = cell.get_or_try_init(|| async {
                     let local = stream.local_addr()?;
                     stream.set_nodelay(true)?;
-                    let wire: Box<dyn Wire> = match tls {
+                    let byte_stream: Box<dyn ByteStream> = match tls {
                         None => Box::new(stream),
-                        Some(tls) => Box::new(tls.accept(stream, streams.pace.patience).await?),
+                        Some(tls) => Box::new(tls.accept(stream, streams.timeouts.io).await?),
                     };
-                    Ok::<_, io::Error>(streams.open(wire, local, target, MadeBy::Peer, &cell))
+                    Ok::<_, io::Error>(streams.open(
+                        byte_stream,
+                        local,
+                        target,
+                        OpenedBy::Peer,
+                        &cell,
+                    ))
                 });
-                if let Err(error) = made.await {
+                if let Err(error) = opened.await {
                     tracing::debug!(%peer, %error, "failed to set up an inbound SIP connection");
-                    streams.forget(target, &cell);
+                    streams.remove(target, &cell);
                 }
             };
             if transport == Transport::Tls {
-                // A handshake takes as long as the peer likes: others must not wait for it.
+                // The peer controls the handshake's duration, so it must not block other
+                // connections.
                 let stop = self.stop.clone();
-                tokio::spawn(async move { stop.run_until_cancelled(welcome).await });
+                tokio::spawn(async move { stop.run_until_cancelled(set_up).await });
             } else {
-                welcome.await;
+                set_up.await;
             }
         }
     }
 
-    /// The connection to a target, made if there is none, within `patience`: that bounds connecting,
-    /// the TLS handshake, and the wait for somebody else's attempt together.
+    /// Returns the connection to a target, opening it if necessary. `max_wait` covers connecting,
+    /// the TLS handshake and waiting for another caller's attempt.
     pub(super) async fn connect(
         self: &Arc<Self>,
         target: Target,
-        patience: Duration,
-    ) -> Result<Link, Unreachable> {
+        max_wait: Duration,
+    ) -> Result<Connection, Unreachable> {
         let cell = self.cell(target);
         let network = |error: io::Error| Unreachable::Network(target.address, error.to_string());
-        let shakes_hands = AtomicBool::new(false);
-        let made = cell.get_or_try_init(|| async {
+        let in_handshake = AtomicBool::new(false);
+        let opened = cell.get_or_try_init(|| async {
             let stream = TcpStream::connect(target.address).await.map_err(network)?;
             stream.set_nodelay(true).map_err(network)?;
             let local = stream.local_addr().map_err(network)?;
-            let wire: Box<dyn Wire> = match target.transport {
+            let byte_stream: Box<dyn ByteStream> = match target.transport {
                 Transport::Tls => {
-                    shakes_hands.store(true, Ordering::Relaxed);
-                    Box::new(self.tls.shake_hands(target.listener, stream).await?)
+                    in_handshake.store(true, Ordering::Relaxed);
+                    Box::new(self.tls.handshake(target.listener, stream).await?)
                 }
                 Transport::Tcp | Transport::Udp => Box::new(stream),
             };
-            // Another's failure may have had the cell forgotten while this attempt waited for it.
-            self.links.lock().entry(name(target)).or_insert_with(|| Arc::clone(&cell));
-            Ok(self.open(wire, local, target, MadeBy::Us, &cell))
+            // Another caller's failure may have removed the cell while this attempt waited.
+            self.connections
+                .lock()
+                .entry(connection_key(target))
+                .or_insert_with(|| Arc::clone(&cell));
+            Ok(self.open(byte_stream, local, target, OpenedBy::Us, &cell))
         });
-        let made = timeout(patience, made).await.unwrap_or_else(|_elapsed| {
-            Err(match shakes_hands.load(Ordering::Relaxed) {
-                true => self.tls.gave_up(target.listener),
+        let opened = timeout(max_wait, opened).await.unwrap_or_else(|_elapsed| {
+            Err(match in_handshake.load(Ordering::Relaxed) {
+                true => self.tls.handshake_timed_out(target.listener),
                 false => network(io::ErrorKind::TimedOut.into()),
             })
         });
-        match made {
-            Ok(link) => Ok(link.clone()),
+        match opened {
+            Ok(connection) => Ok(connection.clone()),
             Err(error) => {
-                self.forget(target, &cell);
+                self.remove(target, &cell);
                 Err(error)
             }
         }
     }
 
-    /// Where the connection to a target is kept, or will be: one that is lost, and that its reader has
-    /// not forgotten yet, makes way for the next.
-    fn cell(&self, target: Target) -> Cell {
-        let mut links = self.links.lock();
-        let cell = links.entry(name(target)).or_default();
-        if cell.get().is_some_and(|link| link.lost.is_cancelled()) {
-            *cell = Cell::default();
+    /// Returns the cell for a target's connection. Replaces a lost connection that its reader has
+    /// not removed yet.
+    fn cell(&self, target: Target) -> ConnectionCell {
+        let mut connections = self.connections.lock();
+        let cell = connections.entry(connection_key(target)).or_default();
+        if cell.get().is_some_and(|connection| connection.lost.is_cancelled()) {
+            *cell = ConnectionCell::default();
         }
         Arc::clone(cell)
     }
 
-    /// Whom a TLS connection to a trunk leads to.
-    pub(super) fn tls(&self) -> &Tls {
+    pub(super) fn tls(&self) -> &TlsClient {
         &self.tls
     }
 
-    /// Sends bytes, over a new connection if there is none. Gives the connection.
+    /// Sends bytes, opening a connection if necessary. Returns the connection.
     pub(super) async fn send(
         self: &Arc<Self>,
         bytes: &[u8],
         target: Target,
-    ) -> Result<Link, Unreachable> {
-        let link = self.connect(target, self.pace.patience).await?;
-        write(link, bytes, target).await
+    ) -> Result<Connection, Unreachable> {
+        let connection = self.connect(target, self.timeouts.io).await?;
+        write(connection, bytes, target).await
     }
 
-    /// Sends bytes over the connection that there is, and gives that.
-    pub(super) async fn send_back(
+    /// Sends bytes over the existing connection and returns it.
+    pub(super) async fn send_existing(
         &self,
         bytes: &[u8],
         target: Target,
-    ) -> Result<Link, Unreachable> {
-        match self.link(target) {
-            Some(link) => write(link, bytes, target).await,
+    ) -> Result<Connection, Unreachable> {
+        match self.connection(target) {
+            Some(connection) => write(connection, bytes, target).await,
             None => {
                 Err(Unreachable::Network(target.address, "the connection is closed".to_owned()))
             }
         }
     }
 
-    /// The live connection to a target, if there is one.
-    pub(super) fn link(&self, target: Target) -> Option<Link> {
-        let link = self.links.lock().get(&name(target)).and_then(|cell| cell.get().cloned());
-        link.filter(|link| !link.lost.is_cancelled())
+    /// Returns the live connection to a target, if there is one.
+    pub(super) fn connection(&self, target: Target) -> Option<Connection> {
+        let connection = self
+            .connections
+            .lock()
+            .get(&connection_key(target))
+            .and_then(|cell| cell.get().cloned());
+        connection.filter(|connection| !connection.lost.is_cancelled())
     }
 
-    /// Begins to read a connection; it is forgotten when it ends.
+    /// Starts reading a connection, and removes it when it ends.
     fn open(
         self: &Arc<Self>,
-        wire: Box<dyn Wire>,
+        byte_stream: Box<dyn ByteStream>,
         local: SocketAddr,
         target: Target,
-        made_by: MadeBy,
-        cell: &Cell,
-    ) -> Link {
-        let (reading, writing) = tokio::io::split(wire);
-        let link = Link::new(writing, self.pace.patience, local, self.stop.child_token());
+        opened_by: OpenedBy,
+        cell: &ConnectionCell,
+    ) -> Connection {
+        let (read_half, write_half) = tokio::io::split(byte_stream);
+        let connection =
+            Connection::new(write_half, self.timeouts.io, local, self.stop.child_token());
         let (streams, cell, peer) = (Arc::clone(self), Arc::clone(cell), target.address);
-        let open = link.clone();
+        let open = connection.clone();
         tokio::spawn(async move {
             let reader = Reader {
-                link: &open,
+                connection: &open,
                 target,
-                made_by,
-                pace: streams.pace,
+                opened_by,
+                timeouts: streams.timeouts,
                 flood: &streams.flood,
-                take: &streams.take,
+                handler: &streams.handler,
             };
-            let read = reader.read(reading);
-            // A connection whose reader is gone would be written to and never heard.
+            let read = reader.run(read_half);
+            // After a reader panic, the connection must close, or it would be written to but never
+            // read.
             let read = AssertUnwindSafe(read).catch_unwind();
             match open.lost.run_until_cancelled(read).await {
-                Some(Ok(Err(why))) => {
-                    tracing::warn!(%peer, %why, "closed a SIP connection");
+                Some(Ok(Err(reason))) => {
+                    tracing::warn!(%peer, why = %reason, "closed a SIP connection");
                 }
                 Some(Err(_panic)) => {
                     tracing::error!(
@@ -366,45 +383,49 @@ impl Streams {
                 }
                 Some(Ok(Ok(()))) | None => {}
             }
-            streams.forget(target, &cell);
+            streams.remove(target, &cell);
             open.lost.cancel();
             open.close().await;
         });
-        link
+        connection
     }
 
-    /// Whether no more connections are taken from an address.
+    /// Whether the connection limits are reached for an address.
     fn is_full_for(&self, ip: IpAddr) -> bool {
-        let links = self.links.lock();
+        let connections = self.connections.lock();
         let (total, per_source) = if self.flood.is_known(ip) {
-            (LIMIT + HEADROOM, KNOWN_LIMIT)
+            (MAX_CONNECTIONS + KNOWN_HEADROOM, MAX_PER_KNOWN_SOURCE)
         } else {
-            (LIMIT, STRANGERS_LIMIT)
+            (MAX_CONNECTIONS, MAX_PER_UNKNOWN_SOURCE)
         };
         let source = Source::from(ip);
-        let held = links.keys().filter(|(_, peer, _)| Source::from(peer.ip()) == source);
-        links.len() >= total || held.take(per_source).count() == per_source
+        let held = connections.keys().filter(|(_, peer, _)| Source::from(peer.ip()) == source);
+        connections.len() >= total || held.take(per_source).count() == per_source
     }
 
-    /// Forgets this connection, not a newer one to the same target.
-    fn forget(&self, target: Target, cell: &Cell) {
-        let mut links = self.links.lock();
-        if links.get(&name(target)).is_some_and(|known| Arc::ptr_eq(known, cell)) {
-            links.remove(&name(target));
+    /// Removes this connection, but not a newer one to the same target.
+    fn remove(&self, target: Target, cell: &ConnectionCell) {
+        let mut connections = self.connections.lock();
+        if connections.get(&connection_key(target)).is_some_and(|known| Arc::ptr_eq(known, cell)) {
+            connections.remove(&connection_key(target));
         }
     }
 }
 
-async fn write(link: Link, bytes: &[u8], target: Target) -> Result<Link, Unreachable> {
-    match link.write(bytes).await {
-        Ok(()) => Ok(link),
+async fn write(
+    connection: Connection,
+    bytes: &[u8],
+    target: Target,
+) -> Result<Connection, Unreachable> {
+    match connection.write(bytes).await {
+        Ok(()) => Ok(connection),
         Err(error) => Err(Unreachable::Broken(target.address, error.to_string())),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use std::time::Instant;
 
@@ -415,51 +436,57 @@ mod tests {
     use crate::config::FloodLimits;
 
     fn streams() -> Arc<Streams> {
-        let flood = Arc::new(Flood::new(FloodLimits::default()));
-        let take: Take = Arc::new(|_, _, _| {});
-        let pace = Pace::with_patience(Duration::from_secs(20));
-        Arc::new(Streams::new(Tls::new(1, None), flood, take, pace, CancellationToken::new()))
+        let flood = Arc::new(FloodGuard::new(FloodLimits::default()));
+        let handler: StreamHandler = Arc::new(|_, _, _| {});
+        let timeouts = StreamTimeouts::new(Duration::from_secs(20));
+        Arc::new(Streams::new(
+            TlsClient::new(1, None),
+            flood,
+            handler,
+            timeouts,
+            CancellationToken::new(),
+        ))
     }
 
     impl Streams {
         fn hold(&self, peer: SocketAddr) {
             let target = Target { transport: Transport::Tcp, address: peer, listener: 0 };
-            self.links.lock().insert(name(target), Cell::default());
+            self.connections.lock().insert(connection_key(target), ConnectionCell::default());
         }
     }
 
-    /// The server takes connections and says nothing: whoever waits for another's attempt waits no
-    /// longer than for an attempt of its own.
+    /// The server accepts connections and stays silent. Waiting for another caller's attempt takes
+    /// no longer than making one's own.
     #[tokio::test]
-    async fn all_who_want_one_connection_are_told_within_their_patience() {
+    async fn all_waiters_for_a_connection_fail_within_their_timeout() {
         let streams = streams();
         let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let trunk = Peer::new("t", "127.0.0.1", Transport::Tls);
         let target = Target {
             transport: Transport::Tls,
             address: server.local_addr().unwrap(),
-            listener: streams.tls().number(&trunk).unwrap(),
+            listener: streams.tls().trunk_id(&trunk).unwrap(),
         };
-        let patience = Duration::from_millis(500);
-        let began = Instant::now();
-        let failures = join_all((0..6).map(|_| streams.connect(target, patience))).await;
-        let took = began.elapsed();
+        let max_wait = Duration::from_millis(500);
+        let started_at = Instant::now();
+        let failures = join_all((0..6).map(|_| streams.connect(target, max_wait))).await;
+        let took = started_at.elapsed();
         assert!(failures.iter().all(Result::is_err));
         let first = failures.into_iter().next().and_then(Result::err).unwrap().to_string();
         assert!(first.contains("did not finish the TLS handshake in time"), "{first}");
-        assert!((patience..patience * 3).contains(&took), "{took:?}");
-        assert!(streams.links.lock().is_empty());
+        assert!((max_wait..max_wait * 3).contains(&took), "{took:?}");
+        assert!(streams.connections.lock().is_empty());
     }
 
     #[test]
-    fn a_stranger_holds_as_many_connections_from_all_addresses_of_its_network() {
+    fn an_unknown_peers_limit_covers_its_whole_network() {
         let rows = [
             ("192.0.2.1", "192.0.2.1", "192.0.2.2"),
             ("2001:db8:1:2::", "2001:db8:1:2:ffff::9", "2001:db8:1:3::1"),
         ];
         for (base, same, other) in rows {
             let (streams, base) = (streams(), base.parse::<IpAddr>().unwrap());
-            for n in 0..STRANGERS_LIMIT {
+            for n in 0..MAX_PER_UNKNOWN_SOURCE {
                 assert!(!streams.is_full_for(base), "{base} {n}");
                 let step = u16::try_from(n).unwrap();
                 let address = match base {
@@ -470,23 +497,23 @@ mod tests {
             }
             assert!(streams.is_full_for(same.parse().unwrap()), "{same}");
             assert!(!streams.is_full_for(other.parse().unwrap()), "{other}");
-            streams.flood.vouch(same.parse().unwrap());
+            streams.flood.mark_known(same.parse().unwrap());
             assert!(!streams.is_full_for(same.parse().unwrap()), "{same} is known");
         }
     }
 
     #[test]
-    fn strangers_cannot_take_the_connections_of_those_we_deal_with() {
+    fn unknown_peers_cannot_use_the_headroom_of_known_ones() {
         let streams = streams();
-        let (known, stranger) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
-        streams.flood.vouch(known);
+        let (known, unknown) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        streams.flood.mark_known(known);
         let hold = |n: usize| {
             let ip = std::net::Ipv4Addr::from_bits(0x0A00_0000 + u32::try_from(n).unwrap());
             streams.hold(SocketAddr::new(ip.into(), 5_060));
         };
-        (0..LIMIT).for_each(hold);
-        assert!(streams.is_full_for(stranger) && !streams.is_full_for(known));
-        (LIMIT..LIMIT + HEADROOM).for_each(hold);
+        (0..MAX_CONNECTIONS).for_each(hold);
+        assert!(streams.is_full_for(unknown) && !streams.is_full_for(known));
+        (MAX_CONNECTIONS..MAX_CONNECTIONS + KNOWN_HEADROOM).for_each(hold);
         assert!(streams.is_full_for(known));
     }
 }

@@ -1,4 +1,4 @@
-//! Where bytes go, as plain data.
+//! The destination of a SIP message.
 
 use std::net::SocketAddr;
 
@@ -7,13 +7,13 @@ use yunling_switch_contract::Transport;
 use super::Message;
 use crate::sip::fields::Via;
 
-/// An address, how to reach it, and from which of our sockets.
+/// A remote address, its transport, and our socket for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Target {
     pub transport: Transport,
     pub address: SocketAddr,
-    /// Index of our socket; behind the last, the number of a trunk that is reached over TLS, from
-    /// no socket of ours ([`super::tls`]).
+    /// The index of our socket. Values after the last socket identify a trunk that is reached over
+    /// TLS, which uses none of them ([`super::tls`]).
     pub listener: usize,
 }
 
@@ -25,14 +25,15 @@ impl Target {
         self.listener >= Self::FIRST_WEBSOCKET
     }
 
-    /// Whether the transport delivers by itself: nothing is ever sent twice on it.
+    /// Whether the transport is reliable, so that nothing is retransmitted over it.
     pub(crate) fn is_reliable(&self) -> bool {
         self.transport.is_reliable()
     }
 
-    /// Where the response to a message goes (RFC 3261 §18.2.2, RFC 3581 §4): back by the same
-    /// stream; for datagrams to the source address, and its port if asked for, else that of Via.
-    pub(super) fn back(
+    /// Returns the destination of the response to a message (RFC 3261 §18.2.2, RFC 3581 §4). That
+    /// is the same stream or, for UDP, the source address with Via's port, or with the source port
+    /// if `rport` is set.
+    pub(super) fn for_response(
         message: &Message,
         transport: Transport,
         source: SocketAddr,

@@ -1,5 +1,5 @@
-//! TLS under SIP (RFC 3261 §26.2.1, RFC 5922): whose certificate a trunk must show, and what to say
-//! when it shows another. TLS 1.2 and 1.3.
+//! SIP over TLS 1.2 and 1.3 (RFC 3261 §26.2.1, RFC 5922): the certificate that each trunk must
+//! present, and the errors if it presents another.
 
 use std::collections::HashMap;
 use std::error::Error as StdError;
@@ -22,152 +22,161 @@ use yunling_switch_contract::{Peer, TlsTrust};
 
 use super::Unreachable;
 use super::own_certificate::OwnCertificate;
-use super::verifier::{Belief, OtherFingerprint, Verifier};
+use super::verifier::{FingerprintMismatch, TrustPolicy, Verifier};
 use crate::config::{StartError, TlsIdentity};
 
-/// Trunks of different names or trust that get a number; beyond, new ones cannot be called until a
-/// restart. A node has some hundred.
-const LIMIT: usize = 16_384;
+/// The number of distinct host and trust pairs that get an ID. Further trunks cannot be called
+/// until a restart. A node has a few hundred.
+const MAX_TRUNKS: usize = 16_384;
 
-/// Settings that are kept ready; beyond, all are made anew.
-const CLIENTS: usize = 256;
+/// At this size, the cache of client configurations is cleared.
+const MAX_CLIENT_CONFIGS: usize = 256;
 
-/// Whom a TLS connection must lead to. The name is the trunk's own and not that of a SRV record,
-/// which anybody between us and its name server could have written (RFC 5922 §4).
+/// The identity that a TLS peer must prove. The host is the trunk's own name, not that of an SRV
+/// record, which an on-path attacker could forge (RFC 5922 §4).
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Expected {
+struct TrunkIdentity {
     host: String,
     trust: TlsTrust,
 }
 
-impl Expected {
-    fn is_of(&self, peer: &Peer) -> bool {
+impl TrunkIdentity {
+    fn matches(&self, peer: &Peer) -> bool {
         self.host == peer.host && self.trust == peer.trust
     }
 }
 
 #[derive(Default)]
-struct Known {
-    expected: Vec<Expected>,
-    /// What each of them showed last, by its place there: DER.
-    shown: HashMap<usize, Vec<u8>>,
+struct TlsState {
+    trunks: Vec<TrunkIdentity>,
+    /// The last DER certificate of each trunk, by its index in `trunks`.
+    certificates: HashMap<usize, Vec<u8>>,
     clients: Vec<(TlsTrust, Arc<ClientConfig>)>,
 }
 
-/// Makes TLS connections to trunks.
-pub(super) struct Tls {
-    /// The number of the first trunk: those below are sockets that we listen on.
-    first: usize,
+/// Opens TLS connections to trunks.
+pub(super) struct TlsClient {
+    /// The first trunk ID. Lower values are the indexes of our listening sockets.
+    first_id: usize,
     provider: Arc<CryptoProvider>,
-    /// What a trunk gets that asks who we are.
-    ours: Option<Arc<OwnCertificate>>,
-    known: Mutex<Known>,
+    /// Our client certificate, for trunks that request one.
+    own_certificate: Option<Arc<OwnCertificate>>,
+    state: Mutex<TlsState>,
 }
 
-impl Tls {
-    /// Trunks are numbered from `first`; those that ask for our certificate get `ours`.
-    pub(super) fn new(first: usize, ours: Option<Arc<OwnCertificate>>) -> Self {
+impl TlsClient {
+    /// Trunk IDs start at `first_id`. Trunks that request a client certificate get
+    /// `own_certificate`.
+    pub(super) fn new(first_id: usize, own_certificate: Option<Arc<OwnCertificate>>) -> Self {
         let provider = Arc::new(provider::default_provider());
-        Self { first, provider, ours, known: Mutex::default() }
+        Self { first_id, provider, own_certificate, state: Mutex::default() }
     }
 
     pub(super) fn replace_certificate(&self, identity: &TlsIdentity) -> Result<(), StartError> {
-        self.ours.as_ref().ok_or(StartError::NoTlsIdentity)?.replace(identity)?;
+        self.own_certificate.as_ref().ok_or(StartError::NoTlsIdentity)?.replace(identity)?;
         // A resumed session would keep the old certificate.
-        self.known.lock().clients.clear();
+        self.state.lock().clients.clear();
         Ok(())
     }
 
-    /// The number of a trunk, by which [`Tls::shake_hands`] knows whom to expect.
+    /// Returns a trunk's ID, which [`TlsClient::handshake`] uses to find the expected identity.
     ///
     /// # Errors
-    /// There have been too many different ones.
-    pub(super) fn number(&self, peer: &Peer) -> Result<usize, Unreachable> {
-        let mut known = self.known.lock();
-        if let Some(index) = known.expected.iter().position(|expected| expected.is_of(peer)) {
-            return Ok(self.first + index);
+    /// Fails if there have been too many distinct trunks.
+    pub(super) fn trunk_id(&self, peer: &Peer) -> Result<usize, Unreachable> {
+        let mut state = self.state.lock();
+        if let Some(index) = state.trunks.iter().position(|expected| expected.matches(peer)) {
+            return Ok(self.first_id + index);
         }
-        if known.expected.len() >= LIMIT {
+        if state.trunks.len() >= MAX_TRUNKS {
             return Err(Unreachable::Tls("too many different TLS trunks since startup".into()));
         }
-        known.expected.push(Expected { host: peer.host.clone(), trust: peer.trust.clone() });
-        Ok(self.first + known.expected.len() - 1)
+        state.trunks.push(TrunkIdentity { host: peer.host.clone(), trust: peer.trust.clone() });
+        Ok(self.first_id + state.trunks.len() - 1)
     }
 
-    /// The certificate that a trunk showed when it was last believed, in DER.
-    pub(super) fn shown(&self, peer: &Peer) -> Option<Vec<u8>> {
-        let known = self.known.lock();
-        let index = known.expected.iter().position(|expected| expected.is_of(peer))?;
-        known.shown.get(&index).cloned()
+    /// Returns the DER certificate from a trunk's last successful handshake.
+    pub(super) fn last_certificate(&self, peer: &Peer) -> Option<Vec<u8>> {
+        let state = self.state.lock();
+        let index = state.trunks.iter().position(|expected| expected.matches(peer))?;
+        state.certificates.get(&index).cloned()
     }
 
-    /// Makes a connection safe: the peer must prove that it is the trunk of that number. Takes as
-    /// long as the peer likes: [`Tls::gave_up`] is for whoever does not wait that long.
-    pub(super) async fn shake_hands(
+    /// Performs the handshake, in which the peer must prove that it is this trunk. There is no
+    /// timeout; a caller that gives up uses [`TlsClient::handshake_timed_out`].
+    pub(super) async fn handshake(
         &self,
-        number: usize,
+        trunk_id: usize,
         stream: TcpStream,
     ) -> Result<client::TlsStream<TcpStream>, Unreachable> {
-        let index = number.checked_sub(self.first);
-        let expected = index.and_then(|index| self.known.lock().expected.get(index).cloned());
-        let Some(Expected { host, trust }) = expected else {
+        let index = trunk_id.checked_sub(self.first_id);
+        let expected = index.and_then(|index| self.state.lock().trunks.get(index).cloned());
+        let Some(TrunkIdentity { host, trust }) = expected else {
             return Err(Unreachable::Tls("the peer's inbound connection is closed".to_owned()));
         };
-        let config = self.client(&trust).await.map_err(Failure::counted)?;
+        let config = self.client_config(&trust).await.map_err(TlsFailure::count)?;
         let bare = host.trim_start_matches('[').trim_end_matches(']').to_owned();
         let name = ServerName::try_from(bare).map_err(|_invalid| {
-            Failure::new("name", format!("{host} is not a valid TLS server name")).counted()
+            TlsFailure::new("name", format!("{host} is not a valid TLS server name")).count()
         })?;
-        let shaking = TlsConnector::from(config).connect(name, stream);
+        let handshake = TlsConnector::from(config).connect(name, stream);
         let stream =
-            shaking.await.map_err(|error| Failure::of_handshake(&error, &host).counted())?;
-        let shown = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
-        if let (Some(index), Some(certificate)) = (index, shown) {
-            self.known.lock().shown.insert(index, certificate.to_vec());
+            handshake.await.map_err(|error| TlsFailure::from_handshake(&error, &host).count())?;
+        let presented = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
+        if let (Some(index), Some(certificate)) = (index, presented) {
+            self.state.lock().certificates.insert(index, certificate.to_vec());
         }
         Ok(stream)
     }
 
-    /// The trunk of that number did not finish its handshake in the time that there was.
-    pub(super) fn gave_up(&self, number: usize) -> Unreachable {
-        let index = number.checked_sub(self.first);
-        let expected = index.and_then(|index| self.known.lock().expected.get(index).cloned());
+    /// Counts a handshake timeout and returns its error.
+    pub(super) fn handshake_timed_out(&self, trunk_id: usize) -> Unreachable {
+        let index = trunk_id.checked_sub(self.first_id);
+        let expected = index.and_then(|index| self.state.lock().trunks.get(index).cloned());
         let host = expected.map_or_else(|| "the peer".to_owned(), |expected| expected.host);
         let text = format!("{host} did not finish the TLS handshake in time");
-        Failure::new("timeout", text).counted()
+        TlsFailure::new("timeout", text).count()
     }
 
-    /// The settings for trunks of that trust, made once: what they cost is reading certificates.
-    async fn client(&self, trust: &TlsTrust) -> Result<Arc<ClientConfig>, Failure> {
-        let known = {
-            let known = self.known.lock();
-            known.clients.iter().find(|(of, _)| of == trust).map(|(_, client)| Arc::clone(client))
+    /// Returns the client configuration for a trust setting. It is cached, because loading
+    /// certificates is slow.
+    async fn client_config(&self, trust: &TlsTrust) -> Result<Arc<ClientConfig>, TlsFailure> {
+        let state = {
+            let state = self.state.lock();
+            state
+                .clients
+                .iter()
+                .find(|(other, _)| other == trust)
+                .map(|(_, client)| Arc::clone(client))
         };
-        if let Some(client) = known {
+        if let Some(client) = state {
             return Ok(client);
         }
         let builder = ClientConfig::builder_with_provider(Arc::clone(&self.provider))
             .with_safe_default_protocol_versions()
-            .map_err(|error| Failure::new("other", error.to_string()))?
+            .map_err(|error| TlsFailure::new("other", error.to_string()))?
             .dangerous()
             .with_custom_certificate_verifier(self.verifier(trust).await?);
-        let client = Arc::new(match &self.ours {
-            Some(ours) => builder.with_client_cert_resolver(Arc::clone(ours) as _),
+        let client = Arc::new(match &self.own_certificate {
+            Some(own_certificate) => {
+                builder.with_client_cert_resolver(Arc::clone(own_certificate) as _)
+            }
             None => builder.with_no_client_auth(),
         });
-        let mut known = self.known.lock();
-        if known.clients.len() >= CLIENTS {
-            known.clients.clear();
+        let mut state = self.state.lock();
+        if state.clients.len() >= MAX_CLIENT_CONFIGS {
+            state.clients.clear();
         }
-        known.clients.push((trust.clone(), Arc::clone(&client)));
+        state.clients.push((trust.clone(), Arc::clone(&client)));
         Ok(client)
     }
 
-    async fn verifier(&self, trust: &TlsTrust) -> Result<Arc<dyn ServerCertVerifier>, Failure> {
+    async fn verifier(&self, trust: &TlsTrust) -> Result<Arc<dyn ServerCertVerifier>, TlsFailure> {
         let roots = match trust {
             TlsTrust::Pinned(fingerprint) => {
-                let (belief, provider) = (Belief::Pinned(*fingerprint), Arc::clone(&self.provider));
-                return Ok(Arc::new(Verifier { belief, provider }));
+                let (policy, provider) =
+                    (TrustPolicy::Pinned(*fingerprint), Arc::clone(&self.provider));
+                return Ok(Arc::new(Verifier { policy, provider }));
             }
             TlsTrust::System => {
                 let loaded = tokio::task::spawn_blocking(rustls_native_certs::load_native_certs);
@@ -177,45 +186,45 @@ impl Tls {
                 let read = CertificateDer::pem_slice_iter(pem).collect::<Result<Vec<_>, _>>();
                 read.map_err(|error| {
                     let text = format!("the trunk's CA certificates cannot be read: {error}");
-                    Failure::new("authority", text)
+                    TlsFailure::new("authority", text)
                 })?
             }
         };
         let mut store = RootCertStore::empty();
         let (_added, _ignored) = store.add_parsable_certificates(roots);
         if store.is_empty() {
-            let whose = if *trust == TlsTrust::System { "this machine" } else { "the trunk" };
-            let text = format!("{whose} has no usable CA certificate");
-            return Err(Failure::new("authority", text));
+            let owner = if *trust == TlsTrust::System { "this machine" } else { "the trunk" };
+            let text = format!("{owner} has no usable CA certificate");
+            return Err(TlsFailure::new("authority", text));
         }
-        let belief = Belief::Authorities { roots: store, by_uri: *trust != TlsTrust::System };
+        let policy = TrustPolicy::Authorities { roots: store, by_uri: *trust != TlsTrust::System };
         let provider = Arc::clone(&self.provider);
-        Ok(Arc::new(Verifier { belief, provider }))
+        Ok(Arc::new(Verifier { policy, provider }))
     }
 }
 
-/// Why there is no TLS connection: a label for figures, a text for the operator.
+/// A TLS failure, with a metric label and a text for the operator.
 #[derive(Debug)]
-struct Failure {
+struct TlsFailure {
     label: &'static str,
     text: String,
 }
 
-impl Failure {
+impl TlsFailure {
     fn new(label: &'static str, text: impl Into<String>) -> Self {
         Self { label, text: text.into() }
     }
 
-    /// Counts it, and gives what a caller is told.
-    fn counted(self) -> Unreachable {
+    /// Counts the failure and returns it as an error.
+    fn count(self) -> Unreachable {
         metrics::counter!("switch_tls_handshake_failures_total", "why" => self.label).increment(1);
         Unreachable::Tls(self.text)
     }
 
-    fn of_handshake(error: &io::Error, host: &str) -> Self {
+    fn from_handshake(error: &io::Error, host: &str) -> Self {
         let source = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>());
         match source {
-            Some(Error::InvalidCertificate(flaw)) => Self::of_certificate(flaw, host),
+            Some(Error::InvalidCertificate(problem)) => Self::from_certificate(problem, host),
             Some(Error::AlertReceived(alert)) => {
                 Self::new("alert", format!("{host} ended the TLS handshake: {alert:?}"))
             }
@@ -224,9 +233,9 @@ impl Failure {
         }
     }
 
-    /// Short: a call's record has room for 128 characters.
-    fn of_certificate(flaw: &CertificateError, host: &str) -> Self {
-        let (label, what) = match flaw {
+    /// The text is short, because a call record holds 128 characters.
+    fn from_certificate(problem: &CertificateError, host: &str) -> Self {
+        let (label, description) = match problem {
             CertificateError::Expired => ("expired", "has expired".to_owned()),
             CertificateError::ExpiredContext { time, not_after } => {
                 let days = time.as_secs().saturating_sub(not_after.as_secs()) / 86_400;
@@ -237,7 +246,7 @@ impl Failure {
             }
             CertificateError::NotValidForName => ("name", format!("is not for {host}")),
             CertificateError::NotValidForNameContext { presented, .. } => {
-                ("name", format!("is for {}, expected {host}", names(presented)))
+                ("name", format!("is for {}, expected {host}", summarize_names(presented)))
             }
             CertificateError::UnknownIssuer => {
                 ("authority", "is signed by an untrusted authority".to_owned())
@@ -249,12 +258,12 @@ impl Failure {
             },
             other => ("certificate", format!("cannot be accepted: {other}")),
         };
-        Self::new(label, format!("the trunk's certificate {what}"))
+        Self::new(label, format!("the trunk's certificate {description}"))
     }
 }
 
-/// The names of a certificate in as few words as a message has room for.
-fn names(presented: &[String]) -> String {
+/// Summarises a certificate's names for an error message.
+fn summarize_names(presented: &[String]) -> String {
     // rustls writes them as `DnsName("sip.example")`.
     let bare = |name: &String| name.split('"').nth(1).unwrap_or(name).to_owned();
     match presented {
@@ -265,31 +274,30 @@ fn names(presented: &[String]) -> String {
 }
 
 fn fingerprint<'a>(error: &'a (dyn StdError + Send + Sync + 'static)) -> Option<&'a str> {
-    error.downcast_ref::<OtherFingerprint>().map(|other| other.0.as_str())
+    error.downcast_ref::<FingerprintMismatch>().map(|other| other.0.as_str())
 }
 
-/// Makes connections from outside safe: we prove who we are.
+/// Accepts inbound TLS connections.
 #[derive(Clone)]
 pub(super) struct TlsServer(TlsAcceptor);
 
 impl TlsServer {
-    /// Shows that certificate.
-    pub(super) fn new(ours: &Arc<OwnCertificate>) -> Result<Self, StartError> {
+    pub(super) fn new(own_certificate: &Arc<OwnCertificate>) -> Result<Self, StartError> {
         let config = ServerConfig::builder_with_provider(Arc::new(provider::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(|error| StartError::Tls(error.to_string()))?
             .with_no_client_auth()
-            .with_cert_resolver(Arc::clone(ours) as _);
+            .with_cert_resolver(Arc::clone(own_certificate) as _);
         Ok(Self(TlsAcceptor::from(Arc::new(config))))
     }
 
     pub(super) async fn accept(
         &self,
         stream: TcpStream,
-        patience: Duration,
+        max_wait: Duration,
     ) -> io::Result<server::TlsStream<TcpStream>> {
-        let shaken = timeout(patience, self.0.accept(stream)).await;
-        shaken.unwrap_or_else(|_elapsed| Err(io::ErrorKind::TimedOut.into()))
+        let result = timeout(max_wait, self.0.accept(stream)).await;
+        result.unwrap_or_else(|_elapsed| Err(io::ErrorKind::TimedOut.into()))
     }
 }
 
@@ -300,13 +308,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_flaw_is_told_in_few_words_with_what_was_found_and_expected() {
+    fn certificate_errors_are_short_and_specific() {
         let at = |secs| UnixTime::since_unix_epoch(Duration::from_secs(secs));
         let presented = |names: &[&str]| CertificateError::NotValidForNameContext {
             expected: ServerName::try_from("sip.example").expect("a name").to_owned(),
             presented: names.iter().map(|name| format!("DnsName({name:?})")).collect(),
         };
-        let pinned = OtherFingerprint("0".repeat(64));
+        let pinned = FingerprintMismatch("0".repeat(64));
         let rows = [
             (
                 CertificateError::ExpiredContext { time: at(3 * 86_400), not_after: at(0) },
@@ -324,8 +332,8 @@ mod tests {
                 format!("has another fingerprint: {}", "0".repeat(64)),
             ),
         ];
-        for (flaw, expected) in rows {
-            let text = Failure::of_certificate(&flaw, "sip.example").text;
+        for (problem, expected) in rows {
+            let text = TlsFailure::from_certificate(&problem, "sip.example").text;
             assert_eq!(text, format!("the trunk's certificate {expected}"));
             assert!(text.len() <= 128, "{text}");
         }

@@ -1,4 +1,4 @@
-//! Whether a certificate is a trunk's (RFC 5922 §7): by a name that it has, or by its fingerprint.
+//! Verifies a trunk's certificate by name or by fingerprint (RFC 5922 §7).
 
 use std::sync::Arc;
 
@@ -19,27 +19,26 @@ use webpki::EndEntityCert;
 
 use crate::sip::fields::UriParts;
 
-/// What is believed.
 #[derive(Debug)]
-pub(super) enum Belief {
-    /// The certificate with this SHA-256 fingerprint and no other, whatever it says of itself.
+pub(super) enum TrustPolicy {
+    /// Trust only the certificate with this SHA-256 fingerprint, whatever its contents.
     Pinned([u8; 32]),
-    /// What these authorities say of the trunk's name; `by_uri`: in a URI, too. Not public ones: limits
-    /// on the DNS names that one may certify do not hold for URIs.
+    /// Trust certificates from these CAs for the trunk's name. `by_uri` also accepts the name in a
+    /// URI. It is off for public CAs, because DNS name constraints do not apply to URIs.
     Authorities { roots: RootCertStore, by_uri: bool },
 }
 
-/// Checks the certificates that trunks show.
+/// Verifies the certificates that trunks present.
 #[derive(Debug)]
 pub(super) struct Verifier {
-    pub belief: Belief,
+    pub policy: TrustPolicy,
     pub provider: Arc<CryptoProvider>,
 }
 
-/// The peer showed another certificate than the pinned one: this is its fingerprint.
+/// The fingerprint of a presented certificate that differs from the pinned one.
 #[derive(Debug, thiserror::Error)]
 #[error("fingerprint {0}")]
-pub(super) struct OtherFingerprint(pub String);
+pub(super) struct FingerprintMismatch(pub String);
 
 impl ServerCertVerifier for Verifier {
     fn verify_server_cert(
@@ -50,15 +49,15 @@ impl ServerCertVerifier for Verifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        match &self.belief {
-            Belief::Pinned(fingerprint) => {
+        match &self.policy {
+            TrustPolicy::Pinned(fingerprint) => {
                 let found = digest(&SHA256, end_entity);
                 if found.as_ref() != fingerprint.as_slice() {
-                    let other = OtherError(Arc::new(OtherFingerprint(hex::encode(found))));
+                    let other = OtherError(Arc::new(FingerprintMismatch(hex::encode(found))));
                     return Err(Error::InvalidCertificate(CertificateError::Other(other)));
                 }
             }
-            Belief::Authorities { roots, by_uri } => {
+            TrustPolicy::Authorities { roots, by_uri } => {
                 let certificate = ParsedCertificate::try_from(end_entity)?;
                 let algorithms = self.provider.signature_verification_algorithms.all;
                 verify_server_cert_signed_by_trust_anchor(
@@ -68,7 +67,7 @@ impl ServerCertVerifier for Verifier {
                     now,
                     algorithms,
                 )?;
-                if !(*by_uri && is_of_sip_domain(end_entity, server_name)) {
+                if !(*by_uri && matches_sip_domain(end_entity, server_name)) {
                     verify_server_name(&certificate, server_name)?;
                 }
             }
@@ -101,10 +100,10 @@ impl ServerCertVerifier for Verifier {
     }
 }
 
-/// Whether a certificate names the trunk's host by a URI, `sip:carrier.example` (§7.1): some carriers'
-/// own authorities write nothing else. One with a user is a person's, and none stands for others
-/// (§7.2).
-fn is_of_sip_domain(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> bool {
+/// Whether a certificate names the trunk's host in a URI such as `sip:carrier.example` (§7.1). Some
+/// carriers' own CAs issue nothing else. A URI with a user identifies a person, and wildcards do
+/// not match (§7.2).
+fn matches_sip_domain(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> bool {
     let (ServerName::DnsName(host), Ok(certificate)) = (name, EndEntityCert::try_from(certificate))
     else {
         return false;
@@ -117,7 +116,7 @@ fn is_of_sip_domain(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> 
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests may panic")]
+    #![expect(clippy::unwrap_used, reason = "tests")]
 
     use std::time::Duration;
 
@@ -126,7 +125,7 @@ mod tests {
 
     use super::*;
 
-    /// What an authority says in a URI, beside a DNS name that is another one's.
+    /// Each certificate has the row's URI and an unrelated DNS name.
     #[test]
     fn a_certificate_may_name_a_sip_domain_by_its_uri() {
         let rows = [
@@ -144,22 +143,22 @@ mod tests {
             params.subject_alt_names.push(SanType::URI(uri.try_into().unwrap()));
             let key = KeyPair::generate().unwrap();
             let certificate = params.self_signed(&key).unwrap();
-            let believes = |authority: &CertificateDer<'static>, host: &'static str| {
+            let trusts = |authority: &CertificateDer<'static>, host: &'static str| {
                 let mut roots = RootCertStore::empty();
                 roots.add(authority.clone()).unwrap();
                 let provider = Arc::new(aws_lc_rs::default_provider());
-                let belief = Belief::Authorities { roots, by_uri: true };
-                let verifier = Verifier { belief, provider };
+                let policy = TrustPolicy::Authorities { roots, by_uri: true };
+                let verifier = Verifier { policy, provider };
                 let name = ServerName::try_from(host).unwrap();
                 verifier.verify_server_cert(certificate.der(), &[], &name, &[], now).is_ok()
             };
-            assert_eq!(believes(certificate.der(), "carrier.example"), expected, "{uri}");
-            assert!(believes(certificate.der(), "other.example"), "{uri}: by its DNS name");
-            assert!(!believes(certificate.der(), "10.0.0.1"), "{uri}");
+            assert_eq!(trusts(certificate.der(), "carrier.example"), expected, "{uri}");
+            assert!(trusts(certificate.der(), "other.example"), "{uri}: by its DNS name");
+            assert!(!trusts(certificate.der(), "10.0.0.1"), "{uri}");
             let key = KeyPair::generate().unwrap();
             let params = CertificateParams::new(vec!["carrier.example".to_owned()]).unwrap();
-            let stranger = params.self_signed(&key).unwrap();
-            assert!(!believes(stranger.der(), "carrier.example"), "{uri}: of nobody we believe");
+            let untrusted = params.self_signed(&key).unwrap();
+            assert!(!trusts(untrusted.der(), "carrier.example"), "{uri}: of nobody we believe");
         }
     }
 }

@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use yunling_switch_contract::{Transport, WebSocket};
 
-use super::datagrams::{self, Read};
+use super::datagrams::{self, ParsedDatagram};
 use super::{Stack, Target, Unreachable, framing};
 
-/// Open sockets. More are refused.
-const LIMIT: usize = 16_384;
+const MAX_WEBSOCKETS: usize = 16_384;
 
 #[derive(Default)]
 pub(super) struct WebSockets {
@@ -21,7 +20,7 @@ impl Stack {
     /// Adds a socket, if there is capacity.
     pub(crate) fn open_websocket(&self, socket: WebSocket) -> Option<Target> {
         let mut sockets = self.websockets.lock();
-        if sockets.open.len() >= LIMIT || self.stop.is_cancelled() {
+        if sockets.open.len() >= MAX_WEBSOCKETS || self.stop.is_cancelled() {
             return None;
         }
         sockets.opened += 1;
@@ -35,24 +34,29 @@ impl Stack {
         let _dropped_after_the_lock = self.websockets.lock().open.remove(&target.listener);
     }
 
-    /// The open WebSocket that a target names.
+    /// Returns a target's WebSocket, if it is open.
     pub(crate) fn websocket(&self, target: Target) -> Option<Arc<WebSocket>> {
         self.websockets.lock().open.get(&target.listener).cloned()
     }
 
-    /// Takes one message, which is framed like a datagram. Returns false to close the socket.
+    /// Handles one message, which is framed like a datagram. Returns false to close the socket.
     pub(crate) fn receive_websocket(&self, bytes: &[u8], from: Target) -> bool {
-        if bytes.len() > framing::LONGEST || self.stop.is_cancelled() || !self.is_linked(&from) {
+        if bytes.len() > framing::MAX_MESSAGE_LEN
+            || self.stop.is_cancelled()
+            || !self.is_connected(&from)
+        {
             return false;
         }
-        match datagrams::read(bytes, from.address) {
-            Read::Message(message) => self.dispatch.message(message, from, self.listeners[0].local),
-            Read::Answer(reply) => return self.send_websocket(&reply, from).is_ok(),
-            Read::KeepAlive if bytes == b"\r\n\r\n" => {
+        match datagrams::parse(bytes, from.address) {
+            ParsedDatagram::Message(message) => {
+                self.dispatcher.dispatch(message, from, self.listeners[0].local)
+            }
+            ParsedDatagram::Reject(reply) => return self.send_websocket(&reply, from).is_ok(),
+            ParsedDatagram::KeepAlive if bytes == b"\r\n\r\n" => {
                 return self.send_websocket(b"\r\n", from).is_ok();
             }
-            Read::KeepAlive => {}
-            Read::Malformed => {
+            ParsedDatagram::KeepAlive => {}
+            ParsedDatagram::Malformed => {
                 metrics::counter!("switch_sip_dropped_total", "why" => "malformed").increment(1);
             }
         }

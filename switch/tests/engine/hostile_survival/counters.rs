@@ -1,4 +1,4 @@
-//! The engine's counters, as this process collects them.
+//! Collects the engine's counters in the test process.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -37,27 +37,27 @@ impl Recorder for Counts {
     }
 }
 
-/// Begins to count. To be called before anything is.
-pub(crate) fn begin() {
+/// Installs the metrics recorder. Call this before anything is counted.
+pub(crate) fn install() {
     LazyLock::force(&COUNTS);
 }
 
-/// Messages dropped, by the reason.
+/// Returns the number of dropped messages by reason.
 pub(crate) fn dropped() -> BTreeMap<String, u64> {
     let counts = COUNTS.0.lock().unwrap();
     let dropped = counts.iter().filter_map(|(name, count)| {
-        let why = name.strip_prefix("switch_sip_dropped_total ")?;
-        Some((why.to_owned(), count.load(Ordering::Relaxed)))
+        let reason = name.strip_prefix("switch_sip_dropped_total ")?;
+        Some((reason.to_owned(), count.load(Ordering::Relaxed)))
     });
     dropped.collect()
 }
 
-/// Messages dropped for one reason.
-pub(crate) fn dropped_for(why: &str) -> u64 {
-    dropped().get(why).copied().unwrap_or(0)
+/// Returns the number of messages dropped for one reason.
+pub(crate) fn dropped_for(reason: &str) -> u64 {
+    dropped().get(reason).copied().unwrap_or(0)
 }
 
-/// Nothing has panicked, neither a leg nor one of the tasks that all legs need.
+/// Asserts that no leg and no shared task has panicked.
 pub(crate) fn assert_nothing_panicked() {
     let counts = COUNTS.0.lock().unwrap();
     let faults: Vec<(&String, u64)> = counts

@@ -1,4 +1,4 @@
-//! One source floods while calls of another go on.
+//! One source floods the engine while another's calls continue.
 
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
@@ -11,20 +11,19 @@ use yunling_switch_contract::LegId;
 
 use super::counters;
 use super::phone::Phone;
-use super::rig::{Rig, own_address, ping, socket};
+use super::rig::{Rig, ping, socket, unique_address};
 
-/// Datagrams a second.
-const RATE: u32 = 20_000;
+const RATE_PER_S: u32 = 20_000;
 
-/// Calls that are made meanwhile, one after the other.
+/// The number of consecutive calls during the flood.
 const CALLS: usize = 25;
 
-/// From the INVITE to the answer's report, while the flood goes on: below T1, so that nothing was
-/// even sent twice.
-const SET_UP: Duration = Duration::from_millis(450);
+/// The limit from the INVITE to the answer event during the flood. It is below T1, so nothing was
+/// retransmitted.
+const MAX_SET_UP: Duration = Duration::from_millis(450);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_flood_is_dropped_and_calls_go_on_beside_it() {
+async fn a_flood_is_dropped_while_calls_continue() {
     let limits = FloodLimits::default();
     let rig = Rig::start(limits).await;
     let before = counters::dropped_for("flood");
@@ -36,11 +35,11 @@ async fn a_flood_is_dropped_and_calls_go_on_beside_it() {
     let mut slowest = Duration::ZERO;
     for number in 0..CALLS {
         let (leg, phone) = (LegId::new(format!("CA{number}")), Phone::new());
-        let began = Instant::now();
+        let started_at = Instant::now();
         rig.dial(&leg, phone.port());
         let phone = tokio::task::spawn_blocking(|| phone.answer()).await.unwrap();
         rig.until_answered(&leg).await;
-        slowest = slowest.max(began.elapsed());
+        slowest = slowest.max(started_at.elapsed());
         rig.hang_up(&leg);
         rig.until_ended(&leg).await;
         assert_eq!(phone.stop().repeated_invites, 0, "call {number}");
@@ -48,8 +47,8 @@ async fn a_flood_is_dropped_and_calls_go_on_beside_it() {
     stop.store(true, Ordering::Release);
     let (sent, answered, took) = flood.join().unwrap();
     eprintln!("{sent} sent in {took:?}, {answered} answered; slowest set-up {slowest:?}");
-    assert!(slowest < SET_UP, "{slowest:?}");
-    assert!(f64::from(sent) > took.as_secs_f64() * f64::from(RATE) * 0.5, "no flood: {sent}");
+    assert!(slowest < MAX_SET_UP, "{slowest:?}");
+    assert!(f64::from(sent) > took.as_secs_f64() * f64::from(RATE_PER_S) * 0.5, "no flood: {sent}");
     let allowed = f64::from(limits.burst)
         + took.as_secs_f64() * f64::from(limits.per_source_per_s) * 1.1
         + 10.0;
@@ -60,24 +59,25 @@ async fn a_flood_is_dropped_and_calls_go_on_beside_it() {
     counters::assert_nothing_panicked();
 }
 
-/// Sends at [`RATE`] until told to stop; gives how many, how many answers came, and how long it took.
+/// Sends at [`RATE_PER_S`] until stopped. Returns the number of requests, the number of responses
+/// and the duration.
 fn flood(engine: SocketAddr, stop: &AtomicBool) -> (u32, u32, Duration) {
-    let ip = own_address();
+    let ip = unique_address();
     let (from, mut buffer) = (socket(ip, 0), [0; 2_048]);
     from.set_nonblocking(true).unwrap();
     let request = ping("flood", from.local_addr().unwrap());
-    let (began, mut sent, mut answered) = (Instant::now(), 0u32, 0u32);
+    let (started_at, mut sent, mut answered) = (Instant::now(), 0u32, 0u32);
     while !stop.load(Ordering::Acquire) {
-        let due = (began.elapsed().as_secs_f64() * f64::from(RATE)) as u32;
-        let left = (sent..due).filter(|_| from.send_to(request.as_bytes(), engine).is_ok());
-        sent += u32::try_from(left.count()).unwrap();
+        let due = (started_at.elapsed().as_secs_f64() * f64::from(RATE_PER_S)) as u32;
+        let succeeded = (sent..due).filter(|_| from.send_to(request.as_bytes(), engine).is_ok());
+        sent += u32::try_from(succeeded.count()).unwrap();
         while from.recv(&mut buffer).is_ok() {
             answered += 1;
         }
         thread::sleep(Duration::from_millis(1));
     }
-    let took = began.elapsed();
-    // What is on its way.
+    let took = started_at.elapsed();
+    // Collect the responses that are still in transit.
     from.set_nonblocking(false).unwrap();
     from.set_read_timeout(Some(Duration::from_millis(300))).unwrap();
     while from.recv(&mut buffer).is_ok() {
@@ -86,9 +86,9 @@ fn flood(engine: SocketAddr, stop: &AtomicBool) -> (u32, u32, Duration) {
     (sent, answered, took)
 }
 
-/// A stranger cannot have all connections.
+/// An unknown peer cannot take all connections.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_stranger_holds_few_connections() {
+async fn an_unknown_peer_holds_few_connections() {
     let rig = Rig::start(FloodLimits { per_source_per_s: 10_000, burst: 10_000 }).await;
     let engine = rig.tcp();
     let open = tokio::task::spawn_blocking(move || {
@@ -105,7 +105,7 @@ async fn a_stranger_holds_few_connections() {
     assert!(rig.switch.is_bound());
 }
 
-/// Whether the other side answers rather than closes.
+/// Whether the engine responds instead of closing the connection.
 fn is_served(stream: &TcpStream) -> bool {
     use std::io::{Read as _, Write as _};
     let mut stream = stream;

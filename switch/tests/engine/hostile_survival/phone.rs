@@ -1,4 +1,4 @@
-//! A phone that answers one call, and listens to the spacing of its packets.
+//! A phone that answers one call and measures the spacing of its RTP packets.
 
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
@@ -6,30 +6,29 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use super::rig::PATIENCE;
+use super::rig::TIMEOUT;
 
-/// What a phone has heard.
 #[derive(Debug, Default)]
-pub(crate) struct Heard {
-    /// Between one packet and the next.
+pub(crate) struct PhoneStats {
+    /// The intervals between consecutive packets.
     pub gaps: Vec<Duration>,
-    /// INVITEs that came more than once.
+    /// The number of retransmitted INVITEs.
     pub repeated_invites: usize,
 }
 
-impl Heard {
-    /// The share of gaps up to so many milliseconds.
-    pub(crate) fn share_within(&self, ms: u64) -> f64 {
+impl PhoneStats {
+    /// Returns the fraction of gaps of at most `ms` milliseconds.
+    pub(crate) fn fraction_within(&self, ms: u64) -> f64 {
         let within = self.gaps.iter().filter(|gap| **gap <= Duration::from_millis(ms)).count();
         within as f64 / self.gaps.len().max(1) as f64
     }
 
-    pub(crate) fn worst(&self) -> Duration {
+    pub(crate) fn max_gap(&self) -> Duration {
         self.gaps.iter().max().copied().unwrap_or_default()
     }
 }
 
-/// See the module's head.
+/// A phone that waits for its call.
 pub(crate) struct Phone {
     sip: UdpSocket,
     rtp: UdpSocket,
@@ -38,16 +37,15 @@ pub(crate) struct Phone {
 }
 
 /// A phone in a call.
-pub(crate) struct Talking {
+pub(crate) struct PhoneCall {
     pub sip: Arc<UdpSocket>,
     pub rtp: Arc<UdpSocket>,
     pub rtcp: Arc<UdpSocket>,
-    /// The INVITE.
     pub invite: String,
-    /// Where the engine's audio comes from.
+    /// The engine's RTP address.
     pub media: SocketAddr,
     stop: Arc<AtomicBool>,
-    ears: Vec<JoinHandle<Heard>>,
+    threads: Vec<JoinHandle<PhoneStats>>,
 }
 
 impl Phone {
@@ -64,13 +62,13 @@ impl Phone {
         self.sip.local_addr().unwrap().port()
     }
 
-    /// Waits for an INVITE, answers it, and goes on in the background: requests are answered with
-    /// 200, packets are listened to.
-    pub(crate) fn answer(self) -> Talking {
+    /// Waits for an INVITE and answers it. Background threads then respond to requests with 200 and
+    /// measure the RTP.
+    pub(crate) fn answer(self) -> PhoneCall {
         let since = Instant::now();
         let mut buffer = [0; 8_192];
         let (invite, engine) = loop {
-            assert!(since.elapsed() < PATIENCE, "nobody calls");
+            assert!(since.elapsed() < TIMEOUT, "nobody calls");
             let Ok((length, from)) = self.sip.recv_from(&mut buffer) else { continue };
             let text = String::from_utf8_lossy(&buffer[..length]).into_owned();
             if text.starts_with("INVITE ") {
@@ -86,44 +84,44 @@ impl Phone {
         );
         let answer = response(&invite, &sdp, port(&self.sip));
         self.sip.send_to(answer.as_bytes(), engine).unwrap();
-        let media_port = line(&invite, "m=audio ").split(' ').nth(1).unwrap().parse().unwrap();
+        let media_port = find_line(&invite, "m=audio ").split(' ').nth(1).unwrap().parse().unwrap();
         let media = SocketAddr::new(engine.ip(), media_port);
         let (sip, rtp) = (Arc::new(self.sip), Arc::new(self.rtp));
-        let ears = vec![
+        let threads = vec![
             {
                 let (sip, stop, invite) =
                     (Arc::clone(&sip), Arc::clone(&self.stop), invite.clone());
-                thread::spawn(move || signal(&sip, &stop, &invite, &answer))
+                thread::spawn(move || run_sip(&sip, &stop, &invite, &answer))
             },
             {
                 let (rtp, stop) = (Arc::clone(&rtp), Arc::clone(&self.stop));
-                thread::spawn(move || listen(&rtp, &stop))
+                thread::spawn(move || measure_rtp(&rtp, &stop))
             },
         ];
         let rtcp = Arc::new(self.rtcp);
-        Talking { sip, rtp, rtcp, invite, media, stop: self.stop, ears }
+        PhoneCall { sip, rtp, rtcp, invite, media, stop: self.stop, threads }
     }
 }
 
-impl Talking {
-    /// The header of the INVITE.
+impl PhoneCall {
+    /// Returns a header line of the INVITE.
     pub(crate) fn header(&self, name: &str) -> String {
-        line(&self.invite, &format!("{name}: ")).to_owned()
+        find_line(&self.invite, &format!("{name}: ")).to_owned()
     }
 
-    /// Stops, and tells what it has heard.
-    pub(crate) fn stop(self) -> Heard {
+    /// Stops the phone and returns its stats.
+    pub(crate) fn stop(self) -> PhoneStats {
         self.stop.store(true, Ordering::Release);
-        let mut all = Heard::default();
-        for ear in self.ears {
-            let heard = ear.join().unwrap();
-            all.gaps.extend(heard.gaps);
-            all.repeated_invites += heard.repeated_invites;
+        let mut all = PhoneStats::default();
+        for thread in self.threads {
+            let stats = thread.join().unwrap();
+            all.gaps.extend(stats.gaps);
+            all.repeated_invites += stats.repeated_invites;
         }
         all
     }
 
-    /// Presses a key: the packets of one telephone-event (RFC 4733).
+    /// Sends a DTMF key as one telephone-event (RFC 4733).
     pub(crate) fn press(&self, code: u8, sequence: u16) {
         for packet in key_press(code, sequence) {
             self.rtp.send_to(&packet, self.media).unwrap();
@@ -131,7 +129,7 @@ impl Talking {
     }
 }
 
-/// The packets of one key press.
+/// Returns the packets of one DTMF key press.
 pub(crate) fn key_press(code: u8, sequence: u16) -> Vec<Vec<u8>> {
     let steps = [(0x80u8, 0u8, 160u16), (0, 0, 320), (0, 0x80, 480), (0, 0x80, 480)];
     (0u16..)
@@ -148,7 +146,7 @@ pub(crate) fn key_press(code: u8, sequence: u16) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// A 200 to a request; with a description it is the answer to an INVITE.
+/// Builds a 200 for a request. With SDP, it answers an INVITE.
 fn response(request: &str, sdp: &str, port: u16) -> String {
     let mut response = "SIP/2.0 200 OK\r\n".to_owned();
     for header in request.lines().take_while(|line| !line.is_empty()) {
@@ -168,17 +166,17 @@ fn response(request: &str, sdp: &str, port: u16) -> String {
     response
 }
 
-/// Answers what the engine asks.
-fn signal(sip: &UdpSocket, stop: &AtomicBool, invite: &str, answer: &str) -> Heard {
-    let mut heard = Heard::default();
+/// Responds to the engine's requests.
+fn run_sip(sip: &UdpSocket, stop: &AtomicBool, invite: &str, answer: &str) -> PhoneStats {
+    let mut stats = PhoneStats::default();
     let mut buffer = vec![0; 65_536];
     while !stop.load(Ordering::Acquire) {
         let Ok((length, from)) = sip.recv_from(&mut buffer) else { continue };
         let text = String::from_utf8_lossy(&buffer[..length]);
-        let is_ours = line(&text, "Call-ID: ") == line(invite, "Call-ID: ");
+        let is_ours = find_line(&text, "Call-ID: ") == find_line(invite, "Call-ID: ");
         match text.split(' ').next() {
             Some("INVITE") if is_ours => {
-                heard.repeated_invites += 1;
+                stats.repeated_invites += 1;
                 sip.send_to(answer.as_bytes(), from).unwrap();
             }
             Some("BYE") => {
@@ -187,23 +185,23 @@ fn signal(sip: &UdpSocket, stop: &AtomicBool, invite: &str, answer: &str) -> Hea
             _ => {}
         }
     }
-    heard
+    stats
 }
 
-/// Listens to the packets' spacing.
-fn listen(rtp: &UdpSocket, stop: &AtomicBool) -> Heard {
-    let mut heard = Heard::default();
+/// Measures the spacing of RTP packets.
+fn measure_rtp(rtp: &UdpSocket, stop: &AtomicBool) -> PhoneStats {
+    let mut stats = PhoneStats::default();
     let mut last = None;
     while !stop.load(Ordering::Acquire) {
         if rtp.recv(&mut [0; 2_000]).is_ok() {
             let now = Instant::now();
-            heard.gaps.extend(last.replace(now).map(|before: Instant| now - before));
+            stats.gaps.extend(last.replace(now).map(|before: Instant| now - before));
         }
     }
-    heard
+    stats
 }
 
-/// The line that begins so.
-fn line<'a>(text: &'a str, begin: &str) -> &'a str {
-    text.lines().find(|line| line.starts_with(begin)).unwrap_or_default()
+/// Returns the first line with this prefix.
+fn find_line<'a>(text: &'a str, prefix: &str) -> &'a str {
+    text.lines().find(|line| line.starts_with(prefix)).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! The engine under test, its events, and a place of our own on the loopback network.
+//! The engine under test, its events, and private loopback addresses.
 
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
@@ -8,16 +8,16 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
-    Codec, Command, Dial, Engine, Event, EventKind, EventSink, HangUpWhy, LegId, MediaFigures,
+    Codec, Command, Dial, Engine, Event, EventKind, EventSink, HangUpReason, LegId, MediaStats,
     Owner, Peer, Play, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
 };
 
 use super::counters;
 
-/// Far longer than anything takes.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(40);
+/// Far longer than any step takes.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(40);
 
-/// No limit at all, for what is about something else.
+/// Effectively no flood limit, for tests of other behaviour.
 pub(crate) const UNLIMITED: FloodLimits =
     FloodLimits { per_source_per_s: 1_000_000, burst: 1_000_000 };
 
@@ -32,7 +32,7 @@ impl EventSink for Events {
     fn trunk(&self, _event: TrunkEvent) {}
 }
 
-/// An engine that listens for both transports.
+/// An engine that listens on UDP and TCP.
 pub(crate) struct Rig {
     pub switch: Switch,
     events: Arc<Events>,
@@ -40,7 +40,7 @@ pub(crate) struct Rig {
 
 impl Rig {
     pub(crate) async fn start(flood: FloodLimits) -> Self {
-        counters::begin();
+        counters::install();
         let listen = |transport| SipListen {
             transport,
             address: "127.0.0.1:0".parse().unwrap(),
@@ -56,7 +56,7 @@ impl Rig {
                 address: ip,
                 advertised: ip,
                 ports: yunling_test_ports::pairs(100),
-                silence: Duration::from_secs(30),
+                silence_timeout: Duration::from_secs(30),
                 shards: 1,
             },
             user_agent: "Yunling test".into(),
@@ -96,11 +96,11 @@ impl Rig {
     }
 
     pub(crate) fn hang_up(&self, leg: &LegId) {
-        let why = HangUpWhy::Normal;
-        self.switch.send(Command::HangUp { leg: leg.clone(), why }).unwrap();
+        let reason = HangUpReason::Normal;
+        self.switch.send(Command::HangUp { leg: leg.clone(), reason }).unwrap();
     }
 
-    /// Plays so many seconds of something.
+    /// Plays a prompt of `play_s` seconds.
     pub(crate) fn play(&self, leg: &LegId, play_s: usize) {
         let samples = vec![0x55; play_s * 8_000];
         let prompt = Prompt::new("tone", samples.clone().into(), samples.into());
@@ -109,11 +109,11 @@ impl Rig {
         self.switch.send(Command::Play(Box::new(play))).unwrap();
     }
 
-    /// Waits for an event of a leg that `find` makes something of.
+    /// Waits for an event of a leg for which `find` returns a value.
     pub(crate) async fn until<T>(
         &self,
         leg: &LegId,
-        what: &str,
+        description: &str,
         find: impl Fn(&EventKind) -> Option<T>,
     ) -> T {
         let since = Instant::now();
@@ -123,7 +123,7 @@ impl Rig {
             if let Some(found) = found {
                 return found;
             }
-            assert!(since.elapsed() < PATIENCE, "{leg}: no {what}: {:#?}", self.kinds(leg));
+            assert!(since.elapsed() < TIMEOUT, "{leg}: no {description}: {:#?}", self.kinds(leg));
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     }
@@ -133,16 +133,16 @@ impl Rig {
         self.until(leg, "answer", answered).await;
     }
 
-    /// The figures of the leg's last event.
-    pub(crate) async fn until_ended(&self, leg: &LegId) -> MediaFigures {
+    /// Waits for the leg to end and returns its media stats.
+    pub(crate) async fn until_ended(&self, leg: &LegId) -> MediaStats {
         self.until(leg, "end", |kind| match kind {
-            EventKind::Ended { figures, .. } => Some(*figures),
+            EventKind::Ended { stats, .. } => Some(*stats),
             _ => None,
         })
         .await
     }
 
-    /// What a leg has reported.
+    /// Returns the events that a leg has reported.
     pub(crate) fn kinds(&self, leg: &LegId) -> Vec<String> {
         let events = self.events.0.lock();
         events.iter().filter(|e| e.leg == *leg).map(|e| format!("{:?}", e.kind)).collect()
@@ -152,29 +152,29 @@ impl Rig {
     pub(crate) async fn until_idle(&self) {
         let since = Instant::now();
         while self.switch.live_legs() > 0 {
-            assert!(since.elapsed() < PATIENCE, "{} legs live on", self.switch.live_legs());
+            assert!(since.elapsed() < TIMEOUT, "{} legs live on", self.switch.live_legs());
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
 }
 
-/// A loopback address that nobody else in this run has, so that its well-known ports are free.
-pub(crate) fn own_address() -> Ipv4Addr {
-    static TAKEN: AtomicU32 = AtomicU32::new(0);
-    let turn = TAKEN.fetch_add(1, Ordering::Relaxed);
+/// Returns a loopback address that is unique in this run, so that its well-known ports are free.
+pub(crate) fn unique_address() -> Ipv4Addr {
+    static NEXT_INDEX: AtomicU32 = AtomicU32::new(0);
+    let index = NEXT_INDEX.fetch_add(1, Ordering::Relaxed);
     let process = std::process::id();
-    Ipv4Addr::from_bits(0x7F00_0000 | (process & 0x3FFF | 0x4000) << 8 | (turn & 0x7F) << 1 | 1)
+    Ipv4Addr::from_bits(0x7F00_0000 | (process & 0x3FFF | 0x4000) << 8 | (index & 0x7F) << 1 | 1)
 }
 
-/// A socket there.
+/// Binds a UDP socket with a read timeout.
 pub(crate) fn socket(ip: Ipv4Addr, port: u16) -> UdpSocket {
     let socket = UdpSocket::bind((ip, port))
         .unwrap_or_else(|error| panic!("{ip}:{port} cannot be bound: {error}"));
-    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    socket.set_read_timeout(Some(TIMEOUT)).unwrap();
     socket
 }
 
-/// A request of this Call-ID that is answered with 200 whatever came before it: a barrier.
+/// Builds an OPTIONS with this Call-ID. It always gets a 200, so it serves as a barrier.
 pub(crate) fn ping(call_id: &str, via: SocketAddr) -> String {
     format!(
         "OPTIONS sip:ping@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP {via};rport;branch=z9hG4bK{call_id}\r\n\

@@ -1,4 +1,4 @@
-//! RFC 4475 against the sockets: each message by UDP and by TCP.
+//! Sends each torture message of RFC 4475 to the engine over UDP and TCP.
 
 use std::io::{ErrorKind, Read as _, Write as _};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpStream, UdpSocket};
@@ -7,14 +7,14 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use super::counters;
-use super::rig::{PATIENCE, Rig, UNLIMITED, own_address, ping, socket};
+use super::rig::{Rig, TIMEOUT, UNLIMITED, ping, socket, unique_address};
 use super::torture_table::{Outcome, ROWS, Row};
 
-/// Where the messages say that responses go: Via's port, and SIP's own.
+/// The ports to which the messages direct responses: SIP's default, and one named in a Via.
 const PORTS: [u16; 2] = [5060, 5050];
 
-/// The stream is closed because nobody can tell where its next message begins.
-const TORN: Outcome = Outcome::Dropped("torn");
+/// The stream is closed because the start of its next message is unknown.
+const FRAMING_ERROR: Outcome = Outcome::Dropped("torn");
 
 fn message(row: &Row) -> Vec<u8> {
     let folder =
@@ -23,13 +23,13 @@ fn message(row: &Row) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_tortuous_datagram_comes_to_what_the_table_says() {
+async fn udp_torture_outcomes_match_the_table() {
     let rig = Rig::start(UNLIMITED).await;
     let engine = rig.udp();
     let wrong = tokio::task::spawn_blocking(move || {
-        let ip = own_address();
+        let ip = unique_address();
         let sockets = PORTS.map(|port| socket(ip, port));
-        let outcome = |row: &Row| by_udp(row, engine, ip, &sockets);
+        let outcome = |row: &Row| send_udp(row, engine, ip, &sockets);
         differences(outcome, |row| row.udp)
     });
     let wrong = wrong.await.unwrap();
@@ -39,18 +39,19 @@ async fn each_tortuous_datagram_comes_to_what_the_table_says() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_tortuous_message_on_a_stream_comes_to_what_the_table_says() {
+async fn tcp_torture_outcomes_match_the_table() {
     let rig = Rig::start(UNLIMITED).await;
     let engine = rig.tcp();
-    let wrong =
-        tokio::task::spawn_blocking(move || differences(|row| by_tcp(row, engine), |row| row.tcp));
+    let wrong = tokio::task::spawn_blocking(move || {
+        differences(|row| send_tcp(row, engine), |row| row.tcp)
+    });
     let wrong = wrong.await.unwrap();
     assert!(wrong.is_empty(), "{wrong:#?}");
     assert!(rig.switch.is_bound());
     counters::assert_nothing_panicked();
 }
 
-/// Rows whose outcome is not the expected one.
+/// Returns the rows with an unexpected outcome.
 fn differences(
     found: impl Fn(&Row) -> Option<Outcome>,
     expected: impl Fn(&Row) -> Outcome,
@@ -63,17 +64,18 @@ fn differences(
     ROWS.iter().filter_map(differs).collect()
 }
 
-/// The reason that was counted since.
+/// Returns the drop reason whose counter has increased since `before`.
 fn dropped_since(before: &std::collections::BTreeMap<String, u64>) -> Option<Outcome> {
     let now = counters::dropped();
-    let why = now.iter().find(|(why, count)| before.get(*why).copied().unwrap_or(0) < **count)?.0;
+    let reason =
+        now.iter().find(|(reason, count)| before.get(*reason).copied().unwrap_or(0) < **count)?.0;
     ROWS.iter()
         .flat_map(|row| [row.udp, row.tcp])
-        .find(|outcome| matches!(outcome, Outcome::Dropped(known) if known == why))
+        .find(|outcome| matches!(outcome, Outcome::Dropped(known) if known == reason))
         .or(Some(Outcome::Dropped("a reason that no row has")))
 }
 
-fn by_udp(
+fn send_udp(
     row: &Row,
     engine: SocketAddr,
     ip: Ipv4Addr,
@@ -81,7 +83,7 @@ fn by_udp(
 ) -> Option<Outcome> {
     let before = counters::dropped();
     sockets[0].send_to(&message(row), engine).unwrap();
-    // Answered behind whatever the message is answered with.
+    // The barrier's response follows any response to the message.
     let barrier = ping(&format!("behind-{}", row.name), SocketAddr::from((ip, PORTS[0])));
     sockets[0].send_to(barrier.as_bytes(), engine).unwrap();
     let mut buffer = [0; 65_536];
@@ -106,13 +108,13 @@ fn by_udp(
     }
 }
 
-/// Sends a message on a stream of its own, and waits for what it comes to.
-fn by_tcp(row: &Row, engine: SocketAddr) -> Option<Outcome> {
+/// Sends a message on a new connection and waits for the outcome.
+fn send_tcp(row: &Row, engine: SocketAddr) -> Option<Outcome> {
     let before = counters::dropped();
     let mut stream = TcpStream::connect(engine).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     stream.write_all(&message(row)).unwrap();
-    if row.tcp == Outcome::Awaited {
+    if row.tcp == Outcome::Incomplete {
         stream.shutdown(Shutdown::Write).unwrap();
     }
     let since = Instant::now();
@@ -124,8 +126,8 @@ fn by_tcp(row: &Row, engine: SocketAddr) -> Option<Outcome> {
             Ok(0) => break,
             Ok(length) => {
                 text += &String::from_utf8_lossy(&buffer[..length]);
-                // Line ends between messages are keep-alives, which are answered too.
-                if text.contains("SIP/2.0 ") && row.tcp != TORN {
+                // Line endings between messages are keep-alives, which also get responses.
+                if text.contains("SIP/2.0 ") && row.tcp != FRAMING_ERROR {
                     break;
                 }
             }
@@ -133,20 +135,20 @@ fn by_tcp(row: &Row, engine: SocketAddr) -> Option<Outcome> {
             Err(_) if dropped_since(&before).is_some() => break,
             Err(_) => {}
         }
-        assert!(since.elapsed() < PATIENCE, "{}: neither answered nor dropped", row.name);
+        assert!(since.elapsed() < TIMEOUT, "{}: neither answered nor dropped", row.name);
     }
     let _closed = stream.shutdown(Shutdown::Both);
-    if row.tcp == Outcome::Awaited && text.is_empty() && dropped_since(&before).is_none() {
-        return Some(Outcome::Awaited);
+    if row.tcp == Outcome::Incomplete && text.is_empty() && dropped_since(&before).is_none() {
+        return Some(Outcome::Incomplete);
     }
-    // Whether what came before was answered is a race with the stream's end.
-    if row.tcp == TORN && dropped_since(&before) == Some(TORN) {
-        return Some(TORN);
+    // A response to earlier bytes races with the closing of the stream.
+    if row.tcp == FRAMING_ERROR && dropped_since(&before) == Some(FRAMING_ERROR) {
+        return Some(FRAMING_ERROR);
     }
     if let Some(response) = text.find("SIP/2.0 ") {
         return Some(Outcome::Status(status(&text[response..])));
     }
-    // The counter moves beside the connection's end.
+    // The counter may be incremented just after the connection closes.
     while dropped_since(&before).is_none() && since.elapsed() < Duration::from_secs(5) {
         thread::sleep(Duration::from_millis(2));
     }
@@ -172,9 +174,9 @@ fn every_message_of_the_rfc_is_in_the_table() {
     assert_eq!(files, names);
 }
 
-/// `YUNLING_WRITE_DOCS=1` writes it.
+/// Set `YUNLING_WRITE_DOCS=1` to regenerate the table.
 #[test]
-fn the_table_in_the_docs_is_this_one() {
+fn the_table_in_the_docs_is_up_to_date() {
     let file = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/development/security.md");
     let page = std::fs::read_to_string(&file).unwrap();
     let (begin, end) = ("<!-- torture table: begin -->\n", "<!-- torture table: end -->");
@@ -190,8 +192,8 @@ fn the_table_in_the_docs_is_this_one() {
 fn markdown() -> String {
     let show = |outcome: Outcome| match outcome {
         Outcome::Status(status) => status.to_string(),
-        Outcome::Dropped(why) => format!("dropped, `{why}`"),
-        Outcome::Awaited => "the rest is awaited".to_owned(),
+        Outcome::Dropped(reason) => format!("dropped, `{reason}`"),
+        Outcome::Incomplete => "the rest is awaited".to_owned(),
     };
     let mut text =
         "| § | message | what is tortuous | UDP | TCP | why |\n|---|---|---|---|---|---|\n"
@@ -200,7 +202,7 @@ fn markdown() -> String {
         let (udp, tcp) = (show(row.udp), show(row.tcp));
         text += &format!(
             "| {} | `{}` | {} | {udp} | {tcp} | {} |\n",
-            row.section, row.name, row.about, row.why
+            row.section, row.name, row.description, row.rationale
         );
     }
     text

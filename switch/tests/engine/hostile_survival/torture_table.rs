@@ -1,42 +1,39 @@
-//! The tortuous messages of RFC 4475 and what we do about each. docs/development/security.md shows this
-//! table; a test keeps the two in step.
+//! The RFC 4475 torture messages and how the engine handles each. A test keeps the table in
+//! docs/development/security.md in sync with this one.
 
-/// What comes of a message that no call is concerned by.
+/// The engine's reaction to a message that belongs to no call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// It is answered, with this status.
+    /// A response with this status.
     Status(u16),
-    /// It is dropped in silence, and counted under this reason.
+    /// Dropped silently and counted under this reason.
     Dropped(&'static str),
-    /// The rest of it is waited for, until the stream ends or is idle for too long.
-    Awaited,
+    /// The engine waits for the rest of the message until the stream ends or is idle for too long.
+    Incomplete,
 }
 
-use Outcome::{Awaited, Dropped, Status};
+use Outcome::{Dropped, Incomplete, Status};
 
-/// One message.
 pub(crate) struct Row {
     pub section: &'static str,
-    /// The RFC's name, and the file's.
+    /// The message's name in the RFC, and its file name.
     pub name: &'static str,
-    /// What is tortuous about it.
-    pub about: &'static str,
-    /// In a datagram.
+    /// The unusual feature of the message.
+    pub description: &'static str,
     pub udp: Outcome,
-    /// On a stream.
     pub tcp: Outcome,
-    /// Why that is right, where it is not plain.
-    pub why: &'static str,
+    /// The reason for the outcome, if it is not obvious.
+    pub rationale: &'static str,
 }
 
 const fn row(
     section: &'static str,
     name: &'static str,
-    about: &'static str,
+    description: &'static str,
     outcomes: [Outcome; 2],
-    why: &'static str,
+    rationale: &'static str,
 ) -> Row {
-    Row { section, name, about, udp: outcomes[0], tcp: outcomes[1], why }
+    Row { section, name, description, udp: outcomes[0], tcp: outcomes[1], rationale }
 }
 
 pub(crate) const ROWS: [Row; 49] = [
@@ -100,7 +97,7 @@ pub(crate) const ROWS: [Row; 49] = [
         "3.1.2.2",
         "clerr",
         "Content-Length larger than the message",
-        [Status(403), Awaited],
+        [Status(403), Incomplete],
         "By UDP a message ends with its datagram; on a stream the rest may come yet",
     ),
     row(
@@ -228,7 +225,7 @@ pub(crate) const ROWS: [Row; 49] = [
         "3.3.8",
         "multi01",
         "several values of what may be there once",
-        [Dropped("repeated"), Awaited],
+        [Dropped("repeated"), Incomplete],
         "Two elements could take it for two things; its length promises two bytes more than it has",
     ),
     row(

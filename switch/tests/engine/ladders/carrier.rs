@@ -1,4 +1,4 @@
-//! sipp as the carrier, its scenarios written as steps.
+//! sipp as the carrier, with scenarios written as lists of steps.
 
 use std::fmt::Write as _;
 use std::net::{TcpListener, UdpSocket};
@@ -8,49 +8,49 @@ use std::time::Duration;
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
-/// How long sipp may take before it fails by itself.
-const LIMIT_S: u32 = 45;
+/// sipp fails the scenario after this time.
+const TIMEOUT_S: u32 = 45;
 
 /// One step of a scenario.
 #[derive(Clone, Copy)]
 pub(crate) enum Step {
-    /// A request must come.
+    /// Expect a request with this method.
     Recv(&'static str),
-    /// A request must come, and match this regular expression.
+    /// Expect a request that matches this regular expression.
     Check(&'static str, &'static str),
-    /// A re-INVITE must come, and match.
+    /// Expect a re-INVITE that matches this regular expression.
     CheckReinvite(&'static str),
-    /// A response of this status must come to a request of ours.
+    /// Expect a response with this status to sipp's request.
     RecvStatus(u16),
-    /// A response must come, and match.
+    /// Expect a response that matches this regular expression.
     CheckStatus(u16, &'static str),
-    /// Respond to the last request: status line, further headers.
-    Answer(&'static str, &'static str),
-    /// Respond to the last request, with SDP whose media section is this.
-    AnswerSdp(&'static str, &'static str),
+    /// Respond to the last request: status line, extra headers.
+    Respond(&'static str, &'static str),
+    /// Respond to the last request: status line, SDP media section.
+    RespondSdp(&'static str, &'static str),
     /// Respond to the last request with headers and SDP.
-    AnswerBoth(&'static str, &'static str, &'static str),
-    /// Respond to the INVITE although something else came later.
-    AnswerInvite(&'static str, &'static str),
-    /// The same with SDP.
-    AnswerInviteSdp(&'static str, &'static str),
-    /// The same with headers and SDP.
-    AnswerInviteBoth(&'static str, &'static str, &'static str),
-    /// Send a request in the dialog: method, CSeq, further headers.
+    RespondFull(&'static str, &'static str, &'static str),
+    /// Respond to the INVITE even if a later request has arrived.
+    RespondToInvite(&'static str, &'static str),
+    /// Respond to the INVITE with SDP.
+    RespondToInviteSdp(&'static str, &'static str),
+    /// Respond to the INVITE with headers and SDP.
+    RespondToInviteFull(&'static str, &'static str, &'static str),
+    /// Send an in-dialog request: method, CSeq, extra headers.
     Send(&'static str, u32, &'static str),
-    /// The same with a body; its Content-Type is among the headers.
+    /// Send an in-dialog request with a body. The headers must include its Content-Type.
     SendBody(&'static str, u32, &'static str, &'static str),
-    /// Wait, milliseconds.
+    /// Wait this many milliseconds.
     Pause(u32),
 }
 
-/// A media section that we can use.
+/// A media section that the engine accepts.
 pub(crate) const AUDIO: &str = "m=audio [media_port] RTP/AVP 8 101\n\
     a=rtpmap:8 PCMA/8000\na=rtpmap:101 telephone-event/8000\na=ptime:20";
 
 const NEW_TAG: &str = ";tag=callee[call_number]";
-const LAST: &str = "[last_Via:]\n[last_CSeq:]\n[last_From:]\n[last_To:]";
-const INVITE: &str = "Via:[$invite_via]\nCSeq:[$invite_cseq]\nFrom:[$caller]\nTo:[$called]";
+const LAST_REQUEST_HEADERS: &str = "[last_Via:]\n[last_CSeq:]\n[last_From:]\n[last_To:]";
+const INVITE_HEADERS: &str = "Via:[$invite_via]\nCSeq:[$invite_cseq]\nFrom:[$caller]\nTo:[$called]";
 
 const SDP_HEAD: &str = "v=0\no=- 1 1 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0";
 
@@ -58,7 +58,7 @@ const SDP_HEAD: &str = "v=0\no=- 1 1 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]
 pub(crate) struct Carrier {
     child: Child,
     pub port: u16,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Carrier {
@@ -70,53 +70,53 @@ impl Carrier {
         Self::launch(steps, "t1", 1).await
     }
 
-    /// For so many calls, of `u1` (datagrams) or `t1` (one connection).
+    /// Starts sipp for `calls` calls. `transport` is `u1` (UDP) or `t1` (one TCP connection).
     pub(crate) async fn launch(steps: &[Step], transport: &str, calls: u32) -> Self {
         loop {
             let mut carrier = Self::spawn(steps, transport, calls, free_port());
-            if carrier.is_bound(transport).await {
+            if carrier.wait_until_bound(transport).await {
                 return carrier;
             }
-            // Between our choosing a port and its binding, somebody else was quicker.
+            // Another process took the port before sipp could bind it.
             let errors = carrier.errors();
             assert!(errors.contains("Address already in use"), "sipp ended at once: {errors}");
         }
     }
 
-    /// Where another carrier was before.
+    /// Starts sipp on the port of an earlier carrier.
     pub(crate) async fn at_port(steps: &[Step], port: u16) -> Self {
         let mut carrier = Self::spawn(steps, "u1", 1, port);
-        assert!(carrier.is_bound("u1").await, "sipp ended at once: {}", carrier.errors());
+        assert!(carrier.wait_until_bound("u1").await, "sipp ended at once: {}", carrier.errors());
         carrier
     }
 
     fn spawn(steps: &[Step], transport: &str, calls: u32, port: u16) -> Self {
         // sipp binds four consecutive ports.
         let media_port = *yunling_test_ports::pairs(2).start();
-        let folder = tempfile::tempdir().unwrap();
-        let scenario = folder.path().join("scenario.xml");
+        let dir = tempfile::tempdir().unwrap();
+        let scenario = dir.path().join("scenario.xml");
         std::fs::write(&scenario, xml(steps)).unwrap();
         let child = Command::new("sipp")
             .args(["-i", "127.0.0.1", "-mi", "127.0.0.1", "-mp", &media_port.to_string()])
             .args(["-t", transport, "-p", &port.to_string(), "-buff_size", "4000000"])
             .args(["-m", &calls.to_string(), "-nostdin"])
-            .args(["-timeout", &format!("{LIMIT_S}s"), "-timeout_error"])
+            .args(["-timeout", &format!("{TIMEOUT_S}s"), "-timeout_error"])
             .args(["-trace_err", "-error_file", "errors.log"])
             .args(["-trace_msg", "-message_file", "messages.log"])
             .arg("-sf")
             .arg(&scenario)
-            .current_dir(folder.path())
+            .current_dir(dir.path())
             .stdin(Stdio::null())
             .stdout(Stdio::null())
-            .stderr(std::fs::File::create(folder.path().join("stderr.log")).unwrap())
+            .stderr(std::fs::File::create(dir.path().join("stderr.log")).unwrap())
             .kill_on_drop(true)
             .spawn()
             .unwrap_or_else(|error| panic!("sipp does not start ({error}): install sip-tester"));
-        Self { child, port, folder }
+        Self { child, port, dir }
     }
 
-    /// Waits until its port can no longer be had: it listens. False if it ended instead.
-    async fn is_bound(&mut self, transport: &str) -> bool {
+    /// Waits until sipp has bound its port. Returns false if it exited instead.
+    async fn wait_until_bound(&mut self, transport: &str) -> bool {
         let address = ("127.0.0.1", self.port);
         loop {
             if self.child.try_wait().unwrap().is_some() {
@@ -133,13 +133,13 @@ impl Carrier {
         }
     }
 
-    /// It went through all its steps.
-    pub(crate) async fn assert_content(mut self) {
+    /// Waits for sipp to exit and asserts that it completed the scenario.
+    pub(crate) async fn assert_passed(mut self) {
         let status = self.child.wait().await.unwrap();
         assert!(status.success(), "sipp: {status}\n{}\n{}", self.errors(), self.messages());
     }
 
-    /// All messages that it saw.
+    /// Returns sipp's message log.
     pub(crate) fn messages(&self) -> String {
         self.read("messages.log")
     }
@@ -149,12 +149,12 @@ impl Carrier {
     }
 
     fn read(&self, name: &str) -> String {
-        let bytes = std::fs::read(self.folder.path().join(name)).unwrap_or_default();
+        let bytes = std::fs::read(self.dir.path().join(name)).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 }
 
-/// A port that both transports have free.
+/// Returns a port that is free for both UDP and TCP.
 pub(crate) fn free_port() -> u16 {
     *yunling_test_ports::pairs(1).start()
 }
@@ -162,7 +162,7 @@ pub(crate) fn free_port() -> u16 {
 fn xml(steps: &[Step]) -> String {
     let mut xml =
         String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<scenario name=\"carrier\">\n");
-    // What belongs to the dialog has our tag already.
+    // In-dialog requests already carry our To tag.
     let mut tag = NEW_TAG;
     for step in steps {
         if let Step::Recv(method) | Step::Check(method, _) = *step {
@@ -176,19 +176,23 @@ fn xml(steps: &[Step]) -> String {
             Step::CheckReinvite(pattern) => recv(&mut xml, "INVITE", pattern),
             Step::RecvStatus(status) => recv_status(&mut xml, status, ".*"),
             Step::CheckStatus(status, pattern) => recv_status(&mut xml, status, pattern),
-            Step::Answer(line, headers) => answer(&mut xml, line, (LAST, tag), headers, None),
-            Step::AnswerSdp(line, media) => answer(&mut xml, line, (LAST, tag), "", Some(media)),
-            Step::AnswerBoth(line, headers, media) => {
-                answer(&mut xml, line, (LAST, tag), headers, Some(media));
+            Step::Respond(line, headers) => {
+                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), headers, None)
             }
-            Step::AnswerInvite(line, headers) => {
-                answer(&mut xml, line, (INVITE, tag), headers, None);
+            Step::RespondSdp(line, media) => {
+                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), "", Some(media))
             }
-            Step::AnswerInviteSdp(line, media) => {
-                answer(&mut xml, line, (INVITE, tag), "", Some(media));
+            Step::RespondFull(line, headers, media) => {
+                respond(&mut xml, line, (LAST_REQUEST_HEADERS, tag), headers, Some(media));
             }
-            Step::AnswerInviteBoth(line, headers, media) => {
-                answer(&mut xml, line, (INVITE, tag), headers, Some(media));
+            Step::RespondToInvite(line, headers) => {
+                respond(&mut xml, line, (INVITE_HEADERS, tag), headers, None);
+            }
+            Step::RespondToInviteSdp(line, media) => {
+                respond(&mut xml, line, (INVITE_HEADERS, tag), "", Some(media));
+            }
+            Step::RespondToInviteFull(line, headers, media) => {
+                respond(&mut xml, line, (INVITE_HEADERS, tag), headers, Some(media));
             }
             Step::Send(method, cseq, headers) => request(&mut xml, method, cseq, headers, None),
             Step::SendBody(method, cseq, headers, body) => {
@@ -199,13 +203,14 @@ fn xml(steps: &[Step]) -> String {
             }
         }
     }
-    // sipp takes a variable that nothing reads for a slip, and one that nothing sets for another.
-    let of_invite = if xml.contains("invite_cseq") {
+    // sipp rejects variables that are never read or never set.
+    let invite_variables = if xml.contains("invite_cseq") {
         ",contact,caller,called,invite_cseq,invite_via"
     } else {
         ""
     };
-    let _infallible = write!(xml, "<Reference variables=\"checked{of_invite}\"/>\n</scenario>\n");
+    let _infallible =
+        write!(xml, "<Reference variables=\"checked{invite_variables}\"/>\n</scenario>\n");
     xml
 }
 
@@ -247,7 +252,7 @@ fn check(xml: &mut String, pattern: &str) {
     );
 }
 
-fn answer(
+fn respond(
     xml: &mut String,
     line: &str,
     (transaction, tag): (&str, &str),
@@ -256,7 +261,7 @@ fn answer(
 ) {
     let tag = match transaction {
         _ if line.starts_with("100") => "",
-        INVITE => NEW_TAG,
+        INVITE_HEADERS => NEW_TAG,
         _ => tag,
     };
     let body = media.map_or_else(String::new, |media| format!("{SDP_HEAD}\n{media}\n"));

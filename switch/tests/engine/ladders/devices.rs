@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use yunling_switch_contract::HangUpWhy;
+use yunling_switch_contract::HangUpReason;
 
-use super::hand::SDP;
 use super::rig::{Rig, config, wait_for};
-use super::sip_phones::{dial, placed_by};
+use super::scripted_peer::SDP;
+use super::sip_phones::{dial, place_call};
 use super::user_agent::UserAgent;
 
 fn registered(mut phone: UserAgent) -> UserAgent {
@@ -18,14 +18,14 @@ fn udp(rig: &Rig) -> UserAgent {
     registered(UserAgent::udp(rig, "127.0.0.1"))
 }
 
-/// For each binding, oldest first.
+/// Returns whether each binding is reachable, oldest first.
 fn reachable(rig: &Rig) -> Vec<bool> {
     rig.events.bindings.lock().iter().map(|binding| binding.is_reachable).collect()
 }
 
-async fn impatient() -> Rig {
+async fn rig_with_short_silence() -> Rig {
     let mut config = config();
-    config.rtp.silence = Duration::from_millis(300);
+    config.rtp.silence_timeout = Duration::from_millis(300);
     Rig::with(config).await
 }
 
@@ -39,7 +39,7 @@ fn hold(phone: &mut UserAgent) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_silent_device_is_passed_over_until_it_is_heard_again() {
+async fn an_unresponsive_device_is_skipped_until_it_responds_again() {
     let rig = Rig::start().await;
     let (mut older, mut newer) = (udp(&rig), udp(&rig));
     for count in 1..=2 {
@@ -52,7 +52,7 @@ async fn a_silent_device_is_passed_over_until_it_is_heard_again() {
     }
     let busy = "Ended Rejected 486 \"Busy Here\"";
     rig.assert_ladder(&["Trying", busy, busy]);
-    newer.confirm("OPTIONS");
+    newer.respond_ok("OPTIONS");
     wait_for(|| (reachable(&rig) == [true, true]).then_some(()));
 }
 
@@ -61,19 +61,19 @@ async fn the_leg_ends_by_itself_after_the_last_device() {
     let rig = Rig::start().await;
     let (_older, mut newer) = (udp(&rig), udp(&rig));
     dial(&rig, None);
-    newer.confirm("OPTIONS");
+    newer.respond_ok("OPTIONS");
     rig.until("Ended").await;
     rig.assert_ladder(&["Trying", "Ended NoReply"]);
     assert_eq!(reachable(&rig), [false, true], "the newer one answered its keep-alive");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_only_device_that_timed_out_returns_with_any_request() {
+async fn any_request_makes_a_timed_out_device_reachable_again() {
     let rig = Rig::start().await;
     let mut phone = udp(&rig);
     dial(&rig, None);
     phone.recv("INVITE");
-    rig.hang_up(HangUpWhy::NoReply);
+    rig.hang_up(HangUpReason::NoReply);
     rig.until("Ended NoReply").await;
     assert_eq!(reachable(&rig), [false]);
     dial(&rig, None);
@@ -85,7 +85,7 @@ async fn an_only_device_that_timed_out_returns_with_any_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_call_goes_on_when_a_ringing_devices_connection_closes() {
+async fn the_next_device_is_called_when_a_ringing_devices_connection_closes() {
     let rig = Rig::start().await;
     let (mut older, mut newer) = (udp(&rig), registered(UserAgent::tcp(&rig)));
     dial(&rig, None);
@@ -105,39 +105,39 @@ async fn keep_alives_find_an_idle_phone_that_has_gone_and_come_back() {
     config.timers.second = Duration::from_millis(10);
     let rig = Rig::with(config).await;
     let mut phone = udp(&rig);
-    phone.confirm("OPTIONS");
+    phone.respond_ok("OPTIONS");
     wait_for(|| (reachable(&rig) == [false]).then_some(()));
     wait_for(|| {
-        phone.confirm("OPTIONS");
+        phone.respond_ok("OPTIONS");
         (reachable(&rig) == [true]).then_some(())
     });
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
-    let rig = impatient().await;
+    let rig = rig_with_short_silence().await;
     let mut phone = udp(&rig);
     dial(&rig, None);
     let invite = phone.recv("INVITE");
     phone.pick_up(&invite, SDP);
     hold(&mut phone);
     let mut other = udp(&rig);
-    let copy = other.recv("OPTIONS");
-    other.respond(&copy, "481 Call Does Not Exist", "");
+    let probe = other.recv("OPTIONS");
+    other.respond(&probe, "481 Call Does Not Exist", "");
     // The retransmission shows that the 481 did not count.
-    assert_eq!(other.recv("OPTIONS"), copy);
-    phone.confirm("OPTIONS");
+    assert_eq!(other.recv("OPTIONS"), probe);
+    phone.respond_ok("OPTIONS");
     phone.send("INFO", 7, "", "");
     phone.expect(200, "7 INFO");
     let mut moved = udp(&rig);
-    rig.hang_up(HangUpWhy::Normal);
-    moved.confirm("BYE");
+    rig.hang_up(HangUpReason::Normal);
+    moved.respond_ok("BYE");
     rig.until("Ended LocalBye").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_silent_holding_phone_is_probed_until_it_has_gone() {
-    let rig = impatient().await;
+    let rig = rig_with_short_silence().await;
     let mut phone = udp(&rig);
     dial(&rig, None);
     let invite = phone.recv("INVITE");
@@ -152,10 +152,10 @@ async fn a_silent_holding_phone_is_probed_until_it_has_gone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_holding_caller_whose_connection_closes_has_gone() {
-    let rig = impatient().await;
+async fn media_is_lost_when_a_holding_callers_connection_closes() {
+    let rig = rig_with_short_silence().await;
     let mut phone = UserAgent::tcp(&rig);
-    placed_by(&rig, &mut phone, &format!("{SDP}a=sendonly\r\n"));
+    place_call(&rig, &mut phone, &format!("{SDP}a=sendonly\r\n"));
     drop(phone);
     rig.until("MediaLost").await;
     assert_eq!(rig.lines(), ["Answered PCMA 20", "Held", "MediaLost"]);

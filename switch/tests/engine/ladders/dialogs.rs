@@ -1,28 +1,28 @@
-//! What the peer asks for while we talk.
+//! Requests from the peer during an answered call.
 
 use super::carrier::Step::{
-    Answer, AnswerSdp, Check, CheckStatus, Recv, RecvStatus, Send, SendBody,
+    Check, CheckStatus, Recv, RecvStatus, Respond, RespondSdp, Send, SendBody,
 };
 use super::carrier::{AUDIO, Carrier, Step};
 use super::rig::{Rig, peer};
-use yunling_switch_contract::HangUpWhy;
+use yunling_switch_contract::HangUpReason;
 
-const ANSWERED: [Step; 3] = [Recv("INVITE"), AnswerSdp("200 OK", AUDIO), Recv("ACK")];
-const OUR_BYE: [Step; 2] = [Recv("BYE"), Answer("200 OK", "")];
+const ANSWERED: [Step; 3] = [Recv("INVITE"), RespondSdp("200 OK", AUDIO), Recv("ACK")];
+const OUR_BYE: [Step; 2] = [Recv("BYE"), Respond("200 OK", "")];
 /// A play that outlasts the peer's requests, even if sipp stalls.
 const SCRIPT_MS: u32 = 5_000;
 
-/// Plays so long from the answer on, and hangs up when a line comes.
-async fn talk(steps: &[Step], play_ms: u32, until: &str, expected: &[&str]) {
+/// Plays for `play_ms` after the answer, and hangs up at the given event.
+async fn run_call(steps: &[Step], play_ms: u32, hang_up_at: &str, expected: &[&str]) {
     let carrier = Carrier::start(steps).await;
     let rig = Rig::start().await;
     rig.dial(peer(carrier.port));
     rig.until("Answered").await;
     rig.play(1, play_ms);
-    rig.until(until).await;
-    rig.hang_up(HangUpWhy::Normal);
+    rig.until(hang_up_at).await;
+    rig.hang_up(HangUpReason::Normal);
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(expected);
 }
 
@@ -37,7 +37,7 @@ async fn the_peer_hangs_up_in_mid_play() {
         ],
     ]
     .concat();
-    talk(
+    run_call(
         &steps,
         60_000,
         "Ended",
@@ -65,7 +65,7 @@ async fn a_re_invite_in_mid_play_changes_the_codec_and_the_play_goes_on() {
         &OUR_BYE,
     ]
     .concat();
-    talk(
+    run_call(
         &steps,
         SCRIPT_MS,
         "PlayFinished",
@@ -75,31 +75,31 @@ async fn a_re_invite_in_mid_play_changes_the_codec_and_the_play_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn hold_and_retrieval_an_empty_re_invite_and_an_update_are_answered() {
-    let held = "v=0\no=- 1 2 IN IP4 [local_ip]\ns=-\nc=IN IP4 0.0.0.0\nt=0 0\n\
+async fn hold_resume_offerless_re_invite_and_update_are_accepted() {
+    let hold_sdp = "v=0\no=- 1 2 IN IP4 [local_ip]\ns=-\nc=IN IP4 0.0.0.0\nt=0 0\n\
         m=audio [media_port] RTP/AVP 8\na=sendonly";
-    let back = "v=0\no=- 1 3 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
+    let resume_sdp = "v=0\no=- 1 3 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
         m=audio [media_port] RTP/AVP 8";
     let sdp = "Content-Type: application/sdp\n";
     let steps = [
         &ANSWERED[..],
         &[
-            SendBody("INVITE", 1, sdp, held),
+            SendBody("INVITE", 1, sdp, hold_sdp),
             CheckStatus(200, "a=recvonly"),
             Send("ACK", 1, ""),
-            SendBody("UPDATE", 2, sdp, back),
+            SendBody("UPDATE", 2, sdp, resume_sdp),
             CheckStatus(200, "a=sendrecv"),
-            // Without an offer of its own: ours is in the 200, its answer in the ACK.
+            // An offerless re-INVITE: our offer is in the 200, and the answer is in the ACK.
             Send("INVITE", 3, ""),
             CheckStatus(200, "m=audio [0-9]+ RTP/AVP 8 0 101"),
-            SendBody("ACK", 3, sdp, back),
+            SendBody("ACK", 3, sdp, resume_sdp),
             Send("UPDATE", 4, ""),
             RecvStatus(200),
         ],
         &OUR_BYE,
     ]
     .concat();
-    talk(
+    run_call(
         &steps,
         SCRIPT_MS,
         "PlayFinished",
@@ -109,24 +109,24 @@ async fn hold_and_retrieval_an_empty_re_invite_and_an_update_are_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn keys_come_by_info() {
-    let relay = "Content-Type: application/dtmf-relay\n";
+async fn dtmf_is_received_by_info() {
+    let dtmf_relay = "Content-Type: application/dtmf-relay\n";
     let steps = [
         &ANSWERED[..],
         &[
-            SendBody("INFO", 1, relay, "Signal=1\nDuration=160"),
+            SendBody("INFO", 1, dtmf_relay, "Signal=1\nDuration=160"),
             RecvStatus(200),
             SendBody("INFO", 2, "Content-Type: application/dtmf\n", "#"),
             RecvStatus(200),
             SendBody("INFO", 3, "Content-Type: text/plain\n", "5"),
             RecvStatus(415),
-            SendBody("INFO", 4, relay, "Signal=2"),
+            SendBody("INFO", 4, dtmf_relay, "Signal=2"),
             RecvStatus(200),
         ],
         &OUR_BYE,
     ]
     .concat();
-    talk(
+    run_call(
         &steps,
         60_000,
         "Key 2",
@@ -143,8 +143,8 @@ async fn keys_come_by_info() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_does_not_belong_is_refused_and_the_call_goes_on() {
-    let foreign = "v=0\no=- 1 2 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
+async fn invalid_requests_are_refused_and_the_call_continues() {
+    let unsupported_sdp = "v=0\no=- 1 2 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
         m=audio [media_port] RTP/AVP 18";
     let steps = [
         &ANSWERED[..],
@@ -153,17 +153,17 @@ async fn what_does_not_belong_is_refused_and_the_call_goes_on() {
             CheckStatus(200, "Allow: INVITE, ACK"),
             Send("MESSAGE", 6, ""),
             CheckStatus(405, "Allow: INVITE, ACK"),
-            // Numbered below what came before (RFC 3261 §12.2.2).
+            // The CSeq is lower than the previous one (RFC 3261 §12.2.2).
             Send("OPTIONS", 4, ""),
             RecvStatus(500),
-            SendBody("INVITE", 8, "Content-Type: application/sdp\n", foreign),
+            SendBody("INVITE", 8, "Content-Type: application/sdp\n", unsupported_sdp),
             CheckStatus(488, "Warning: 399"),
             Send("ACK", 8, ""),
         ],
         &OUR_BYE,
     ]
     .concat();
-    talk(
+    run_call(
         &steps,
         SCRIPT_MS,
         "PlayFinished",
@@ -176,10 +176,10 @@ async fn what_does_not_belong_is_refused_and_the_call_goes_on() {
 async fn a_play_before_the_answer_is_refused() {
     let carrier = Carrier::start(&[
         Recv("INVITE"),
-        Answer("180 Ringing", ""),
+        Respond("180 Ringing", ""),
         Check("CANCEL", "CANCEL"),
-        Answer("200 OK", ""),
-        Step::AnswerInvite("487 Request Terminated", ""),
+        Respond("200 OK", ""),
+        Step::RespondToInvite("487 Request Terminated", ""),
         Recv("ACK"),
     ])
     .await;
@@ -188,9 +188,9 @@ async fn a_play_before_the_answer_is_refused() {
     rig.until("Ringing").await;
     rig.play(4, 100);
     rig.until("PlayFinished").await;
-    rig.hang_up(HangUpWhy::OtherPartyLeft);
+    rig.hang_up(HangUpReason::OtherPartyLeft);
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(&[
         "Ringing 180",
         "PlayFinished 4 Refused",

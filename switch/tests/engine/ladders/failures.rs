@@ -1,27 +1,27 @@
-//! Calls that come to nothing.
+//! Outbound calls that fail.
 
 use std::io::Read as _;
 use std::net::{TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::carrier::Step::{Answer, Check, Recv};
+use super::carrier::Step::{Check, Recv, Respond};
 use super::carrier::{Carrier, Step, free_port};
 use super::rig::{Events, Rig, config, listen, over_tcp, peer, timers, with_password};
-use super::stream_hand::StreamHand;
+use super::scripted_tcp_peer::ScriptedTcpPeer;
 use yunling_switch::{Switch, SwitchConfig};
-use yunling_switch_contract::{Engine, HangUpWhy, Peer, Transport};
+use yunling_switch_contract::{Engine, HangUpReason, Peer, Transport};
 
-async fn refused(steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
+async fn run_failing_call(steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
     let carrier = Carrier::start(steps).await;
     let rig = Rig::start().await;
     rig.dial(adapt(peer(carrier.port)));
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(expected);
 }
 
-/// What the carrier says, and the network's fact that comes of it.
+/// Each row has the carrier's response and the event that it causes.
 #[tokio::test(flavor = "multi_thread")]
 async fn final_responses_are_acknowledged_and_reported() {
     let rows = [
@@ -51,11 +51,11 @@ async fn final_responses_are_acknowledged_and_reported() {
         ),
     ];
     for (status, headers, ended) in rows {
-        refused(
+        run_failing_call(
             &[
                 Recv("INVITE"),
-                Answer("100 Trying", ""),
-                Answer(status, headers),
+                Respond("100 Trying", ""),
+                Respond(status, headers),
                 Check("ACK", "To: .*;tag=callee"),
             ],
             &["Trying", ended],
@@ -68,13 +68,13 @@ async fn final_responses_are_acknowledged_and_reported() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_password_is_not_tried_again() {
     let challenge = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n\", qop=\"auth\"\n";
-    refused(
+    run_failing_call(
         &[
             Recv("INVITE"),
-            Answer("401 Unauthorized", challenge),
+            Respond("401 Unauthorized", challenge),
             Recv("ACK"),
             Recv("INVITE"),
-            Answer("401 Unauthorized", challenge),
+            Respond("401 Unauthorized", challenge),
             Recv("ACK"),
         ],
         &["Ended Rejected 401 \"the trunk rejected the configured username or password\""],
@@ -85,13 +85,13 @@ async fn a_refused_password_is_not_tried_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_answer_without_a_common_codec_is_ended_with_bye() {
-    refused(
+    run_failing_call(
         &[
             Recv("INVITE"),
-            Step::AnswerSdp("200 OK", "m=audio [media_port] RTP/AVP 18"),
+            Step::RespondSdp("200 OK", "m=audio [media_port] RTP/AVP 18"),
             Recv("ACK"),
             Check("BYE", "Reason: Q.850;cause=88"),
-            Answer("200 OK", ""),
+            Respond("200 OK", ""),
         ],
         &["Ended NoCommonMedia 200 \"the peer supports none of the offered codecs\""],
         |peer| peer,
@@ -102,10 +102,10 @@ async fn an_answer_without_a_common_codec_is_ended_with_bye() {
 #[tokio::test(flavor = "multi_thread")]
 async fn no_reply_at_all_ends_with_timer_b() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
-    let mut quick = config();
+    let mut fast_config = config();
     // The sixth INVITE is due after 3.9 s, and timer B after 8 s.
-    quick.timers.t1 = Duration::from_millis(125);
-    let rig = Rig::with(quick).await;
+    fast_config.timers.t1 = Duration::from_millis(125);
+    let rig = Rig::with(fast_config).await;
     rig.dial(peer(silent.local_addr().unwrap().port()));
     rig.until("Ended").await;
     rig.assert_ladder(&["Ended NoReply"]);
@@ -124,54 +124,54 @@ async fn the_platform_may_give_up_before_any_reply() {
     let mut buffer = [0; 2_000];
     let length = silent.recv(&mut buffer).unwrap();
     assert!(buffer[..length].starts_with(b"INVITE "));
-    rig.hang_up(HangUpWhy::NoReply);
-    rig.hang_up(HangUpWhy::NoReply);
-    let asked = Instant::now();
+    rig.hang_up(HangUpReason::NoReply);
+    rig.hang_up(HangUpReason::NoReply);
+    let hung_up_at = Instant::now();
     rig.until("Ended").await;
-    assert!(asked.elapsed() < timers().farewell, "it is reported at once");
+    assert!(hung_up_at.elapsed() < timers().teardown, "it is reported at once");
     rig.assert_ladder(&["Ended NoReply"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_trunk_that_cannot_be_reached_says_so() {
+async fn an_unreachable_trunk_is_reported() {
     let rig = Rig::start().await;
     rig.dial(over_tcp(peer(free_port())));
     rig.until("Ended Unreachable").await;
     assert_eq!(rig.lines().len(), 1);
 
     let rig = Rig::start().await;
-    let mut nowhere = peer(5060);
-    nowhere.host = "no-such-host.invalid".into();
-    rig.dial(nowhere);
+    let mut unresolvable = peer(5060);
+    unresolvable.host = "no-such-host.invalid".into();
+    rig.dial(unresolvable);
     rig.until("Ended").await;
     rig.assert_ladder(&[
         "Ended Unreachable \"the host name no-such-host.invalid cannot be resolved\"",
     ]);
 }
 
-/// Whoever was answered at all may be ringing a phone: nobody else may be called then.
+/// After any provisional response a phone may be ringing, so the call must not fail over.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_connection_ends_the_call() {
-    for (reply, told) in [("100 Trying", "Trying"), ("180 Ringing", "Ringing 180")] {
-        let carrier = Carrier::over_tcp(&[Recv("INVITE"), Answer(reply, ""), Recv("BYE")]).await;
+    for (reply, expected) in [("100 Trying", "Trying"), ("180 Ringing", "Ringing 180")] {
+        let carrier = Carrier::over_tcp(&[Recv("INVITE"), Respond(reply, ""), Recv("BYE")]).await;
         let rig = Rig::start().await;
         rig.dial(over_tcp(peer(carrier.port)));
-        rig.until(told).await;
+        rig.until(expected).await;
         drop(carrier);
         rig.until("Ended").await;
-        rig.assert_ladder(&[told, "Ended ConnectionLost \"the connection was lost\""]);
+        rig.assert_ladder(&[expected, "Ended ConnectionLost \"the connection was lost\""]);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_connection_that_is_lost_before_any_reply_reached_nobody() {
+async fn a_connection_lost_before_any_response_means_unreachable() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     let carrier = std::thread::spawn(move || {
         let (mut stream, _) = listener.accept().unwrap();
-        let mut begin = [0; 7];
-        stream.read_exact(&mut begin).unwrap();
-        assert_eq!(&begin, b"INVITE ");
+        let mut prefix = [0; 7];
+        stream.read_exact(&mut prefix).unwrap();
+        assert_eq!(&prefix, b"INVITE ");
     });
     let rig = Rig::start().await;
     rig.dial(over_tcp(peer(port)));
@@ -180,24 +180,24 @@ async fn a_connection_that_is_lost_before_any_reply_reached_nobody() {
     rig.assert_ladder(&["Ended Unreachable \"the connection was lost\""]);
 }
 
-/// Nothing rings yet: the call goes on over a new connection.
+/// No phone is ringing yet, so the call continues over a new connection.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_connection_that_is_closed_behind_a_challenge_is_made_anew() {
+async fn reconnects_if_the_connection_closes_after_a_challenge() {
     let challenge = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"\r\n";
-    for (asked, expected) in
+    for (auth_challenge, expected) in
         [(None, "CSeq: 1 INVITE"), (Some(challenge), "Authorization: Digest username=\"u1\"")]
     {
-        let mut hand = StreamHand::new().await;
+        let mut carrier = ScriptedTcpPeer::new().await;
         let rig = Rig::start().await;
-        rig.dial(with_password(over_tcp(peer(hand.port()))));
-        let invite = hand.recv("INVITE").await;
-        if let Some(challenge) = asked {
-            hand.answer(&invite, "401 Unauthorized", challenge, "").await;
+        rig.dial(with_password(over_tcp(peer(carrier.port()))));
+        let invite = carrier.recv("INVITE").await;
+        if let Some(challenge) = auth_challenge {
+            carrier.respond(&invite, "401 Unauthorized", challenge, "").await;
         }
-        hand.close();
-        let invite = hand.recv("INVITE").await;
+        carrier.close();
+        let invite = carrier.recv("INVITE").await;
         assert!(invite.contains(expected), "{invite}");
-        hand.answer(&invite, "486 Busy Here", "", "").await;
+        carrier.respond(&invite, "486 Busy Here", "", "").await;
         rig.until("Ended").await;
         rig.assert_ladder(&["Ended Rejected 486 \"Busy Here\""]);
     }
@@ -207,23 +207,23 @@ async fn a_connection_that_is_closed_behind_a_challenge_is_made_anew() {
 async fn a_panic_ends_its_leg_and_cancels_the_phone() {
     let carrier = Carrier::start(&[
         Recv("INVITE"),
-        Answer("180 Ringing", ""),
+        Respond("180 Ringing", ""),
         Recv("CANCEL"),
-        Answer("200 OK", ""),
-        Step::AnswerInvite("487 Request Terminated", ""),
+        Respond("200 OK", ""),
+        Step::RespondToInvite("487 Request Terminated", ""),
     ])
     .await;
     let rig = Rig::start().await;
     rig.panic_at("Ringing 180");
     rig.dial(peer(carrier.port));
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(&["Ringing 180", "Ended EngineFault \"internal call engine error\""]);
 }
 
-/// The intake of commands itself panics, at an event that it delivers: it goes on with the next.
+/// The command loop panics while delivering an event, and continues with the next command.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_panic_of_the_intake_loses_nothing_else() {
+async fn the_command_loop_survives_a_panic() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
     rig.panic_at("Ended EngineFault \"the leg is already active\"");
@@ -231,42 +231,42 @@ async fn a_panic_of_the_intake_loses_nothing_else() {
     rig.dial(peer.clone());
     rig.dial(peer);
     rig.until("Ended EngineFault").await;
-    rig.hang_up(HangUpWhy::Requested);
+    rig.hang_up(HangUpReason::Requested);
     rig.until("Ended Cancelled").await;
     assert!(rig.switch.is_bound());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leg_that_lives_is_not_dialled_again() {
+async fn an_active_leg_is_not_dialled_again() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
     let peer = peer(silent.local_addr().unwrap().port());
     rig.dial(peer.clone());
     rig.dial(peer.clone());
     rig.until("Ended EngineFault").await;
-    rig.hang_up(HangUpWhy::Requested);
+    rig.hang_up(HangUpReason::Requested);
     rig.until("Ended Cancelled").await;
     rig.assert_ladder(&["Ended EngineFault \"the leg is already active\"", "Ended Cancelled"]);
-    // Draining takes no more.
+    // A draining engine accepts no new calls.
     assert!(rig.switch.drain(Duration::from_secs(1)).await);
-    let again = yunling_switch_contract::Command::Dial(Box::new(rig.dial_command(peer)));
-    assert!(rig.switch.send(again).is_err());
+    let redial = yunling_switch_contract::Command::Dial(Box::new(rig.dial_command(peer)));
+    assert!(rig.switch.send(redial).is_err());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_engine_that_is_dropped_gives_its_sockets_back() {
+async fn a_dropped_engine_releases_its_sockets() {
     let rig = Rig::start().await;
-    let address = rig.udp();
+    let address = rig.udp_address();
     assert!(UdpSocket::bind(address).is_err());
     drop(rig);
-    let since = Instant::now();
+    let started_at = Instant::now();
     while UdpSocket::bind(address).is_err() {
-        assert!(since.elapsed() < Duration::from_secs(20), "its tasks live on");
+        assert!(started_at.elapsed() < Duration::from_secs(20), "its tasks live on");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
 
-/// What is wrong with the configuration, and what it is told.
+/// Each row has an invalid configuration and the start of its error message.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_configuration_that_cannot_be_used_is_refused() {
     let rows = [
@@ -280,13 +280,13 @@ async fn a_configuration_that_cannot_be_used_is_refused() {
             "sip.listen udp:0.0.0.0:0 binds every address".to_owned(),
         ),
     ];
-    for (sip_listen, told) in rows {
+    for (sip_listen, expected) in rows {
         let config = SwitchConfig { sip_listen, ..config() };
-        let refused = Switch::start(config, Arc::new(Events::default())).await.err().unwrap();
-        assert!(refused.to_string().starts_with(&told), "{refused}");
+        let error = Switch::start(config, Arc::new(Events::default())).await.err().unwrap();
+        assert!(error.to_string().starts_with(&expected), "{error}");
     }
     let mut no_ports = config();
     no_ports.rtp.ports = 30_001..=30_001;
-    let refused = Switch::start(no_ports, Arc::new(Events::default())).await.err().unwrap();
-    assert!(refused.to_string().starts_with("rtp.ports"), "{refused}");
+    let error = Switch::start(no_ports, Arc::new(Events::default())).await.err().unwrap();
+    assert!(error.to_string().starts_with("rtp.ports"), "{error}");
 }

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use yunling_switch_contract::{
-    Command, Engine, HangUpWhy, Owner, Recording, RecordingId, Source, TrunkPlan,
+    Command, Engine, HangUpReason, Owner, Recording, RecordingId, Source, TrunkPlan,
 };
 
-use super::hand::SDP;
 use super::rig::{Rig, config, peer, wait_for};
+use super::scripted_peer::SDP;
 use super::user_agent::{UserAgent, header};
 
 pub(crate) fn trunk(name: &str, port: u16) -> TrunkPlan {
@@ -15,18 +15,18 @@ pub(crate) fn trunk(name: &str, port: u16) -> TrunkPlan {
         name: name.into(),
         peer: peer(port),
         register: None,
-        probe_every: None,
+        probe_interval: None,
         accept_from: Vec::new(),
     }
 }
 
 pub(crate) fn carrier(rig: &Rig) -> UserAgent {
     let carrier = UserAgent::udp(rig, "127.0.0.1");
-    rig.switch.keep_trunks(vec![trunk("a", carrier.address.port())]);
+    rig.switch.set_trunks(vec![trunk("a", carrier.address.port())]);
     carrier
 }
 
-async fn accepted(headers: &str, sdp: &str) -> (Rig, UserAgent) {
+async fn accepted_call(headers: &str, sdp: &str) -> (Rig, UserAgent) {
     let rig = Rig::start().await;
     let mut carrier = carrier(&rig);
     carrier.send("INVITE", 1, headers, sdp);
@@ -34,9 +34,9 @@ async fn accepted(headers: &str, sdp: &str) -> (Rig, UserAgent) {
     (rig, carrier)
 }
 
-/// A whole call, which we end.
+/// Runs a complete inbound call that the engine hangs up.
 pub(crate) async fn complete_call(rig: &Rig, mut carrier: UserAgent) {
-    rig.switch.keep_trunks(vec![trunk("a", carrier.address.port())]);
+    rig.switch.set_trunks(vec![trunk("a", carrier.address.port())]);
     carrier.send("INVITE", 1, "P-Asserted-Identity: <tel:+8613900>\r\nPrivacy: id\r\n", SDP);
     carrier.expect(100, "1 INVITE");
     let call = rig.incoming();
@@ -51,10 +51,10 @@ pub(crate) async fn complete_call(rig: &Rig, mut carrier: UserAgent) {
     rig.answer();
     let ok = carrier.expect(200, "1 INVITE");
     assert!(header(&ok, "To").ends_with(&call.dialog.local_tag));
-    rig.hang_up(HangUpWhy::Normal);
+    rig.hang_up(HangUpReason::Normal);
     assert_eq!(carrier.recv(""), ok, "the 200 is repeated and the BYE waits for the ACK");
     carrier.send("ACK", 1, "", "");
-    carrier.confirm("BYE");
+    carrier.respond_ok("BYE");
     rig.until("Ended").await;
     rig.assert_ladder(&["Answered PCMA 20", "Ended LocalBye"]);
     let trace = rig.events.trace.lock();
@@ -78,7 +78,7 @@ async fn the_source_selects_the_trunks() {
     let mut agents =
         ["127.0.0.1", "127.0.0.1", "127.0.1.7", "127.0.2.7"].map(|ip| UserAgent::udp(&rig, ip));
     let wide = TrunkPlan { accept_from: vec![([127, 0, 1, 0].into(), 24)], ..trunk("b", 9) };
-    rig.switch.keep_trunks(vec![trunk("a", agents[0].address.port()), wide]);
+    rig.switch.set_trunks(vec![trunk("a", agents[0].address.port()), wide]);
     for (agent, names) in agents.iter_mut().zip([&["a"][..], &["a", "b"], &["b"]]) {
         agent.send("INVITE", 1, "", SDP);
         let call = rig.incoming();
@@ -139,7 +139,7 @@ async fn a_cancel_ends_the_leg_before_or_after_accept() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_late_offer_is_answered_in_the_ack_despite_a_crossing_cancel() {
-    let (rig, mut carrier) = accepted("", "").await;
+    let (rig, mut carrier) = accepted_call("", "").await;
     rig.answer();
     assert!(carrier.expect(200, "1 INVITE").contains("m=audio"));
     carrier.send("CANCEL", 1, "", "");
@@ -154,7 +154,7 @@ async fn a_late_offer_is_answered_in_the_ack_despite_a_crossing_cancel() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_answer_waits_for_the_prack() {
     for (offer, answer) in [(SDP, ""), ("", SDP)] {
-        let (rig, mut carrier) = accepted("Require: 100rel\r\n", offer).await;
+        let (rig, mut carrier) = accepted_call("Require: 100rel\r\n", offer).await;
         rig.send(Command::Ring { leg: rig.leg.clone() });
         rig.answer();
         let ringing = carrier.expect(180, "1 INVITE");
@@ -174,13 +174,13 @@ async fn the_answer_waits_for_the_prack() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unanswered_leg_ends_with_a_final_response() {
-    for (why, status) in [(HangUpWhy::RingTimeout, 480), (HangUpWhy::PlatformFault, 503)] {
-        let (rig, mut carrier) = accepted("", SDP).await;
-        rig.hang_up(why);
+    for (reason, status) in [(HangUpReason::RingTimeout, 480), (HangUpReason::PlatformFault, 503)] {
+        let (rig, mut carrier) = accepted_call("", SDP).await;
+        rig.hang_up(reason);
         carrier.expect(status, "1 INVITE");
         rig.until(&format!("Ended Cancelled {status}")).await;
     }
-    let (rig, mut carrier) = accepted("", &SDP.replace("AVP 8", "AVP 0")).await;
+    let (rig, mut carrier) = accepted_call("", &SDP.replace("AVP 8", "AVP 0")).await;
     carrier.expect(488, "1 INVITE");
     rig.until("Ended NoCommonMedia").await;
 }
@@ -206,7 +206,7 @@ async fn an_answer_without_ack_ends_with_bye() {
     carrier.send("INVITE", 1, "", SDP);
     rig.accept(&rig.incoming());
     rig.answer();
-    assert!(carrier.confirm("BYE").contains("cause=102"));
+    assert!(carrier.respond_ok("BYE").contains("cause=102"));
     rig.until("Ended LocalBye").await;
 }
 
@@ -228,12 +228,12 @@ async fn we_refresh_the_session_if_the_caller_asks() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_leg_is_recorded_several_times() {
-    let (rig, _carrier) = accepted("", SDP).await;
+    let (rig, _carrier) = accepted_call("", SDP).await;
     rig.answer();
     rig.until("Answered").await;
-    let (folder, leg, owner) = (tempfile::tempdir().unwrap(), &rig.leg, Owner(7));
+    let (dir, leg, owner) = (tempfile::tempdir().unwrap(), &rig.leg, Owner(7));
     for number in 1..=2u32 {
-        let (id, file) = (RecordingId(number.into()), folder.path().join(format!("{number}.wav")));
+        let (id, file) = (RecordingId(number.into()), dir.path().join(format!("{number}.wav")));
         rig.send(Command::Record(Box::new(Recording {
             id,
             owner,
@@ -256,7 +256,7 @@ async fn a_trunk_is_matched_by_its_resolved_name() {
     let mut carrier = UserAgent::udp(&rig, "127.0.0.1");
     let mut plan = trunk("named", carrier.address.port());
     plan.peer.host = "localhost".into();
-    rig.switch.keep_trunks(vec![plan]);
+    rig.switch.set_trunks(vec![plan]);
     wait_for(|| {
         std::thread::sleep(Duration::from_millis(20));
         carrier.send("INVITE", 1, "", SDP);
@@ -271,7 +271,7 @@ async fn a_listed_source_has_no_flood_limit_but_pending_invites_are_bounded() {
     config.timers.second = Duration::from_secs(60);
     let rig = Rig::with(config).await;
     let mut carrier = UserAgent::udp(&rig, "127.0.1.7");
-    rig.switch.keep_trunks(vec![TrunkPlan {
+    rig.switch.set_trunks(vec![TrunkPlan {
         accept_from: vec![([127, 0, 1, 1].into(), 24)],
         ..trunk("a", 9)
     }]);

@@ -1,33 +1,33 @@
-//! Call ladders against sipp: what travels on the wire, what events come of it, and that both
-//! sides were content.
+//! Call ladders against sipp. They check the SIP messages, the resulting events, and that both
+//! sides finish without errors.
 
-#![expect(clippy::unwrap_used, reason = "a test that cannot go on may panic")]
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod bridges;
 mod bursts;
+mod call_setup;
 mod carrier;
 mod devices;
 mod dialogs;
 mod early;
 mod failures;
-mod hand;
 mod hang_ups;
 mod inbound;
 mod name_server;
-mod names;
 mod orphans;
 mod phone;
 mod probes;
-mod refreshes;
 mod registrar;
 mod registrations;
-mod relay;
 mod rig;
-mod set_ups;
+mod scripted_peer;
+mod scripted_tcp_peer;
+mod session_timers;
 mod sip_phones;
-mod strangers;
-mod stream_hand;
+mod spoofing;
+mod srv_failover;
 mod tls;
+mod tls_relay;
 mod trunk_rig;
 mod user_agent;
 mod webphones;

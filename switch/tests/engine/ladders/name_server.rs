@@ -1,4 +1,4 @@
-//! A name server of our own: SRV and A records of one zone.
+//! A test DNS server with the SRV and A records of one zone.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -8,7 +8,7 @@ use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 use tokio::net::UdpSocket;
 use tokio::task::JoinHandle;
 
-/// Ends with the test.
+/// Stops when dropped.
 pub(crate) struct NameServer {
     pub address: SocketAddr,
     task: JoinHandle<()>,
@@ -20,32 +20,32 @@ impl Drop for NameServer {
     }
 }
 
-/// A SRV record: service, priority, port.
-pub(crate) type Server = (&'static str, u16, u16);
+/// Service, priority and port.
+pub(crate) type SrvRecord = (&'static str, u16, u16);
 
 impl NameServer {
-    /// All servers are at `server.test`, which is this machine.
-    pub(crate) async fn start(servers: Vec<Server>) -> Self {
+    /// Starts the server. Every SRV target is `server.test`, which resolves to loopback.
+    pub(crate) async fn start(servers: Vec<SrvRecord>) -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let address = socket.local_addr().unwrap();
         let task = tokio::spawn(async move {
             let mut buffer = [0; 1_500];
             loop {
                 let (length, from) = socket.recv_from(&mut buffer).await.unwrap();
-                let question = Message::from_vec(&buffer[..length]).unwrap();
-                let answer = answer(&question, &servers).to_vec().unwrap();
-                socket.send_to(&answer, from).await.unwrap();
+                let request = Message::from_vec(&buffer[..length]).unwrap();
+                let response = build_response(&request, &servers).to_vec().unwrap();
+                socket.send_to(&response, from).await.unwrap();
             }
         });
         Self { address, task }
     }
 }
 
-fn answer(question: &Message, servers: &[Server]) -> Message {
-    let mut answer = Message::response(question.metadata.id, OpCode::Query);
+fn build_response(request: &Message, servers: &[SrvRecord]) -> Message {
+    let mut response = Message::response(request.metadata.id, OpCode::Query);
     let host = Name::from_ascii("server.test.").unwrap();
-    for query in &question.queries {
-        answer.add_query(query.clone());
+    for query in &request.queries {
+        response.add_query(query.clone());
         let name = query.name.to_ascii().to_ascii_lowercase();
         match query.query_type {
             RecordType::SRV => {
@@ -53,16 +53,16 @@ fn answer(question: &Message, servers: &[Server]) -> Message {
                     if name == format!("{service}.") {
                         let record = SRV::new(*priority, 1, *port, host.clone());
                         let data = RData::SRV(record);
-                        answer.add_answer(Record::from_rdata(query.name.clone(), 60, data));
+                        response.add_answer(Record::from_rdata(query.name.clone(), 60, data));
                     }
                 }
             }
             RecordType::A if name == "server.test." => {
                 let data = RData::A(A(Ipv4Addr::LOCALHOST));
-                answer.add_answer(Record::from_rdata(query.name.clone(), 60, data));
+                response.add_answer(Record::from_rdata(query.name.clone(), 60, data));
             }
             _ => {}
         }
     }
-    answer
+    response
 }

@@ -1,4 +1,4 @@
-//! Asking trunks for signs of life.
+//! OPTIONS probes of trunks.
 
 use std::net::UdpSocket;
 use std::time::Duration;
@@ -6,35 +6,35 @@ use std::time::Duration;
 use yunling_switch_contract::TrunkEventKind;
 
 use super::carrier::Carrier;
-use super::carrier::Step::{Answer, Check};
+use super::carrier::Step::{Check, Respond};
 use super::rig::{Rig, over_tcp, peer};
-use super::trunk_rig::{hasty, probed};
+use super::trunk_rig::{fast_timers, probed_trunk};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_answer_is_a_sign_of_life_but_408_and_503() {
+async fn any_response_but_408_and_503_means_alive() {
     let carrier = Carrier::start(&[
         Check(
             "OPTIONS",
             "^OPTIONS sip:127.0.0.1:[0-9]+ SIP.*CSeq: 1 OPTIONS.*Accept: application/sdp",
         ),
-        Answer("200 OK", ""),
+        Respond("200 OK", ""),
         Check("OPTIONS", "CSeq: 2 OPTIONS"),
-        Answer("503 Service Unavailable", ""),
+        Respond("503 Service Unavailable", ""),
         Check("OPTIONS", "CSeq: 3 OPTIONS"),
-        Answer("408 Request Timeout", ""),
+        Respond("408 Request Timeout", ""),
         Check("OPTIONS", "CSeq: 4 OPTIONS"),
-        Answer("404 Not Found", ""),
+        Respond("404 Not Found", ""),
     ])
     .await;
-    let mut patient = hasty();
+    let mut slow_config = fast_timers();
     // A probe times out after 16 T1, and none may do so here.
-    patient.timers.t1 = Duration::from_millis(500);
-    let rig = Rig::with(patient).await;
-    rig.keep(&[probed(peer(carrier.port))]);
+    slow_config.timers.t1 = Duration::from_millis(500);
+    let rig = Rig::with(slow_config).await;
+    rig.set_trunks(&[probed_trunk(peer(carrier.port))]);
     rig.until_trunk("sipp", "Alive 404", 1).await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     assert_eq!(
-        rig.of_trunk("sipp"),
+        rig.trunk_lines("sipp"),
         [
             "Alive 200",
             "Silent 1 503 Service Unavailable",
@@ -48,22 +48,25 @@ async fn any_answer_is_a_sign_of_life_but_408_and_503() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn silence_is_counted_and_a_trunk_that_cannot_be_reached_says_why() {
+async fn failed_probes_are_counted_and_reported_with_a_reason() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
-    let rig = Rig::with(hasty()).await;
+    let rig = Rig::with(fast_timers()).await;
     let mut refusing = over_tcp(peer(super::carrier::free_port()));
     refusing.name = "refusing".into();
-    rig.keep(&[probed(peer(silent.local_addr().unwrap().port())), probed(refusing)]);
+    rig.set_trunks(&[
+        probed_trunk(peer(silent.local_addr().unwrap().port())),
+        probed_trunk(refusing),
+    ]);
     rig.until_trunk("sipp", "Silent", 3).await;
     rig.until_trunk("refusing", "Silent", 3).await;
-    let lines = rig.of_trunk("sipp");
+    let lines = rig.trunk_lines("sipp");
     assert_eq!(
         lines[..3],
         ["Silent 1 no response", "Silent 2 no response", "Silent 3 no response"]
     );
-    let refused = &rig.of_trunk("refusing")[0];
+    let refused = &rig.trunk_lines("refusing")[0];
     assert!(refused.contains("cannot be reached: Connection refused"), "{refused}");
-    // No more of either from here on.
-    rig.keep(&[]);
+    // Stop probing both trunks.
+    rig.set_trunks(&[]);
     rig.switch.close().await;
 }

@@ -123,7 +123,7 @@ async fn a_binding_behind_a_nat_is_kept_alive_until_it_expires() {
     let mut phone = UserAgent::udp(&rig, "127.0.0.1");
     phone.address = unused_address();
     phone.register("1001@Acme", "secret", "Expires: 300\r\n", 200);
-    phone.confirm("OPTIONS");
+    phone.respond_ok("OPTIONS");
     wait_for(|| rig.events.bindings.lock().is_empty().then_some(()));
 }
 

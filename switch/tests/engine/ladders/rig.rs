@@ -1,4 +1,4 @@
-//! The engine under test, and its events as lines.
+//! The engine under test, with its events formatted as lines of text.
 
 use std::collections::HashSet;
 use std::net::SocketAddr;
@@ -10,19 +10,19 @@ use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
     Accept, Binding, Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind,
-    EventSink, HangUpWhy, Incoming, LegId, Owner, Peer, PhoneCredential, PhoneId, Play, PlayId,
+    EventSink, HangUpReason, Incoming, LegId, Owner, Peer, PhoneCredential, PhoneId, Play, PlayId,
     PlayItem, PlayMode, Prompt, SipTrace, Source, Transport, TrunkEvent,
 };
 
-/// How long a test waits for something that must come.
-const PATIENCE: Duration = Duration::from_secs(40);
+/// How long a test waits for an expected event.
+const TIMEOUT: Duration = Duration::from_secs(40);
 
-/// Collects events; can be told to panic at one.
+/// Collects events, and can panic at a chosen one.
 #[derive(Default)]
 pub(crate) struct Events {
     lines: Mutex<Vec<(String, Event)>>,
     pub trunks: Mutex<Vec<TrunkEvent>>,
-    came: Notify,
+    event_added: Notify,
     /// The last reported bindings, of any phone.
     pub bindings: Mutex<Vec<Binding>>,
     pub incoming: Mutex<Vec<Incoming>>,
@@ -38,7 +38,7 @@ impl EventSink for Events {
     fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
         if self.is_account(&phone.account) {
             ["other", "secret"]
-                .map(|it| PhoneCredential { id: it.into(), password: it.into() })
+                .map(|secret| PhoneCredential { id: secret.into(), password: secret.into() })
                 .into()
         } else {
             Vec::new()
@@ -63,23 +63,23 @@ impl EventSink for Events {
     }
 
     fn trunk(&self, event: TrunkEvent) {
-        let line = super::trunk_rig::line(&event.kind);
+        let line = super::trunk_rig::format_trunk_event(&event.kind);
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
         self.trunks.lock().push(event);
         assert!(!panics, "a fault in the trunk's own task, as the test wants it");
     }
 
     fn deliver(&self, event: Event) {
-        let line = line(&event.kind);
+        let line = format_event(&event.kind);
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
         self.lines.lock().push((line, event));
-        self.came.notify_waiters();
+        self.event_added.notify_waiters();
         assert!(!panics, "a fault in the leg's own task, as the test wants it");
     }
 }
 
-/// One event as one line, without what differs from run to run.
-fn line(kind: &EventKind) -> String {
+/// Formats an event as one line, omitting values that vary between runs.
+fn format_event(kind: &EventKind) -> String {
     match kind {
         EventKind::Trying => "Trying".into(),
         EventKind::Ringing { code, early_media: false } => format!("Ringing {code}"),
@@ -88,7 +88,7 @@ fn line(kind: &EventKind) -> String {
             let keys = if media.telephone_event { " keys" } else { "" };
             format!("Answered {} {}{keys}", media.codec, media.ptime_ms)
         }
-        EventKind::Key { key, source } => format!("Key {key} {source:?}"),
+        EventKind::Dtmf { key, source } => format!("Key {key} {source:?}"),
         EventKind::PlayMark { play, mark } => format!("PlayMark {} {mark}", play.0),
         EventKind::PlayFinished { play, end } => format!("PlayFinished {} {end:?}", play.0),
         EventKind::Ended { termination, .. } => format!("Ended {termination}"),
@@ -138,7 +138,7 @@ pub(crate) fn config() -> SwitchConfig {
             address: ip,
             advertised: ip,
             ports: yunling_test_ports::pairs(50),
-            silence: Duration::from_secs(30),
+            silence_timeout: Duration::from_secs(30),
             shards: 1,
         },
         user_agent: "Yunling test".into(),
@@ -186,16 +186,16 @@ impl Rig {
         Self { switch, events, leg: LegId::new("CA10000202601011200000000000000001") }
     }
 
-    /// Makes the task panic that delivers this line.
+    /// Panics in the task that delivers this event.
     pub(crate) fn panic_at(&self, line: &'static str) {
         *self.events.panic_at.lock() = Some(line);
     }
 
-    pub(crate) fn panic_never(&self) {
+    pub(crate) fn clear_panic(&self) {
         *self.events.panic_at.lock() = None;
     }
 
-    pub(crate) fn udp(&self) -> SocketAddr {
+    pub(crate) fn udp_address(&self) -> SocketAddr {
         self.switch.addresses()[0].1
     }
 
@@ -217,11 +217,11 @@ impl Rig {
         }
     }
 
-    pub(crate) fn hang_up(&self, why: HangUpWhy) {
-        self.switch.send(Command::HangUp { leg: self.leg.clone(), why }).unwrap();
+    pub(crate) fn hang_up(&self, reason: HangUpReason) {
+        self.switch.send(Command::HangUp { leg: self.leg.clone(), reason }).unwrap();
     }
 
-    /// Plays so many milliseconds of something.
+    /// Plays a dummy prompt for `ms` milliseconds.
     pub(crate) fn play(&self, play: u32, ms: u32) {
         let samples = vec![0x55; usize::try_from(ms * 8).unwrap()];
         let prompt = Prompt::new("tone", samples.clone().into(), samples.into());
@@ -230,20 +230,20 @@ impl Rig {
         self.switch.send(Command::Play(Box::new(play))).unwrap();
     }
 
-    /// Waits until a line has come.
+    /// Waits for an event line that starts with `wanted`.
     pub(crate) async fn until(&self, wanted: &str) {
         let waiting = async {
             loop {
-                let came = self.events.came.notified();
-                tokio::pin!(came);
-                came.as_mut().enable();
+                let event_added = self.events.event_added.notified();
+                tokio::pin!(event_added);
+                event_added.as_mut().enable();
                 if self.lines().iter().any(|line| line.starts_with(wanted)) {
                     return;
                 }
-                came.await;
+                event_added.await;
             }
         };
-        let waited = tokio::time::timeout(PATIENCE, waiting).await;
+        let waited = tokio::time::timeout(TIMEOUT, waiting).await;
         assert!(waited.is_ok(), "{wanted:?} did not come: {:#?}", self.lines());
     }
 
@@ -251,19 +251,23 @@ impl Rig {
         self.events.lines.lock().iter().map(|(line, _)| line.clone()).collect()
     }
 
-    /// How many lines begin so, and of how many legs.
-    pub(crate) fn count(&self, begin: &str) -> (usize, usize) {
+    /// Returns how many event lines start with `prefix`, and how many legs they belong to.
+    pub(crate) fn count(&self, prefix: &str) -> (usize, usize) {
         let lines = self.events.lines.lock();
-        let found = || lines.iter().filter(|(line, _)| line.starts_with(begin));
+        let found = || lines.iter().filter(|(line, _)| line.starts_with(prefix));
         let legs: HashSet<LegId> = found().map(|(_, event)| event.leg.clone()).collect();
         (found().count(), legs.len())
     }
 
-    /// Waits until so many lines have come that begin so.
-    pub(crate) async fn until_count(&self, begin: &str, wanted: usize) {
-        let since = Instant::now();
-        while self.count(begin).0 < wanted {
-            assert!(since.elapsed() < PATIENCE, "{begin}: {:?} of {wanted}", self.count(begin));
+    /// Waits until `wanted` event lines start with `prefix`.
+    pub(crate) async fn until_count(&self, prefix: &str, wanted: usize) {
+        let started_at = Instant::now();
+        while self.count(prefix).0 < wanted {
+            assert!(
+                started_at.elapsed() < TIMEOUT,
+                "{prefix}: {:?} of {wanted}",
+                self.count(prefix)
+            );
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -278,16 +282,17 @@ impl Rig {
         dialog.unwrap()
     }
 
-    /// The whole ladder, all of it the leg's and its owner's.
+    /// Asserts the full event sequence, that every event has this leg and owner, and that no leg
+    /// stays live.
     pub(crate) fn assert_ladder(&self, expected: &[&str]) {
         assert_eq!(self.lines(), expected);
         for (_, event) in self.events.lines.lock().iter() {
             assert_eq!((event.owner, &event.leg), (Owner(7), &self.leg));
         }
-        // The count falls right behind the delivery of the last event.
-        let since = Instant::now();
+        // The live count drops just after the last event is delivered.
+        let started_at = Instant::now();
         while self.switch.live_legs() > 0 {
-            assert!(since.elapsed() < PATIENCE, "a leg lives on behind its last event");
+            assert!(started_at.elapsed() < TIMEOUT, "a leg lives on behind its last event");
             std::thread::yield_now();
         }
     }
@@ -311,12 +316,12 @@ pub(crate) fn over_tcp(mut peer: Peer) -> Peer {
 /// Polls until there is a value.
 #[track_caller]
 pub(crate) fn wait_for<T>(mut poll: impl FnMut() -> Option<T>) -> T {
-    let since = Instant::now();
+    let started_at = Instant::now();
     loop {
         if let Some(value) = poll() {
             return value;
         }
-        assert!(since.elapsed() < PATIENCE, "timed out");
+        assert!(started_at.elapsed() < TIMEOUT, "timed out");
         std::thread::sleep(Duration::from_millis(5));
     }
 }

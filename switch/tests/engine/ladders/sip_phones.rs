@@ -3,12 +3,12 @@
 use std::net::UdpSocket;
 
 use yunling_switch_contract::{
-    Command, DialPhone, HangUpWhy, LegId, Orphan, Owner, PhoneId, Source,
+    Command, DialPhone, HangUpReason, LegId, Orphan, Owner, PhoneId, Source,
 };
 
-use super::hand::{PATIENCE, SDP};
 use super::inbound::carrier;
 use super::rig::Rig;
+use super::scripted_peer::{SDP, TIMEOUT};
 use super::user_agent::{UserAgent, header, unused_address};
 
 pub(crate) fn phone_id() -> PhoneId {
@@ -27,8 +27,8 @@ pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
     })));
 }
 
-/// A phone places a call, which is answered. Returns our tag.
-pub(crate) fn placed_by(rig: &Rig, phone: &mut UserAgent, sdp: &str) -> String {
+/// Places a call from the phone and answers it. Returns the engine's tag.
+pub(crate) fn place_call(rig: &Rig, phone: &mut UserAgent, sdp: &str) -> String {
     phone.identify("1001@Acme");
     phone.authenticate("INVITE", "secret", "", sdp);
     let call = rig.incoming();
@@ -40,7 +40,7 @@ pub(crate) fn placed_by(rig: &Rig, phone: &mut UserAgent, sdp: &str) -> String {
 }
 
 /// Calls a phone whose Via and Contact are unreachable.
-async fn ringing() -> (Rig, UserAgent, String) {
+async fn ringing_phone() -> (Rig, UserAgent, String) {
     let rig = Rig::start().await;
     let mut phone = UserAgent::udp(&rig, "127.0.0.1");
     phone.address = unused_address();
@@ -52,16 +52,16 @@ async fn ringing() -> (Rig, UserAgent, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_call_answered_elsewhere_is_not_missed() {
-    let (rig, mut phone, invite) = ringing().await;
+    let (rig, mut phone, invite) = ringing_phone().await;
     assert!(header(&invite, "Call-Info").ends_with(";answer-after=0"));
     phone.respond(&invite, "180 Ringing", "");
-    rig.hang_up(HangUpWhy::AnsweredElsewhere);
+    rig.hang_up(HangUpReason::AnsweredElsewhere);
     assert!(header(&phone.recv("CANCEL"), "Reason").starts_with("SIP;cause=200"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn media_latches_and_carries_our_digits() {
-    let (rig, mut phone, invite) = ringing().await;
+    let (rig, mut phone, invite) = ringing_phone().await;
     let sdp = SDP
         .replace("127.0.0.1", "127.0.0.9")
         .replace("AVP 8", "AVP 8 96\r\na=rtpmap:96 telephone-event/8000");
@@ -70,7 +70,7 @@ async fn media_latches_and_carries_our_digits() {
     let port: u16 =
         invite.split("m=audio ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
     let rtp = UdpSocket::bind("127.0.0.1:0").unwrap();
-    rtp.set_read_timeout(Some(PATIENCE)).unwrap();
+    rtp.set_read_timeout(Some(TIMEOUT)).unwrap();
     rtp.send_to(&[0x80, 8, 0, 1, 0, 0, 0, 0, 0, 0, 0, 7, 0xD5], ("127.0.0.1", port)).unwrap();
     let (mut packet, mut events) = ([0; 200], Vec::new());
     let receive = |packet: &mut [u8]| {
@@ -95,11 +95,11 @@ async fn media_latches_and_carries_our_digits() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_form_of_hold_is_reported() {
-    let (called, mut callee, invite) = ringing().await;
+    let (called, mut callee, invite) = ringing_phone().await;
     callee.pick_up(&invite, SDP);
     let calling = Rig::start().await;
     let mut caller = UserAgent::udp(&calling, "127.0.0.1");
-    placed_by(&calling, &mut caller, SDP);
+    place_call(&calling, &mut caller, SDP);
     let holds = [
         format!("{SDP}a=sendonly\r\n"),
         format!("{SDP}a=inactive\r\n"),
@@ -123,20 +123,20 @@ async fn every_form_of_hold_is_reported() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_forward_is_reported_before_the_end() {
-    let (rig, mut phone, invite) = ringing().await;
+    let (rig, mut phone, invite) = ringing_phone().await;
     phone.respond(&invite, "302 Moved", "");
     rig.until("Ended").await;
     rig.assert_ladder(&["Forwarded hand", "Ended Rejected 302 \"Moved\""]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn both_lines_are_told_who_they_talk_to() {
-    let (mut rig, mut phone, invite) = ringing().await;
+async fn both_lines_receive_the_connected_identity() {
+    let (mut rig, mut phone, invite) = ringing_phone().await;
     rig.send(Command::Identify { leg: rig.leg.clone(), user: "138".into() });
     phone.pick_up(&invite, SDP);
     rig.leg = LegId::new("CA2");
     let mut line = UserAgent::tcp(&rig);
-    placed_by(&rig, &mut line, SDP);
+    place_call(&rig, &mut line, SDP);
     rig.send(Command::Identify { leg: rig.leg.clone(), user: String::new() });
     for (mut phone, user) in [(phone, "138"), (line, "anonymous")] {
         let request = phone.recv("INVITE");
@@ -146,12 +146,12 @@ async fn both_lines_are_told_who_they_talk_to() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_second_line_may_replace_the_first_and_hang_up_before_the_result() {
-    let (mut rig, mut phone, invite) = ringing().await;
+    let (mut rig, mut phone, invite) = ringing_phone().await;
     phone.pick_up(&invite, SDP);
     rig.until("Answered").await;
     let (first, dialog) = (std::mem::replace(&mut rig.leg, LegId::new("CA2")), rig.dialog());
     let mut line = UserAgent::tcp(&rig);
-    placed_by(&rig, &mut line, SDP);
+    place_call(&rig, &mut line, SDP);
     let replaces = format!("{}%3Bfrom-tag%3Dhand%3Bto-tag%3D{}", dialog.call_id, dialog.local_tag);
     line.send("REFER", 3, &format!("Refer-To: <sip:138@Acme?Replaces={replaces}>\r\n"), "");
     rig.until(&format!("Transfer 138 Some({first})")).await;
@@ -159,14 +159,14 @@ async fn the_second_line_may_replace_the_first_and_hang_up_before_the_result() {
     rig.until("Ended RemoteBye").await;
     rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
     rig.leg = first;
-    rig.hang_up(HangUpWhy::Normal);
-    phone.confirm("BYE");
+    rig.hang_up(HangUpReason::Normal);
+    phone.respond_ok("BYE");
     rig.until("Ended LocalBye").await;
     assert_eq!(rig.lines().len(), 5, "{:?}", rig.lines());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_request_of_a_ringing_caller_is_told_to_end_the_dialog() {
+async fn early_requests_get_no_response_that_ends_the_dialog() {
     let rig = Rig::start().await;
     let mut caller = carrier(&rig);
     caller.send("INVITE", 1, "", SDP);
@@ -192,7 +192,7 @@ async fn no_request_of_a_ringing_caller_is_told_to_end_the_dialog() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn transfers_are_reported_and_their_results_notified() {
-    let (mut rig, mut phone, invite) = ringing().await;
+    let (mut rig, mut phone, invite) = ringing_phone().await;
     phone.pick_up(&invite, SDP);
     let first = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
     let mut line = UserAgent::tcp(&rig);
@@ -206,30 +206,30 @@ async fn transfers_are_reported_and_their_results_notified() {
     let replaces = |tag: &str| {
         format!("Refer-To: <sip:1003@Acme?Replaces={}%3Bto-tag%3D{tag}>\r\n", line.call_id)
     };
-    let notified = |phone: &mut UserAgent, status: &str| {
-        while !phone.confirm("NOTIFY").contains(&format!("\r\n\r\nSIP/2.0 {status}")) {}
+    let expect_notify = |phone: &mut UserAgent, status: &str| {
+        while !phone.respond_ok("NOTIFY").contains(&format!("\r\n\r\nSIP/2.0 {status}")) {}
     };
 
     phone.send("REFER", 1, "Refer-To: <sip:1002@Acme>\r\n", "");
     phone.expect(202, "1 REFER");
-    notified(&mut phone, "100");
+    expect_notify(&mut phone, "100");
     rig.until("Transfer 1002 None").await;
     rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 486 });
-    notified(&mut phone, "486");
+    expect_notify(&mut phone, "486");
     phone.send("REFER", 2, &replaces("unknown"), "");
-    notified(&mut phone, "481");
+    expect_notify(&mut phone, "481");
     rig.until("Transfer  None").await;
     phone.send("REFER", 3, &replaces(&consultation.dialog.local_tag), "");
     rig.until("Transfer 1003 Some(CA2)").await;
     rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
-    rig.hang_up(HangUpWhy::Normal);
-    notified(&mut phone, "200");
-    phone.confirm("BYE");
+    rig.hang_up(HangUpReason::Normal);
+    expect_notify(&mut phone, "200");
+    phone.respond_ok("BYE");
     assert_eq!(rig.count("Transfer").0, 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn phones_and_carriers_are_told_apart_at_a_trunks_address() {
+async fn phones_and_carriers_are_distinguished_at_a_trunks_address() {
     let rig = Rig::start().await;
     let mut agent = carrier(&rig);
     for address in ["1001@Acme", "1001.Acme@127.0.0.1"] {
@@ -253,11 +253,11 @@ async fn phones_and_carriers_are_told_apart_at_a_trunks_address() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_orphan_gets_its_bye_behind_a_nat() {
-    let (rig, mut phone, invite) = ringing().await;
+    let (rig, mut phone, invite) = ringing_phone().await;
     phone.pick_up(&invite, SDP);
     rig.until("Answered").await;
     let orphan = Box::new(Orphan::Phone { dialog: rig.dialog() });
     rig.send(Command::Reap { leg: LegId::new("CA2"), owner: Owner(7), orphan });
-    phone.confirm("BYE");
+    phone.respond_ok("BYE");
     rig.until("Reaped Ended").await;
 }

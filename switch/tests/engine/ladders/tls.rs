@@ -1,4 +1,4 @@
-//! Trunks over TLS: whole calls, whom we believe, and connections that are lost.
+//! Trunks over TLS: complete calls, certificate trust and lost connections.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -12,39 +12,39 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use tokio_rustls::rustls::{ClientConnection, StreamOwned};
 use yunling_switch::{SwitchConfig, TlsIdentity};
-use yunling_switch_contract::{HangUpWhy, Peer, TlsTrust, Transport};
+use yunling_switch_contract::{HangUpReason, Peer, TlsTrust, Transport};
 
-use super::carrier::Step::{Answer, AnswerSdp, Check, Pause, Recv, RecvStatus, Send};
+use super::carrier::Step::{Check, Pause, Recv, RecvStatus, Respond, RespondSdp, Send};
 use super::carrier::{AUDIO, Carrier, Step};
-use super::relay::{Identity, Relay};
 use super::rig::{Rig, config, listen};
-use super::trunk_rig::{hasty, registering};
+use super::tls_relay::{Identity, TlsRelay};
+use super::trunk_rig::{fast_timers, registering_trunk};
 use super::user_agent::{UserAgent, unused_address};
 
 const ADDRESS: &str = "127.0.0.1";
 
-fn trunk(relay: &Relay, trust: TlsTrust) -> Peer {
+fn trunk(relay: &TlsRelay, trust: TlsTrust) -> Peer {
     Peer { port: Some(relay.port), trust, ..Peer::new("sipp", ADDRESS, Transport::Tls) }
 }
 
-async fn carried(steps: &[Step], identity: &Identity) -> (Carrier, Relay) {
+async fn start_tls_carrier(steps: &[Step], identity: &Identity) -> (Carrier, TlsRelay) {
     let carrier = Carrier::over_tcp(steps).await;
-    let relay = Relay::start(identity, carrier.port).await;
+    let relay = TlsRelay::start(identity, carrier.port).await;
     (carrier, relay)
 }
 
-/// Our Via and Contact name the connection, for there is no socket that could be called.
+/// Our Via and Contact name the connection, because there is no TLS listener.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_whole_call_ended_by_the_peer_goes_over_one_connection() {
-    let identity = Identity::of(ADDRESS);
-    let (carrier, relay) = carried(
+    let identity = Identity::new(ADDRESS);
+    let (carrier, relay) = start_tls_carrier(
         &[
             Check(
                 "INVITE",
                 "Via: SIP/2.0/TLS 127.0.0.1:[0-9]+;.*Contact: <sip:[0-9]+@127.0.0.1:[0-9]+;transport=tls>",
             ),
-            Answer("180 Ringing", ""),
-            AnswerSdp("200 OK", AUDIO),
+            Respond("180 Ringing", ""),
+            RespondSdp("200 OK", AUDIO),
             Recv("ACK"),
             Pause(100),
             Send("BYE", 1, ""),
@@ -58,23 +58,23 @@ async fn a_whole_call_ended_by_the_peer_goes_over_one_connection() {
     assert_eq!(rig.switch.certificate_of(&trunk), None, "it has shown none yet");
     rig.dial(trunk.clone());
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(&["Ringing 180", "Answered PCMA 20 keys", "Ended RemoteBye"]);
     assert_eq!(relay.accepted(), 1);
     assert_eq!(rig.switch.certificate_of(&trunk), Some(identity.certificate.der().to_vec()));
 }
 
-/// The names are those of the certificate's holder, whatever they are.
+/// A pinned certificate may carry any name.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pinned_certificate_is_believed_whatever_it_says() {
+async fn a_pinned_certificate_is_trusted_despite_name_and_expiry() {
     let identity = Identity::expired("somebody.example");
-    let (carrier, relay) = carried(
+    let (carrier, relay) = start_tls_carrier(
         &[
             Recv("INVITE"),
-            AnswerSdp("200 OK", AUDIO),
+            RespondSdp("200 OK", AUDIO),
             Recv("ACK"),
             Recv("BYE"),
-            Answer("200 OK", ""),
+            Respond("200 OK", ""),
         ],
         &identity,
     )
@@ -83,16 +83,16 @@ async fn a_pinned_certificate_is_believed_whatever_it_says() {
     let fingerprint = digest(&SHA256, identity.certificate.der());
     rig.dial(trunk(&relay, TlsTrust::Pinned(fingerprint.as_ref().try_into().unwrap())));
     rig.until("Answered").await;
-    rig.hang_up(HangUpWhy::Normal);
+    rig.hang_up(HangUpReason::Normal);
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(&["Answered PCMA 20 keys", "Ended LocalBye"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_not_believed_is_told_of_with_what_was_expected() {
-    let (good, other) = (Identity::of(ADDRESS), Identity::of(ADDRESS));
-    let (misnamed, expired) = (Identity::of("other.example"), Identity::expired(ADDRESS));
+async fn an_untrusted_certificate_is_reported_with_the_reason() {
+    let (good, other) = (Identity::new(ADDRESS), Identity::new(ADDRESS));
+    let (misnamed, expired) = (Identity::new("other.example"), Identity::expired(ADDRESS));
     let found = hex::encode(digest(&SHA256, good.certificate.der()));
     let rows = [
         (
@@ -127,29 +127,29 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         ),
     ];
     for (identity, trust, text) in rows {
-        let (_carrier, relay) = carried(&[Recv("INVITE")], identity).await;
+        let (_carrier, relay) = start_tls_carrier(&[Recv("INVITE")], identity).await;
         let rig = Rig::start().await;
         rig.dial(trunk(&relay, trust));
         rig.until("Ended").await;
         let lines = rig.lines();
-        // Of the system's authorities there may be none where the test runs.
-        let none = "this machine has no usable CA certificate";
+        // The test machine may have no system CA certificates.
+        let no_system_ca = "this machine has no usable CA certificate";
         let expected =
-            [format!("Ended Unreachable \"{text}"), format!("Ended Unreachable \"{none}")];
-        assert!(expected.iter().any(|begin| lines[0].starts_with(begin)), "{text}: {lines:?}");
+            [format!("Ended Unreachable \"{text}"), format!("Ended Unreachable \"{no_system_ca}")];
+        assert!(expected.iter().any(|prefix| lines[0].starts_with(prefix)), "{text}: {lines:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_connection_that_is_cut_in_mid_call_is_made_anew_for_the_bye() {
-    let identity = Identity::of(ADDRESS);
-    let (carrier, mut relay) = carried(
+async fn reconnects_for_the_bye_after_a_mid_call_disconnect() {
+    let identity = Identity::new(ADDRESS);
+    let (carrier, mut relay) = start_tls_carrier(
         &[
             Recv("INVITE"),
-            AnswerSdp("200 OK", AUDIO),
+            RespondSdp("200 OK", AUDIO),
             Recv("ACK"),
             Check("BYE", "Via: SIP/2.0/TLS"),
-            Answer("200 OK", ""),
+            Respond("200 OK", ""),
         ],
         &identity,
     )
@@ -157,68 +157,69 @@ async fn a_connection_that_is_cut_in_mid_call_is_made_anew_for_the_bye() {
     let rig = Rig::start().await;
     rig.dial(trunk(&relay, TlsTrust::Authorities(identity.pem())));
     rig.until("Answered").await;
-    // The ACK leaves behind the answer's event.
-    let since = Instant::now();
+    // The ACK is sent after the Answered event.
+    let started_at = Instant::now();
     while !carrier.messages().contains("\nACK ") {
-        assert!(since.elapsed() < Duration::from_secs(20), "{}", carrier.messages());
+        assert!(started_at.elapsed() < Duration::from_secs(20), "{}", carrier.messages());
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    relay.cut().await;
-    rig.hang_up(HangUpWhy::Normal);
+    relay.disconnect().await;
+    rig.hang_up(HangUpReason::Normal);
     rig.until("Ended").await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     rig.assert_ladder(&["Answered PCMA 20 keys", "Ended LocalBye"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_registration_is_renewed_over_a_new_connection() {
-    let identity = Identity::of(ADDRESS);
-    let (carrier, mut relay) = carried(
+    let identity = Identity::new(ADDRESS);
+    let (carrier, mut relay) = start_tls_carrier(
         &[
             Check("REGISTER", "Contact: <sip:u1@127.0.0.1:[0-9]+;transport=tls>;expires=600"),
-            Answer("200 OK", "Expires: 600\n"),
+            Respond("200 OK", "Expires: 600\n"),
             Check("REGISTER", "CSeq: 2 REGISTER"),
-            Answer("200 OK", "Expires: 600\n"),
+            Respond("200 OK", "Expires: 600\n"),
             Check("REGISTER", "Expires: 0"),
-            Answer("200 OK", ""),
+            Respond("200 OK", ""),
         ],
         &identity,
     )
     .await;
-    let rig = Rig::with(hasty()).await;
-    rig.keep(&[registering(trunk(&relay, TlsTrust::Authorities(identity.pem())))]);
+    let rig = Rig::with(fast_timers()).await;
+    rig.set_trunks(&[registering_trunk(trunk(&relay, TlsTrust::Authorities(identity.pem())))]);
     rig.until_trunk("sipp", "Registered", 1).await;
-    relay.cut().await;
+    relay.disconnect().await;
     rig.until_trunk("sipp", "Registered", 2).await;
     rig.switch.close().await;
-    carrier.assert_content().await;
+    carrier.assert_passed().await;
     assert_eq!(relay.accepted(), 2);
 }
 
-/// Without it there is no connection.
+/// Without our certificate, the connection fails.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_carrier_that_asks_for_our_certificate_gets_it() {
-    let (identity, client) = (Identity::of(ADDRESS), Identity::of("calls.example"));
-    let busy = [Recv("INVITE"), Answer("486 Busy Here", ""), Recv("ACK")];
-    for (tls, ended) in
-        [(Some(client.ours()), "Ended Rejected 486 \"Busy Here\""), (None, "Ended Unreachable")]
-    {
+    let (identity, client) = (Identity::new(ADDRESS), Identity::new("calls.example"));
+    let busy = [Recv("INVITE"), Respond("486 Busy Here", ""), Recv("ACK")];
+    for (tls, ended) in [
+        (Some(client.to_tls_identity()), "Ended Rejected 486 \"Busy Here\""),
+        (None, "Ended Unreachable"),
+    ] {
         let carrier = Carrier::over_tcp(&busy).await;
-        let relay = Relay::start_for(&client, &identity, carrier.port).await;
+        let relay = TlsRelay::start_with_client_auth(&client, &identity, carrier.port).await;
         let rig = Rig::with(SwitchConfig { tls, ..config() }).await;
         rig.dial(trunk(&relay, TlsTrust::Authorities(identity.pem())));
         rig.until(ended).await;
     }
 }
 
-/// A peer that connects to us over TLS is answered over its connection; its keep-alives too.
+/// Responses to a peer's requests and keep-alives use the TLS connection that it opened.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_socket_for_tls_is_listened_on() {
-    let identity = Identity::of(ADDRESS);
+async fn a_tls_listener_serves_peers() {
+    let identity = Identity::new(ADDRESS);
     let base = config();
     let config = SwitchConfig {
         sip_listen: [base.sip_listen.clone(), vec![listen(Transport::Tls, "127.0.0.1:0")]].concat(),
-        tls: Some(identity.ours()),
+        tls: Some(identity.to_tls_identity()),
         ..base
     };
     let rig = Rig::with(config).await;
@@ -246,9 +247,9 @@ async fn a_socket_for_tls_is_listened_on() {
     }
     let connect = || {
         let stream = std::net::TcpStream::connect(rig.switch.addresses()[2].1).unwrap();
-        stream.set_read_timeout(Some(super::hand::PATIENCE)).unwrap();
+        stream.set_read_timeout(Some(super::scripted_peer::TIMEOUT)).unwrap();
         let client = ClientConnection::new(Arc::new(config.clone()), name.clone()).unwrap();
-        UserAgent::over(StreamOwned::new(client, stream), unused_address())
+        UserAgent::new(StreamOwned::new(client, stream), unused_address())
     };
     super::inbound::complete_call(&rig, connect()).await;
     let mut phone = connect();
@@ -258,25 +259,25 @@ async fn a_socket_for_tls_is_listened_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_socket_for_tls_needs_a_certificate_that_can_be_used() {
+async fn a_tls_listener_needs_a_usable_certificate() {
     let identity = |certificate: &str, key: &str| {
         Some(TlsIdentity { certificate: certificate.into(), key: key.into() })
     };
-    let good = Identity::of(ADDRESS);
+    let good = Identity::new(ADDRESS);
     let (pem, key) = (good.certificate.pem(), good.key.serialize_pem());
-    let other = Identity::of(ADDRESS).key.serialize_pem();
+    let other = Identity::new(ADDRESS).key.serialize_pem();
     let rows = [
         (None, "sip.listen has a tls: address"),
         (identity("", &key), "sip.tls"),
         (identity(&pem, "x"), "sip.tls.key"),
         (identity(&pem, &other), "sip.tls"),
     ];
-    for (tls, begin) in rows {
+    for (tls, prefix) in rows {
         let sip_listen = vec![listen(Transport::Tls, "127.0.0.1:0")];
-        let config = SwitchConfig { sip_listen, tls, ..hasty() };
+        let config = SwitchConfig { sip_listen, tls, ..fast_timers() };
         let events = Arc::new(super::rig::Events::default());
         let started = yunling_switch::Switch::start(config, events).await;
         let error = started.err().map(|error| error.to_string()).unwrap_or_default();
-        assert!(error.starts_with(begin), "{begin}: {error:?}");
+        assert!(error.starts_with(prefix), "{prefix}: {error:?}");
     }
 }

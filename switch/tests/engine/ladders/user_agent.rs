@@ -5,9 +5,9 @@ use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use super::hand::{Hand, PATIENCE};
 use super::rig::Rig;
-use super::stream_hand::length_of_first;
+use super::scripted_peer::{ScriptedPeer, TIMEOUT};
+use super::scripted_tcp_peer::first_message_length;
 
 pub(crate) trait Wire: Read + Write + Send {}
 impl<T: Read + Write + Send> Wire for T {}
@@ -49,7 +49,7 @@ pub(crate) struct UserAgent {
 pub(crate) const URI: &str = "sip:%2B861080001001;npdi@127.0.0.1";
 
 impl UserAgent {
-    pub(crate) fn over(wire: impl Wire + 'static, address: SocketAddr) -> Self {
+    pub(crate) fn new(wire: impl Wire + 'static, address: SocketAddr) -> Self {
         let from = "<sip:13800138000@127.0.0.1>;tag=hand".into();
         let mut agent = Self {
             wire: Box::new(wire),
@@ -65,16 +65,16 @@ impl UserAgent {
 
     pub(crate) fn udp(rig: &Rig, ip: &str) -> Self {
         let socket = UdpSocket::bind((ip, 0)).unwrap();
-        socket.connect(rig.udp()).unwrap();
-        socket.set_read_timeout(Some(PATIENCE)).unwrap();
+        socket.connect(rig.udp_address()).unwrap();
+        socket.set_read_timeout(Some(TIMEOUT)).unwrap();
         let address = socket.local_addr().unwrap();
-        Self::over(Datagrams(socket), address)
+        Self::new(Datagrams(socket), address)
     }
 
     pub(crate) fn tcp(rig: &Rig) -> Self {
         let stream = TcpStream::connect(rig.switch.addresses()[1].1).unwrap();
-        stream.set_read_timeout(Some(PATIENCE)).unwrap();
-        Self::over(stream, unused_address())
+        stream.set_read_timeout(Some(TIMEOUT)).unwrap();
+        Self::new(stream, unused_address())
     }
 
     pub(crate) fn new_call(&mut self) {
@@ -105,7 +105,7 @@ impl UserAgent {
         let mut skipped = Vec::new();
         loop {
             self.unread = self.unread.trim_start().to_owned();
-            if let Some(length) = length_of_first(&self.unread) {
+            if let Some(length) = first_message_length(&self.unread) {
                 let message: String = self.unread.drain(..length).collect();
                 if message.starts_with(start) {
                     return message;
@@ -120,7 +120,7 @@ impl UserAgent {
         }
     }
 
-    /// The next response with this status and CSeq. It joins the dialog that the response creates.
+    /// Returns the next response with this status and CSeq, and joins any dialog that it creates.
     #[track_caller]
     pub(crate) fn expect(&mut self, status: u16, cseq: &str) -> String {
         loop {
@@ -136,7 +136,11 @@ impl UserAgent {
 
     pub(crate) fn respond(&mut self, request: &str, line: &str, sdp: &str) {
         let length = format!("\r\nContent-Length: {}\r\n\r\n", sdp.len());
-        self.write(&Hand::new().response(request, line, sdp).replacen("\r\n\r\n", &length, 1));
+        self.write(
+            &ScriptedPeer::new()
+                .build_response(request, line, sdp)
+                .replacen("\r\n\r\n", &length, 1),
+        );
     }
 
     /// Answers an INVITE and joins its dialog.
@@ -147,9 +151,9 @@ impl UserAgent {
         (self.to, self.call_id) = (header(invite, "From").into(), header(invite, "Call-ID").into());
     }
 
-    /// Answers the next request of this method with 200.
+    /// Responds with 200 to the next request of this method.
     #[track_caller]
-    pub(crate) fn confirm(&mut self, method: &str) -> String {
+    pub(crate) fn respond_ok(&mut self, method: &str) -> String {
         let request = self.recv(method);
         self.respond(&request, "200 OK", "");
         request

@@ -9,11 +9,11 @@ use str0m::change::SdpOffer;
 use str0m::net::{Protocol, Receive};
 use str0m::rtp::RtpWrite;
 use str0m::{Candidate, Event, Input, Output, Rtc};
-use yunling_switch_contract::{Command, Engine, HangUpWhy, LegId, WebSocket, WebSocketInput};
+use yunling_switch_contract::{Command, Engine, HangUpReason, LegId, WebSocket, WebSocketInput};
 
-use super::hand::{PATIENCE, SDP};
 use super::phone::{PCMA, Phone};
 use super::rig::{Rig, peer, wait_for};
+use super::scripted_peer::{SDP, TIMEOUT};
 use super::sip_phones::{dial, phone_id};
 use super::user_agent::{UserAgent, unused_address};
 
@@ -21,7 +21,7 @@ struct Socket(Box<dyn WebSocketInput>, mpsc::Receiver<String>);
 
 impl Read for Socket {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.1.recv_timeout(PATIENCE).map_err(io::Error::other)?.as_bytes().read(buffer)
+        self.1.recv_timeout(TIMEOUT).map_err(io::Error::other)?.as_bytes().read(buffer)
     }
 }
 
@@ -40,7 +40,7 @@ fn open(rig: &Rig, page: &str) -> UserAgent {
     let (remote, send) = (unused_address(), Box::new(move |text| sender.try_send(text).is_ok()));
     let input =
         rig.switch.open_websocket(WebSocket { remote, phone: phone_id(), page: page.into(), send });
-    let mut agent = UserAgent::over(Socket(input.unwrap(), receiver), remote);
+    let mut agent = UserAgent::new(Socket(input.unwrap(), receiver), remote);
     agent.register("1001.Acme@crm.example", "secret", "", 200);
     agent
 }
@@ -61,7 +61,7 @@ impl Echo {
         echo
     }
 
-    /// Returns its SDP answer too.
+    /// Returns the peer and its SDP answer.
     fn new(invite: &str) -> (Self, String) {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         socket.set_nonblocking(true).unwrap();
@@ -116,10 +116,10 @@ impl Echo {
     #[track_caller]
     fn assert_echoes(&mut self, customer: &mut Phone, code: u8) {
         wait_for(|| {
-            customer.speaks(PCMA, code);
+            customer.send_frame(PCMA, code);
             std::thread::sleep(Duration::from_millis(10));
             self.run();
-            customer.heard().contains(&(PCMA, vec![code; 160])).then_some(())
+            customer.take_received().contains(&(PCMA, vec![code; 160])).then_some(())
         });
     }
 }
@@ -127,14 +127,14 @@ impl Echo {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
     let (mut rig, mut customer) = (Rig::start().await, Phone::new());
-    rig.dial(peer(customer.hand.port()));
-    customer.rings();
-    customer.says("200 OK", PCMA);
+    rig.dial(peer(customer.sip.port()));
+    customer.recv_invite();
+    customer.respond_with_sdp("200 OK", PCMA);
     let other = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
     let mut first = open(&rig, "a");
     dial(&rig, Some("a"));
-    rig.send(Command::Hear { leg: rig.leg.clone(), others: vec![other.clone()] });
-    rig.send(Command::Hear { leg: other, others: vec![rig.leg.clone()] });
+    rig.send(Command::Hear { leg: rig.leg.clone(), sources: vec![other.clone()] });
+    rig.send(Command::Hear { leg: other, sources: vec![rig.leg.clone()] });
     let mut echo = Echo::answer(&mut first);
     drop(first);
     assert!(rig.events.bindings.lock().is_empty());
@@ -145,14 +145,14 @@ async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
     reconnect(&rig, "b");
     Echo::answer(&mut second).assert_echoes(&mut customer, 2);
     reconnect(&rig, "b");
-    second.confirm("BYE");
+    second.respond_ok("BYE");
     let invite = second.recv("INVITE");
     second.respond(&invite, "486 Busy Here", "");
     second.recv("ACK");
     reconnect(&rig, "b");
     Echo::answer(&mut second).assert_echoes(&mut customer, 3);
     drop(second);
-    rig.hang_up(HangUpWhy::Normal);
+    rig.hang_up(HangUpReason::Normal);
     rig.until("Ended").await;
     assert_eq!(rig.lines(), ["Answered PCMA 20", "Trying", "Answered PCMA 20", "Ended LocalBye"]);
 }
@@ -190,8 +190,8 @@ async fn a_bye_before_the_media_connects_ends_no_answered_call() {
     rig.leg = LegId::new("CA2");
     dial(&rig, Some("a"));
     Echo::answer(&mut page);
-    rig.hang_up(HangUpWhy::Normal);
-    page.confirm("BYE");
+    rig.hang_up(HangUpReason::Normal);
+    page.respond_ok("BYE");
     rig.until_count("Ended", 2).await;
     assert_eq!(
         rig.lines(),
@@ -202,7 +202,7 @@ async fn a_bye_before_the_media_connects_ends_no_answered_call() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_silent_holding_page_is_probed() {
     let mut config = super::rig::config();
-    config.rtp.silence = Duration::from_millis(300);
+    config.rtp.silence_timeout = Duration::from_millis(300);
     let rig = Rig::with(config).await;
     let mut page = open(&rig, "a");
     dial(&rig, Some("a"));
@@ -230,7 +230,7 @@ async fn a_ringing_leg_survives_its_socket_until_it_is_hung_up() {
         page.respond(&invite, "180 Ringing", "");
         rig.until_count("Ringing", count).await;
     }
-    rig.hang_up(HangUpWhy::Normal);
+    rig.hang_up(HangUpReason::Normal);
     rig.until("Ended").await;
     rig.assert_ladder(&["Ringing 180", "Ringing 180", "Ended Cancelled"]);
 }
@@ -248,7 +248,7 @@ async fn a_socket_is_limited_to_its_phone_and_to_encrypted_media() {
     dial(&rig, Some("a"));
     let invite = page.recv("INVITE");
     page.pick_up(&invite, SDP);
-    page.confirm("BYE");
+    page.respond_ok("BYE");
     rig.until("Ended NoCommonMedia").await;
 }
 

@@ -1,23 +1,23 @@
-//! Access tokens: JWT (RFC 7519) under one algorithm, HMAC-SHA-256, whatever a token's own header
-//! says (RFC 8725 §3.1). Pure: keys and the time are arguments.
+//! Access tokens: JWTs (RFC 7519) that always use HMAC-SHA-256, whatever their header claims (RFC
+//! 8725 §3.1). Keys and the time are passed in.
 
-use super::signing_keys::Key;
+use super::signing_keys::AccessTokenKey;
 use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey, Header, Validation};
 use serde::{Deserialize, Serialize};
 use yunling_domain::Micros;
 
-/// How long a token holds, seconds.
-pub(super) const HOLDS_S: i64 = 600;
+/// A token's lifetime.
+pub(super) const TTL_S: i64 = 600;
 const ALGORITHM: Algorithm = Algorithm::HS256;
 const ISSUER: &str = "yunling";
 const AUDIENCE: &str = "yunling-api";
-/// Ours have some five hundred characters.
+/// Issued tokens are about 500 characters long.
 const MAX_BYTES: usize = 2_048;
 
-/// Whose session a token is of.
+/// The user and session that a token belongs to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Holder {
-    /// Empty for the platform's operators.
+pub(super) struct TokenHolder {
+    /// Empty for platform operators.
     pub(super) account: String,
     pub(super) email: String,
     pub(super) session: String,
@@ -27,35 +27,33 @@ pub(super) struct Holder {
 struct Claims {
     iss: String,
     aud: String,
-    /// The user's address.
+    /// The user's email address.
     sub: String,
     /// The user's account.
     acc: String,
-    /// The session.
+    /// The session ID.
     sid: String,
-    /// Seconds since 1970, both.
+    /// Unix time, like `exp`.
     iat: i64,
     exp: i64,
 }
 
-/// Why a token opens nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unfit {
-    /// It names a key that is not among these.
+pub(super) enum TokenError {
+    /// The token's key ID is not among the given keys.
     UnknownKey,
-    /// It is none of ours.
-    Forged,
-    /// It was.
+    /// The token is malformed or was not issued by this platform.
+    Invalid,
     Expired,
 }
 
-/// A token for this session, and until when it holds.
+/// Returns a token for this session, and its expiry time.
 pub(super) fn issue(
-    key: &Key,
-    holder: &Holder,
+    key: &AccessTokenKey,
+    holder: &TokenHolder,
     now: Micros,
 ) -> Result<(String, Micros), jsonwebtoken::errors::Error> {
-    let expires_s = now.second().saturating_add(HOLDS_S);
+    let expires_s = now.second().saturating_add(TTL_S);
     let claims = Claims {
         iss: ISSUER.to_owned(),
         aud: AUDIENCE.to_owned(),
@@ -70,28 +68,32 @@ pub(super) fn issue(
     Ok((token, Micros(expires_s.saturating_mul(1_000_000))))
 }
 
-/// Whose session a token is of.
-pub(super) fn read(keys: &[Key], token: &str, now: Micros) -> Result<Holder, Unfit> {
+/// Verifies a token and returns its holder.
+pub(super) fn verify(
+    keys: &[AccessTokenKey],
+    token: &str,
+    now: Micros,
+) -> Result<TokenHolder, TokenError> {
     if token.len() > MAX_BYTES {
-        return Err(Unfit::Forged);
+        return Err(TokenError::Invalid);
     }
-    let header = jsonwebtoken::decode_header(token).map_err(|_| Unfit::Forged)?;
-    // What must be understood (RFC 7515 §4.1.11): we understand nothing of it.
-    let name = header.kid.filter(|_| header.crit.is_none()).ok_or(Unfit::Forged)?;
-    let key = keys.iter().find(|key| key.id == name).ok_or(Unfit::UnknownKey)?;
-    let mut rules = Validation::new(ALGORITHM);
-    rules.set_issuer(&[ISSUER]);
-    rules.set_audience(&[AUDIENCE]);
-    rules.set_required_spec_claims(&["iss", "aud", "sub", "exp"]);
-    // By the library's own clock; ours is below.
-    rules.validate_exp = false;
+    let header = jsonwebtoken::decode_header(token).map_err(|_| TokenError::Invalid)?;
+    // Rejects critical extensions (RFC 7515 §4.1.11), since none is supported.
+    let name = header.kid.filter(|_| header.crit.is_none()).ok_or(TokenError::Invalid)?;
+    let key = keys.iter().find(|key| key.id == name).ok_or(TokenError::UnknownKey)?;
+    let mut validation = Validation::new(ALGORITHM);
+    validation.set_issuer(&[ISSUER]);
+    validation.set_audience(&[AUDIENCE]);
+    validation.set_required_spec_claims(&["iss", "aud", "sub", "exp"]);
+    // The library would use the system clock; expiry is checked below with `now`.
+    validation.validate_exp = false;
     let secret = DecodingKey::from_secret(&key.secret);
-    let read = jsonwebtoken::decode::<Claims>(token, &secret, &rules);
-    let claims = read.map_err(|_| Unfit::Forged)?.claims;
+    let decoded = jsonwebtoken::decode::<Claims>(token, &secret, &validation);
+    let claims = decoded.map_err(|_| TokenError::Invalid)?.claims;
     if now.second() >= claims.exp {
-        return Err(Unfit::Expired);
+        return Err(TokenError::Expired);
     }
-    Ok(Holder { account: claims.acc, email: claims.sub, session: claims.sid })
+    Ok(TokenHolder { account: claims.acc, email: claims.sub, session: claims.sid })
 }
 
 #[cfg(test)]
@@ -104,36 +106,38 @@ mod tests {
 
     const NOW: Micros = Micros(1_795_500_000_000_000);
 
-    fn key(id: &str, byte: u8) -> Key {
-        Key { id: id.to_owned(), secret: [byte; 32], created_at: NOW }
+    fn key(id: &str, byte: u8) -> AccessTokenKey {
+        AccessTokenKey { id: id.to_owned(), secret: [byte; 32], created_at: NOW }
     }
 
-    fn holder() -> Holder {
-        Holder { account: "a".into(), email: "a@b.c".into(), session: "ses_1".into() }
+    fn holder() -> TokenHolder {
+        TokenHolder { account: "a".into(), email: "a@b.c".into(), session: "ses_1".into() }
     }
 
     #[test]
-    fn a_token_opens_for_ten_minutes() {
+    fn a_token_is_valid_for_ten_minutes() {
         let keys = [key("k1", 1), key("k2", 2)];
         for key in &keys {
-            let (token, until) = issue(key, &holder(), NOW).unwrap();
-            assert_eq!(until, NOW.plus_ms(HOLDS_S * 1_000));
-            assert_eq!(read(&keys, &token, NOW), Ok(holder()));
-            assert_eq!(read(&keys, &token, until.plus_ms(-1)), Ok(holder()));
-            assert_eq!(read(&keys, &token, until), Err(Unfit::Expired));
+            let (token, expires_at) = issue(key, &holder(), NOW).unwrap();
+            assert_eq!(expires_at, NOW.plus_ms(TTL_S * 1_000));
+            assert_eq!(verify(&keys, &token, NOW), Ok(holder()));
+            assert_eq!(verify(&keys, &token, expires_at.plus_ms(-1)), Ok(holder()));
+            assert_eq!(verify(&keys, &token, expires_at), Err(TokenError::Expired));
         }
         let (token, _) = issue(&key("k3", 1), &holder(), NOW).unwrap();
-        assert_eq!(read(&keys, &token, NOW), Err(Unfit::UnknownKey));
+        assert_eq!(verify(&keys, &token, NOW), Err(TokenError::UnknownKey));
     }
 
     #[test]
-    fn nothing_but_our_own_signature_under_our_own_algorithm_opens() {
+    fn accepts_only_our_signature_and_algorithm() {
         let keys = [key("k1", 1)];
-        let (sound, _) = issue(&keys[0], &holder(), NOW).unwrap();
-        let [head, body, mark] = *sound.split('.').collect::<Vec<_>>().as_slice() else { panic!() };
-        let part = |value: Value| BASE64URL.encode(value.to_string());
+        let (valid, _) = issue(&keys[0], &holder(), NOW).unwrap();
+        let [head, body, signature] = *valid.split('.').collect::<Vec<_>>().as_slice() else {
+            panic!()
+        };
+        let encode_part = |value: Value| BASE64URL.encode(value.to_string());
         let claims: Value = serde_json::from_slice(&BASE64URL.decode(body).unwrap()).unwrap();
-        let with = |name: &str, value: Value| {
+        let with_claim = |name: &str, value: Value| {
             let mut claims = claims.clone();
             claims[name] = value;
             claims
@@ -143,10 +147,16 @@ mod tests {
         let signed = |algorithm: Algorithm, claims: &Value| {
             jsonwebtoken::encode(&header(algorithm), claims, &secret).unwrap()
         };
-        assert!(read(&keys, &signed(ALGORITHM, &claims), NOW).is_ok(), "the forge works");
+        assert!(verify(&keys, &signed(ALGORITHM, &claims), NOW).is_ok(), "the forge works");
         let cases = [
-            ("alg none", format!("{}.{body}.", part(json!({ "alg": "none", "kid": "k1" })))),
-            ("alg None", format!("{}.{body}.{mark}", part(json!({ "alg": "None", "kid": "k1" })))),
+            ("alg none", format!("{}.{body}.", encode_part(json!({ "alg": "none", "kid": "k1" })))),
+            (
+                "alg None",
+                format!(
+                    "{}.{body}.{signature}",
+                    encode_part(json!({ "alg": "None", "kid": "k1" }))
+                ),
+            ),
             ("no signature", format!("{head}.{body}.")),
             ("two parts", format!("{head}.{body}")),
             ("another HMAC", signed(Algorithm::HS512, &claims)),
@@ -157,24 +167,33 @@ mod tests {
             }),
             (
                 "a public key's",
-                format!("{}.{body}.{mark}", part(json!({ "alg": "RS256", "kid": "k1" }))),
+                format!(
+                    "{}.{body}.{signature}",
+                    encode_part(json!({ "alg": "RS256", "kid": "k1" }))
+                ),
             ),
-            ("no key's name", format!("{}.{body}.{mark}", part(json!({ "alg": "HS256" })))),
-            ("other claims", format!("{head}.{}.{mark}", part(with("sub", json!("x@b.c"))))),
-            ("another audience", signed(ALGORITHM, &with("aud", json!("elsewhere")))),
-            ("another issuer", signed(ALGORITHM, &with("iss", json!("elsewhere")))),
-            ("no end", signed(ALGORITHM, &with("exp", Value::Null))),
+            (
+                "no key's name",
+                format!("{}.{body}.{signature}", encode_part(json!({ "alg": "HS256" }))),
+            ),
+            (
+                "other claims",
+                format!("{head}.{}.{signature}", encode_part(with_claim("sub", json!("x@b.c")))),
+            ),
+            ("another audience", signed(ALGORITHM, &with_claim("aud", json!("elsewhere")))),
+            ("another issuer", signed(ALGORITHM, &with_claim("iss", json!("elsewhere")))),
+            ("no end", signed(ALGORITHM, &with_claim("exp", Value::Null))),
             ("a key in the header", {
-                let head = part(
+                let head = encode_part(
                     json!({ "alg": "HS256", "kid": "k1", "jwk": { "kty": "oct", "k": "AA" } }),
                 );
-                format!("{head}.{body}.{mark}")
+                format!("{head}.{body}.{signature}")
             }),
             ("nothing", String::new()),
-            ("too long", format!("{head}.{}.{mark}", "a".repeat(MAX_BYTES))),
+            ("too long", format!("{head}.{}.{signature}", "a".repeat(MAX_BYTES))),
         ];
-        for (what, token) in cases {
-            assert_eq!(read(&keys, &token, NOW), Err(Unfit::Forged), "{what}: {token}");
+        for (case, token) in cases {
+            assert_eq!(verify(&keys, &token, NOW), Err(TokenError::Invalid), "{case}: {token}");
         }
     }
 }

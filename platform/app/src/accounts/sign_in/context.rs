@@ -1,4 +1,4 @@
-use super::signing_keys::Known;
+use super::signing_keys::KeySet;
 use super::throttle::Throttle;
 use arc_swap::ArcSwap;
 use parking_lot::{Mutex, MutexGuard};
@@ -7,24 +7,24 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 use yunling_domain::Micros;
 
-/// A session that was looked up is believed in for so long: what another node ends is felt here
-/// within this time, what this node ends at once.
-const BELIEVED_MS: i64 = 1_000;
-/// Sessions that are remembered. When there are more, all are looked up anew.
-const MOST_SESSIONS: usize = 10_000;
-/// Passwords that are compared at once: each takes a processor and 19 MiB.
-const HASHED_AT_ONCE: usize = 2;
+/// How long a live session is cached. A session ended on another node is noticed within this time;
+/// one ended on this node, at once.
+const SESSION_CACHE_TTL_MS: i64 = 1_000;
+/// The cache is cleared when it reaches this size.
+const MAX_CACHED_SESSIONS: usize = 10_000;
+/// Each password hash takes a CPU core and 19 MiB.
+const MAX_CONCURRENT_HASHES: usize = 2;
 
-/// What a node remembers of signed-in users.
+/// A node's in-memory state about signed-in users.
 pub(crate) struct SignInContext {
-    keys: ArcSwap<Known>,
-    sessions: Mutex<HashMap<String, Seen>>,
+    keys: ArcSwap<KeySet>,
+    sessions: Mutex<HashMap<String, CachedSession>>,
     throttle: Mutex<Throttle>,
-    pub(super) hashing: Semaphore,
+    pub(super) hash_permits: Semaphore,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Seen {
+enum CachedSession {
     Live(Micros),
     Ended,
 }
@@ -35,46 +35,46 @@ impl Default for SignInContext {
             keys: ArcSwap::default(),
             sessions: Mutex::default(),
             throttle: Mutex::default(),
-            hashing: Semaphore::new(HASHED_AT_ONCE),
+            hash_permits: Semaphore::new(MAX_CONCURRENT_HASHES),
         }
     }
 }
 
 impl SignInContext {
-    pub(super) fn keys(&self) -> Arc<Known> {
+    pub(super) fn keys(&self) -> Arc<KeySet> {
         self.keys.load_full()
     }
 
-    pub(super) fn learn_keys(&self, known: Known) -> Arc<Known> {
-        let known = Arc::new(known);
-        self.keys.store(Arc::clone(&known));
-        known
+    pub(super) fn cache_keys(&self, key_set: KeySet) -> Arc<KeySet> {
+        let key_set = Arc::new(key_set);
+        self.keys.store(Arc::clone(&key_set));
+        key_set
     }
 
-    /// Who tried to sign in, how often. Not to be held over an `.await`.
+    /// Locks the sign-in throttle. Do not hold the guard across an `.await`.
     pub(super) fn throttle(&self) -> MutexGuard<'_, Throttle> {
         self.throttle.lock()
     }
 
-    /// Whether a session is live, where that is known well enough.
+    /// Returns whether a session is live, or `None` if there is no fresh cache entry.
     pub(super) fn is_live(&self, session: &str, now: Micros) -> Option<bool> {
         match self.sessions.lock().get(session)? {
-            Seen::Ended => Some(false),
-            Seen::Live(at) => (now < at.plus_ms(BELIEVED_MS)).then_some(true),
+            CachedSession::Ended => Some(false),
+            CachedSession::Live(at) => (now < at.plus_ms(SESSION_CACHE_TTL_MS)).then_some(true),
         }
     }
 
-    /// Remembers what the database said. Of a session that has ended nothing else is learnt: whoever
-    /// looked before it ended may tell of it only now.
-    pub(crate) fn learn(&self, session: &str, is_live: bool, now: Micros) {
+    /// Caches a session's state. An ended session stays ended, because a lookup from before its end
+    /// may finish late.
+    pub(crate) fn cache_session(&self, session: &str, is_live: bool, now: Micros) {
         let mut sessions = self.sessions.lock();
-        if sessions.len() >= MOST_SESSIONS {
+        if sessions.len() >= MAX_CACHED_SESSIONS {
             sessions.clear();
         }
-        let seen = if is_live { Seen::Live(now) } else { Seen::Ended };
-        let known = sessions.entry(session.to_owned()).or_insert(seen);
-        if *known != Seen::Ended {
-            *known = seen;
+        let state = if is_live { CachedSession::Live(now) } else { CachedSession::Ended };
+        let cached = sessions.entry(session.to_owned()).or_insert(state);
+        if *cached != CachedSession::Ended {
+            *cached = state;
         }
     }
 }
@@ -84,14 +84,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_has_ended_stays_ended() {
-        let (desk, now) = (SignInContext::default(), Micros(0));
-        assert_eq!(desk.is_live("a", now), None);
-        desk.learn("a", true, now);
-        assert_eq!(desk.is_live("a", now), Some(true));
-        assert_eq!(desk.is_live("a", now.plus_ms(BELIEVED_MS)), None, "looked up again");
-        desk.learn("a", false, now);
-        desk.learn("a", true, now);
-        assert_eq!(desk.is_live("a", now), Some(false));
+    fn an_ended_session_stays_ended() {
+        let (context, now) = (SignInContext::default(), Micros(0));
+        assert_eq!(context.is_live("a", now), None);
+        context.cache_session("a", true, now);
+        assert_eq!(context.is_live("a", now), Some(true));
+        assert_eq!(
+            context.is_live("a", now.plus_ms(SESSION_CACHE_TTL_MS)),
+            None,
+            "looked up again"
+        );
+        context.cache_session("a", false, now);
+        context.cache_session("a", true, now);
+        assert_eq!(context.is_live("a", now), Some(false));
     }
 }

@@ -1,4 +1,4 @@
-//! Signs out.
+//! Sign-out.
 
 use crate::auth::SignedIn;
 use crate::{App, AppError};
@@ -8,42 +8,43 @@ use yunling_store::audit::{self, AuditEntry};
 use yunling_store::sessions::{self, Session};
 use yunling_store::{Lane, StoreError};
 
-/// Ends a session of the user who asks, this one or another. Its access tokens open nothing from now
-/// on, on other nodes within a second.
+/// Ends one of the caller's sessions. Its access tokens stop working at once on this node, and
+/// within a second on others.
 ///
 /// # Errors
-/// `NOT_FOUND` where the user has no such session that is not over.
-pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppError> {
+/// `NOT_FOUND` if the user has no such active session.
+pub async fn end_session(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppError> {
     let now = app.clock().now();
     let user = &signed_in.user;
-    let own = sessions::list(app.store().reader(), &user.account, &user.email, now).await?;
-    let session = own
+    let user_sessions =
+        sessions::list(app.store().reader(), &user.account, &user.email, now).await?;
+    let session = user_sessions
         .into_iter()
         .find(|session| session.id == id)
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("active session not found"))?;
-    write(app, session, &signed_in.who(), json!({})).await?;
+    store_end(app, session, &signed_in.actor(), json!({})).await?;
     Ok(())
 }
 
-/// Ends a session that must not go on, whoever holds its tokens. Where the database takes no writes
-/// the next request tries again.
-pub(super) async fn end_for_good(app: &App, session: &Session, why: &str) {
-    if let Err(error) = write(app, session.clone(), "platform", json!({ "why": why })).await {
+/// Ends a session on the platform's behalf. If the write fails, the next request tries again.
+pub(super) async fn force_end(app: &App, session: &Session, reason: &str) {
+    if let Err(error) = store_end(app, session.clone(), "platform", json!({ "why": reason })).await
+    {
         tracing::error!(%error, session = %session.id, "failed to end a session");
     }
 }
 
-async fn write(
+async fn store_end(
     app: &App,
     session: Session,
-    who: &str,
+    actor: &str,
     detail: serde_json::Value,
 ) -> Result<(), StoreError> {
     let now = app.clock().now();
     let entry = AuditEntry {
         at: now,
         account: session.account.clone(),
-        who: who.to_owned(),
+        actor: actor.to_owned(),
         action: "session.end".to_owned(),
         object: format!("session/{}", session.id),
         detail,
@@ -61,6 +62,6 @@ async fn write(
             })
         })
         .await?;
-    app.sign_in_context().learn(&id, false, now);
+    app.sign_in_context().cache_session(&id, false, now);
     Ok(())
 }

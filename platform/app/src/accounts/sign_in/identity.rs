@@ -1,4 +1,4 @@
-//! What an OpenID Connect provider says about a user, in the ID token and at UserInfo.
+//! The user identity from an OpenID Connect provider's ID token and UserInfo response.
 
 use crate::AppError;
 use crate::config::documents::Email;
@@ -7,8 +7,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use yunling_domain::error_code::PROVIDER_REFUSED;
 
-/// The longest `sub` (OpenID Connect Core 1.0 §2).
-const SUBJECT_BYTES: usize = 255;
+/// Limit on `sub` (OpenID Connect Core 1.0 §2).
+const MAX_SUBJECT_BYTES: usize = 255;
 
 /// The user's claims in an ID token or a UserInfo response.
 #[derive(Debug, Deserialize)]
@@ -21,7 +21,8 @@ pub struct UserClaims {
 }
 
 impl UserClaims {
-    /// Whether the address is verified, if any claim says. A denial outweighs a confirmation.
+    /// Whether the address is verified, or `None` if no claim covers it. A denial outweighs a
+    /// confirmation.
     fn verified(&self) -> Option<bool> {
         // Some providers send booleans as strings.
         let is_true = |claim: &Value| {
@@ -47,10 +48,10 @@ impl Identity {
     pub(super) fn new(claims: UserClaims) -> Result<Self, AppError> {
         let (email, verified) = (claims.address(), claims.verified());
         let is_valid = |sub: &String| {
-            (1..=SUBJECT_BYTES).contains(&sub.len()) && !sub.contains(char::is_control)
+            (1..=MAX_SUBJECT_BYTES).contains(&sub.len()) && !sub.contains(char::is_control)
         };
         let subject = claims.sub.filter(is_valid);
-        let subject = subject.ok_or_else(|| refused("the ID token has no valid `sub`"))?;
+        let subject = subject.ok_or_else(|| provider_refused("the ID token has no valid `sub`"))?;
         Ok(Self { subject, email, verified })
     }
 
@@ -65,9 +66,9 @@ impl Identity {
     /// `PROVIDER_REFUSED`: the response has another subject (OpenID Connect Core 1.0 §5.3.2).
     pub fn complete(&mut self, info: &UserClaims) -> Result<(), AppError> {
         if info.sub.as_deref() != Some(self.subject.as_str()) {
-            return Err(refused("UserInfo and the ID token differ in `sub`"));
+            return Err(provider_refused("UserInfo and the ID token differ in `sub`"));
         }
-        // A confirmation holds only for the address that it came with.
+        // Verification applies only to the address that it came with.
         let address = info.address();
         if self.email.is_none() || self.email == address {
             self.email = address;
@@ -84,14 +85,16 @@ impl Identity {
 
     pub(super) fn verified_email(&self, provider: &OidcProvider) -> Result<String, AppError> {
         let email = self.email.clone();
-        let email = email.ok_or_else(|| refused("the provider sent no valid `email`"))?;
+        let email = email.ok_or_else(|| provider_refused("the provider sent no valid `email`"))?;
         if !self.verified.unwrap_or(provider.trust_email) {
-            return Err(refused(&format!("the provider has not verified the address {email}")));
+            return Err(provider_refused(&format!(
+                "the provider has not verified the address {email}"
+            )));
         }
         Ok(email)
     }
 }
 
-pub(super) fn refused(detail: &str) -> AppError {
+pub(super) fn provider_refused(detail: &str) -> AppError {
     AppError::new(PROVIDER_REFUSED).with_detail(detail)
 }

@@ -2,34 +2,30 @@ use crate::auth::{Scope, Scopes, SignedIn};
 use crate::config::documents::Role;
 use crate::{App, AppError};
 use yunling_domain::AccountId;
-use yunling_store::user_facts;
+use yunling_store::user_auth;
 
-/// A signed-in user, as their console shows them.
+/// A signed-in user's profile, as shown in the console.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Me {
-    /// Their address.
     pub email: String,
-    /// Their name.
     pub name: Option<String>,
-    /// Their role.
     pub role: Role,
-    /// Whether they have a second factor.
+    /// Whether two-factor authentication is enabled.
     pub second_factor: bool,
-    /// Their account and its name; none for the platform's operators.
+    /// The account's ID and name. `None` for platform operators.
     pub account: Option<(AccountId, String)>,
-    /// The zone in which the published interface writes that account's stamps.
+    /// The time zone of the account's timestamps in the published API.
     pub zone: &'static str,
-    /// What they may do.
     pub scopes: Vec<Scope>,
 }
 
-/// Who has signed in.
+/// Returns the signed-in user's profile.
 ///
 /// # Errors
-/// Those of the database.
+/// Database errors.
 pub async fn me(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
     let user = &signed_in.user;
-    let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
+    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let account = app.directory().account(&user.account).cloned();
     let zone = account.as_ref().map_or(app.settings().zone.0, |account| account.zone);
     let scopes = match user.role.scopes() {

@@ -1,10 +1,10 @@
-//! People who sign in. A session begins with a password and is two tokens: an *access token* of ten
-//! minutes, which every request shows, and a *refresh token*, of which each buys the next pair once.
-//! What the user may do stands in neither: it is looked up at every request, so that a changed role,
-//! a disabled user and an ended session are felt at once.
+//! User sign-in and sessions. A session starts with a password and has two tokens: a ten-minute
+//! *access token*, sent with every request, and a single-use *refresh token*, which is exchanged
+//! for the next pair. Neither holds permissions. These are looked up on every request, so a changed
+//! role, a disabled user or an ended session takes effect at once.
 
 mod access_token;
-mod check;
+mod authenticate;
 mod context;
 mod end;
 mod identity;
@@ -22,20 +22,22 @@ mod tests;
 mod throttle;
 mod totp;
 
-pub use check::check;
-pub(crate) use check::{entitled, is_live, look_again};
+pub use authenticate::authenticate;
+pub(crate) use authenticate::{active_user, is_session_live, revalidate};
 pub(crate) use context::SignInContext;
-pub use end::end;
+pub use end::end_session;
 pub use identity::{Identity, UserClaims};
-pub use list::list;
+pub use list::list_sessions;
 pub use me::{Me, me};
-pub(crate) use open::open;
-pub use open::{Client, Opened};
-pub use password::{AccountChoice, Answer, Wish, with_password};
-pub(crate) use password::{check_agent_password, confirm as confirm_password, hash, take_link};
+pub(crate) use open::open_session;
+pub use open::{ClientInfo, SessionTokens};
+pub use password::{AccountChoice, SignInOutcome, SignInRequest, with_password};
+pub(crate) use password::{
+    check_agent_password, confirm as confirm_password, hash, throttle_link_request,
+};
 pub use refresh::refresh;
 pub use second_factor::{
-    Begun, begin as begin_second_factor, confirm as confirm_second_factor,
+    SecondFactorSetup, begin as begin_second_factor, confirm as confirm_second_factor,
     remove as remove_second_factor,
 };
-pub(crate) use second_factor::{drop_for as drop_second_factor, pass as pass_second_factor};
+pub(crate) use second_factor::{clear as drop_second_factor, verify as pass_second_factor};

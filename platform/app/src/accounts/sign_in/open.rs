@@ -1,12 +1,12 @@
-//! A session's beginning, however its user proved who they are.
+//! Opens a session, for any authentication method.
 
-use super::access_token::{self, Holder};
+use super::access_token::{self, TokenHolder};
 use super::refresh_token::{self, RefreshToken};
 use super::signing_keys;
-use super::{Me, end, entitled, me};
+use super::{Me, active_user, end_session, me};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 use serde_json::json;
 use std::sync::Arc;
@@ -14,69 +14,64 @@ use yunling_domain::Micros;
 use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::sessions::{self, Session};
-use yunling_store::user_facts::{self, UserFacts};
+use yunling_store::user_auth::{self, UserAuthState};
 use yunling_store::{Lane, resources};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
-/// A session that nobody goes on with ends after so long.
-const IDLE_MS: i64 = 14 * DAY_MS;
-/// The longest that a session lasts.
-const LONGEST_MS: i64 = 90 * DAY_MS;
-/// A user's sessions at the same time: a program that signs in again and again ends its own oldest.
+/// A session ends if it is not refreshed for this long.
+const IDLE_TIMEOUT_MS: i64 = 14 * DAY_MS;
+const MAX_LIFETIME_MS: i64 = 90 * DAY_MS;
+/// Limit on a user's concurrent sessions. A further sign-in ends the oldest.
 pub(super) const MAX_SESSIONS: u64 = 100;
-/// As long as their columns.
-const ADDRESS_CHARS: usize = 64;
-const USER_AGENT_CHARS: usize = 256;
+/// These limits match the column widths.
+const MAX_ADDRESS_CHARS: usize = 64;
+const MAX_USER_AGENT_CHARS: usize = 256;
 
-/// Where somebody signs in.
+/// The client from which a user signs in.
 #[derive(Debug, Clone, Default)]
-pub struct Client {
-    /// Their address.
+pub struct ClientInfo {
+    /// The IP address.
     pub address: String,
-    /// Their program, as it calls itself.
     pub user_agent: String,
 }
 
 /// A session's tokens.
 #[derive(Debug)]
-pub struct Opened {
-    /// What requests show.
+pub struct SessionTokens {
     pub access_token: String,
-    /// Until when.
+    /// The access token's expiry time.
     pub expires_at: Micros,
-    /// What buys the next pair.
-    pub refresh_token: Plain,
-    /// Until when.
-    pub refresh_until: Micros,
-    /// Whose session it is.
+    pub refresh_token: PlainSecret,
+    pub refresh_expires_at: Micros,
+    /// The session's user.
     pub me: Me,
 }
 
-/// When a session ends that began then, and is gone on with now.
-pub(super) fn end_of(created_at: Micros, now: Micros) -> Micros {
-    now.plus_ms(IDLE_MS).min(created_at.plus_ms(LONGEST_MS))
+/// Returns the expiry time of a session that is refreshed now.
+pub(super) fn session_expiry(created_at: Micros, now: Micros) -> Micros {
+    now.plus_ms(IDLE_TIMEOUT_MS).min(created_at.plus_ms(MAX_LIFETIME_MS))
 }
 
-/// The form in which a refresh token is stored.
-pub(super) fn stored_hash(app: &App, token: &Plain) -> String {
+/// Returns the hash under which a refresh token is stored.
+pub(super) fn stored_hash(app: &App, token: &PlainSecret) -> String {
     hex::encode(app.keyring().hash_token(token).as_bytes())
 }
 
-/// Begins a session of a user who has proven to be one. Always a fresh one: nothing that a browser
-/// had before becomes a session by signing in.
-pub(crate) async fn open(
+/// Opens a session for an authenticated user. The session is always new: nothing that the browser
+/// held before becomes a session.
+pub(crate) async fn open_session(
     app: &App,
     user: &Arc<User>,
-    client: &Client,
-    by: &'static str,
-) -> Result<Opened, AppError> {
+    client: &ClientInfo,
+    method: &'static str,
+) -> Result<SessionTokens, AppError> {
     let now = app.clock().now();
     let mut id = [0; 16];
     app.random().fill(&mut id);
     let id = format!("ses_{}", hex::encode(id));
     let key = refresh_token::key(app);
-    let token = RefreshToken::first(&id, app.random()).text(&key);
-    let clipped = |text: &str, most: usize| text.chars().take(most).collect::<String>();
+    let token = RefreshToken::first(&id, app.random()).encode(&key);
+    let truncate = |text: &str, max_chars: usize| text.chars().take(max_chars).collect::<String>();
     let session = Session {
         id: id.clone(),
         account: user.account.clone(),
@@ -85,69 +80,71 @@ pub(crate) async fn open(
         previous_hash: None,
         created_at: now,
         refreshed_at: now,
-        expires_at: end_of(now, now),
+        expires_at: session_expiry(now, now),
         ended_at: None,
-        address: clipped(&client.address, ADDRESS_CHARS),
-        user_agent: clipped(&client.user_agent, USER_AGENT_CHARS),
+        address: truncate(&client.address, MAX_ADDRESS_CHARS),
+        user_agent: truncate(&client.user_agent, MAX_USER_AGENT_CHARS),
     };
     let signed_in = SignedIn { user: Arc::clone(user), session: id.into() };
     let entry = AuditEntry {
         at: now,
         account: user.account.clone(),
-        who: signed_in.who().to_string(),
+        actor: signed_in.actor().to_string(),
         action: "session.begin".to_owned(),
         object: format!("session/{}", session.id),
-        detail: json!({ "by": by, "address": session.address }),
+        detail: json!({ "by": method, "address": session.address }),
     };
-    let refresh_until = session.expires_at;
+    let refresh_expires_at = session.expires_at;
     let writer = app.store().writer();
     let (ended, version) = writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                // A later change of the user now waits for this session, and ends it.
+                // A later change to the user now waits for this transaction, and then ends the
+                // session.
                 let version = resources::lock_config_version(tx).await?;
                 let Session { account, email, .. } = &session;
-                let left = MAX_SESSIONS - 1;
-                let ended = sessions::end_oldest(tx, account, email, left, now).await?;
+                let max_remaining = MAX_SESSIONS - 1;
+                let ended = sessions::end_oldest(tx, account, email, max_remaining, now).await?;
                 sessions::insert(tx, &session).await?;
-                let facts = user_facts::get_for_change(tx, &session.account, &session.email);
-                let facts = UserFacts { last_sign_in_at: Some(now), ..facts.await? };
-                user_facts::put(tx, &facts).await?;
+                let facts = user_auth::get_for_update(tx, &session.account, &session.email);
+                let facts = UserAuthState { last_sign_in_at: Some(now), ..facts.await? };
+                user_auth::put(tx, &facts).await?;
                 audit::append(tx, &entry).await?;
                 Ok((ended, version))
             })
         })
         .await?;
     for session in ended {
-        app.sign_in_context().learn(&session, false, now);
+        app.sign_in_context().cache_session(&session, false, now);
     }
-    // An earlier change may have come while the password was being checked.
+    // The user may have changed while the password was being checked.
     app.catch_up(version).await?;
-    if entitled(app, &user.account, &user.email).is_none_or(|now| now.password != user.password) {
-        end(app, &signed_in, &signed_in.session).await?;
+    if active_user(app, &user.account, &user.email).is_none_or(|now| now.password != user.password)
+    {
+        end_session(app, &signed_in, &signed_in.session).await?;
         return Err(AppError::new(SIGN_IN_REFUSED));
     }
-    with_access(app, &signed_in, token, refresh_until).await
+    issue_tokens(app, &signed_in, token, refresh_expires_at).await
 }
 
-/// The refresh token together with a fresh access token.
-pub(super) async fn with_access(
+/// Pairs the refresh token with a new access token.
+pub(super) async fn issue_tokens(
     app: &App,
     signed_in: &SignedIn,
-    refresh_token: Plain,
-    refresh_until: Micros,
-) -> Result<Opened, AppError> {
-    let holder = Holder {
+    refresh_token: PlainSecret,
+    refresh_expires_at: Micros,
+) -> Result<SessionTokens, AppError> {
+    let holder = TokenHolder {
         account: signed_in.user.account.to_string(),
         email: signed_in.user.email.to_string(),
         session: signed_in.session.to_string(),
     };
-    let key = signing_keys::to_sign_with(app).await?;
+    let key = signing_keys::signing_key(app).await?;
     let issued = access_token::issue(&key, &holder, app.clock().now());
     let (access_token, expires_at) = issued.map_err(|error| {
         tracing::error!(%error, "failed to sign an access token");
         AppError::new(INTERNAL)
     })?;
     let me = me(app, signed_in).await?;
-    Ok(Opened { access_token, expires_at, refresh_token, refresh_until, me })
+    Ok(SessionTokens { access_token, expires_at, refresh_token, refresh_expires_at, me })
 }

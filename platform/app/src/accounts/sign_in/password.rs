@@ -1,12 +1,12 @@
-//! Signing in with e-mail and password.
+//! Sign-in with email and password.
 
-use super::open::open;
-use super::throttle::{OF_MAILBOX, OF_PLACE, OF_USER, Rule};
-use super::{Client, Opened, second_factor};
+use super::open::open_session;
+use super::throttle::{PER_MAILBOX, PER_NETWORK, PER_USER, ThrottleRule};
+use super::{ClientInfo, SessionTokens, second_factor};
 use crate::auth::AuthFailure;
 use crate::config::directory::User;
 use crate::config::documents::Email;
-use crate::secrets::{PasswordHash, Plain};
+use crate::secrets::{PasswordHash, PlainSecret};
 use crate::{App, AppError};
 use serde_json::json;
 use std::net::IpAddr;
@@ -16,132 +16,136 @@ use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS};
 use yunling_store::Lane;
 use yunling_store::audit::{self, AuditEntry};
 
-/// As long as the longest address.
-const EMAIL_CHARS: usize = 254;
+/// The maximum length of an email address.
+const MAX_EMAIL_CHARS: usize = 254;
 
-/// What somebody shows who signs in.
 #[derive(Debug)]
-pub struct Wish {
-    /// Their address.
+pub struct SignInRequest {
     pub email: String,
-    /// Their password.
-    pub password: Plain,
-    /// The code of their second factor, or a recovery code.
+    pub password: PlainSecret,
+    /// A second-factor code or a recovery code.
     pub code: Option<String>,
-    /// Which of their accounts; absent: the only one.
+    /// The account to sign in to. May be `None` if the user has only one.
     pub account: Option<String>,
 }
 
-/// An account that somebody may choose.
+/// An account that the user may choose.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AccountChoice {
-    /// Its AccountSid; empty for the platform itself.
+    /// The AccountSid; empty for the platform itself.
     pub account: AccountId,
-    /// Its name.
     pub name: String,
 }
 
-/// What comes of it.
 #[derive(Debug)]
-pub enum Answer {
-    /// They are signed in.
-    Opened(Box<Opened>),
-    /// The password is right for several accounts.
-    Choose(Vec<AccountChoice>),
+pub enum SignInOutcome {
+    SignedIn(Box<SessionTokens>),
+    /// The password is valid for several accounts.
+    ChooseAccount(Vec<AccountChoice>),
 }
 
-/// Signs somebody in.
+/// Signs a user in with a password.
 ///
 /// # Errors
-/// `SIGN_IN_REFUSED`: whether the address or the password is wrong is not told, neither by the answer
-/// nor by the time that it takes; `SECOND_FACTOR_REQUIRED`; `TOO_MANY_SIGN_INS`; `ACCOUNT_SUSPENDED`.
-pub async fn with_password(app: &App, wish: &Wish, client: &Client) -> Result<Answer, AppError> {
+/// `SIGN_IN_REFUSED`, which does not reveal, even by timing, whether the address or the password is
+/// wrong; `SECOND_FACTOR_REQUIRED`; `TOO_MANY_SIGN_INS`; `ACCOUNT_SUSPENDED`.
+pub async fn with_password(
+    app: &App,
+    request: &SignInRequest,
+    client: &ClientInfo,
+) -> Result<SignInOutcome, AppError> {
     let directory = app.directory();
-    let email = match wish.email.parse::<Email>() {
+    let email = match request.email.parse::<Email>() {
         Ok(email) => email.to_string(),
-        Err(_) => wish.email.chars().take(EMAIL_CHARS).collect(),
+        Err(_) => request.email.chars().take(MAX_EMAIL_CHARS).collect(),
     };
-    let tries = tries(&email, client);
-    take_try(app, &tries)?;
-    let chosen = |user: &&Arc<User>| {
-        wish.account.as_deref().is_none_or(|account| account == user.account.as_str())
+    let keys = throttle_keys(&email, client);
+    count_attempt(app, &keys)?;
+    let is_chosen = |user: &&Arc<User>| {
+        request.account.as_deref().is_none_or(|account| account == user.account.as_str())
     };
-    let users: Vec<_> = directory.users(&email).iter().filter(chosen).cloned().collect();
-    let users = who_has(app, users, wish.password.clone()).await?;
+    let users: Vec<_> = directory.users(&email).iter().filter(is_chosen).cloned().collect();
+    let users = users_with_password(app, users, request.password.clone()).await?;
     if users.is_empty() {
-        return Err(refused(app, &email, client).await);
+        return Err(audit_rejection(app, &email, client).await);
     }
-    // Whatever comes now, nobody has guessed: consoles ask for the code only after this. How often a code
-    // may be guessed is counted apart.
-    app.sign_in_context().throttle().forgive(&tries);
+    // The password is right, so this attempt does not count, whatever follows: consoles ask for the
+    // code only afterwards. Code attempts are throttled separately.
+    app.sign_in_context().throttle().record_success(&keys);
     let [user] = users.as_slice() else {
         let choice = |user: &Arc<User>| AccountChoice {
             account: user.account.clone(),
-            name: directory.account(&user.account).map_or_else(String::new, |of| of.name.clone()),
+            name: directory
+                .account(&user.account)
+                .map_or_else(String::new, |tenant| tenant.name.clone()),
         };
-        return Ok(Answer::Choose(users.iter().map(choice).collect()));
+        return Ok(SignInOutcome::ChooseAccount(users.iter().map(choice).collect()));
     };
     if directory.account(&user.account).is_some_and(|account| account.suspended) {
         return Err(AuthFailure::Suspended.into());
     }
-    if let Err(refusal) = second_factor::pass(app, user, wish.code.as_deref()).await {
-        let is_wrong = refusal.code == SIGN_IN_REFUSED;
-        return Err(if is_wrong { refused(app, &email, client).await } else { refusal });
+    if let Err(error) = second_factor::verify(app, user, request.code.as_deref()).await {
+        let is_wrong = error.code == SIGN_IN_REFUSED;
+        return Err(if is_wrong { audit_rejection(app, &email, client).await } else { error });
     }
-    Ok(Answer::Opened(Box::new(open(app, user, client, "password").await?)))
+    Ok(SignInOutcome::SignedIn(Box::new(open_session(app, user, client, "password").await?)))
 }
 
-/// Asks a user who has signed in for their password once more.
+/// Checks a signed-in user's password again.
 ///
 /// # Errors
-/// `SIGN_IN_REFUSED` for that field of the request; `TOO_MANY_SIGN_INS`.
+/// `SIGN_IN_REFUSED`, naming `field`; `TOO_MANY_SIGN_INS`.
 pub(crate) async fn confirm(
     app: &App,
     user: &Arc<User>,
-    password: Plain,
-    client: &Client,
+    password: PlainSecret,
+    client: &ClientInfo,
     field: &'static str,
 ) -> Result<(), AppError> {
-    let tries = tries(&user.email, client);
-    take_try(app, &tries)?;
-    if who_has(app, vec![Arc::clone(user)], password).await?.is_empty() {
+    let keys = throttle_keys(&user.email, client);
+    count_attempt(app, &keys)?;
+    if users_with_password(app, vec![Arc::clone(user)], password).await?.is_empty() {
         return Err(AppError::field(SIGN_IN_REFUSED, field, "incorrect password"));
     }
-    app.sign_in_context().throttle().forgive(&tries);
+    app.sign_in_context().throttle().record_success(&keys);
     Ok(())
 }
 
-/// Counts that somebody asks for a link to this address, whether or not anybody has it.
+/// Counts a request for a link to this address, whether or not it belongs to a user.
 ///
 /// # Errors
 /// `TOO_MANY_SIGN_INS`.
-pub(crate) fn take_link(app: &App, email: &str, client: &Client) -> Result<(), AppError> {
-    let place = (format!("place\n{}", place(client)), OF_PLACE);
-    take_try(app, &[(format!("mailbox\n{email}"), OF_MAILBOX), place])
+pub(crate) fn throttle_link_request(
+    app: &App,
+    email: &str,
+    client: &ClientInfo,
+) -> Result<(), AppError> {
+    let network = (format!("place\n{}", source_network(client)), PER_NETWORK);
+    count_attempt(app, &[(format!("mailbox\n{email}"), PER_MAILBOX), network])
 }
 
-/// What counts as the same guesser.
-fn tries(email: &str, client: &Client) -> [(String, Rule); 2] {
-    let place = place(client);
-    [(format!("user\n{place}\n{email}"), OF_USER), (format!("place\n{place}"), OF_PLACE)]
+/// Returns the throttle keys of an attempt: one per user and network, and one per network.
+fn throttle_keys(email: &str, client: &ClientInfo) -> [(String, ThrottleRule); 2] {
+    let network = source_network(client);
+    [(format!("user\n{network}\n{email}"), PER_USER), (format!("place\n{network}"), PER_NETWORK)]
 }
 
-/// Networks give one customer 64 bits of IPv6 and more.
-fn place(client: &Client) -> String {
+/// Groups IPv6 addresses by /64, because one customer gets at least that much.
+fn source_network(client: &ClientInfo) -> String {
     match client.address.parse() {
         Ok(IpAddr::V6(address)) => format!("{:x}", address.to_bits() >> 64),
         _ => client.address.clone(),
     }
 }
 
-fn take_try(app: &App, tries: &[(String, Rule)]) -> Result<(), AppError> {
-    let taken = app.sign_in_context().throttle().take(tries, app.clock().now());
+fn count_attempt(app: &App, keys: &[(String, ThrottleRule)]) -> Result<(), AppError> {
+    let taken = app.sign_in_context().throttle().count_attempt(keys, app.clock().now());
     taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
-/// Notes the refusal for whoever has this address as a user; of nobody's for the platform, so that it
-/// takes as long.
-async fn refused(app: &App, email: &str, client: &Client) -> AppError {
+/// Audits a rejected sign-in in each account that has this user. An unknown address is audited for
+/// the platform, so that it takes as long.
+async fn audit_rejection(app: &App, email: &str, client: &ClientInfo) -> AppError {
     let (directory, now) = (app.directory(), app.clock().now());
     let mut accounts: Vec<_> =
         directory.users(email).iter().map(|user| user.account.clone()).collect();
@@ -151,7 +155,7 @@ async fn refused(app: &App, email: &str, client: &Client) -> AppError {
     let entry = |account| AuditEntry {
         at: now,
         account,
-        who: format!("somebody at {}", client.address),
+        actor: format!("somebody at {}", client.address),
         action: "session.refuse".to_owned(),
         object: format!("user/{email}"),
         detail: json!({}),
@@ -174,35 +178,34 @@ async fn refused(app: &App, email: &str, client: &Client) -> AppError {
     AppError::new(SIGN_IN_REFUSED)
 }
 
-/// Those of these users whose password this is. Where there is nobody a password is compared all the
-/// same.
-async fn who_has(
+/// Returns the users who have this password. Compares a hash even if `users` is empty.
+async fn users_with_password(
     app: &App,
     users: Vec<Arc<User>>,
-    password: Plain,
+    password: PlainSecret,
 ) -> Result<Vec<Arc<User>>, AppError> {
     let compare = move || {
         if users.is_empty() {
-            PasswordHash::of_nobody().matches(&password);
+            PasswordHash::dummy().matches(&password);
         }
-        let has = |user: &Arc<User>| {
-            let hash = user.password.clone().unwrap_or_else(PasswordHash::of_nobody);
+        let matches = |user: &Arc<User>| {
+            let hash = user.password.clone().unwrap_or_else(PasswordHash::dummy);
             hash.matches(&password) && user.password.is_some() && !user.disabled
         };
-        users.into_iter().filter(has).collect()
+        users.into_iter().filter(matches).collect()
     };
-    hashing(app, compare).await
+    run_hasher(app, compare).await
 }
 
-/// Hashes a password that somebody has chosen.
-pub(crate) async fn hash(app: &App, password: Plain) -> Result<PasswordHash, AppError> {
+/// Hashes a new password.
+pub(crate) async fn hash(app: &App, password: PlainSecret) -> Result<PasswordHash, AppError> {
     let random = app.clone();
-    hashing(app, move || PasswordHash::of(&password, random.random())).await
+    run_hasher(app, move || PasswordHash::new(&password, random.random())).await
 }
 
-/// Hashing takes a processor for some tens of milliseconds: apart from the threads that serve calls,
-/// and only so many at once.
-async fn hashing<T: Send + 'static>(
+/// Runs hashing on a blocking thread with limited concurrency, because it takes tens of
+/// milliseconds of CPU.
+async fn run_hasher<T: Send + 'static>(
     app: &App,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, AppError> {
@@ -210,7 +213,8 @@ async fn hashing<T: Send + 'static>(
         tracing::error!(%error, "failed to hash a password");
         AppError::new(INTERNAL)
     };
-    let _place = app.sign_in_context().hashing.acquire().await.map_err(|error| failed(&error))?;
+    let _permit =
+        app.sign_in_context().hash_permits.acquire().await.map_err(|error| failed(&error))?;
     tokio::task::spawn_blocking(work).await.map_err(|error| failed(&error))
 }
 
@@ -219,19 +223,19 @@ pub(crate) async fn check_agent_password(
     app: &App,
     name: &str,
     hash: Option<PasswordHash>,
-    password: Plain,
-    client: &Client,
+    password: PlainSecret,
+    client: &ClientInfo,
 ) -> Result<(), AppError> {
-    // A whole shift signs in from one address at once, so only tries in progress may count.
+    // A whole shift signs in from one address at once, so attempts wait here before the throttle
+    // counts them.
     static IN_PROGRESS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
-    let _turn = IN_PROGRESS.acquire().await;
-    let tries = tries(name, client);
-    take_try(app, &tries)?;
-    if !hashing(app, move || hash.unwrap_or_else(PasswordHash::of_nobody).matches(&password))
-        .await?
+    let _permit = IN_PROGRESS.acquire().await;
+    let keys = throttle_keys(name, client);
+    count_attempt(app, &keys)?;
+    if !run_hasher(app, move || hash.unwrap_or_else(PasswordHash::dummy).matches(&password)).await?
     {
         return Err(AppError::new(SIGN_IN_REFUSED));
     }
-    app.sign_in_context().throttle().forgive(&tries);
+    app.sign_in_context().throttle().record_success(&keys);
     Ok(())
 }

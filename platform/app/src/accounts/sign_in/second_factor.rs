@@ -1,11 +1,11 @@
-//! The second factor: an authenticator app, and codes on paper for the day when it is lost.
+//! Two-factor authentication: an authenticator app, and recovery codes in case it is lost.
 
 use super::password::confirm as confirm_password;
-use super::throttle::OF_CODE;
-use super::{Client, totp};
+use super::throttle::PER_SECOND_FACTOR;
+use super::{ClientInfo, totp};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
-use crate::secrets::{Plain, Sealed};
+use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::AccountId;
@@ -13,191 +13,195 @@ use yunling_domain::error_code::{
     CONFLICT, INTERNAL, SECOND_FACTOR_REQUIRED, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS,
 };
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::user_facts::{self, UserFacts};
+use yunling_store::user_auth::{self, UserAuthState};
 use yunling_store::{Lane, StoreError};
 
-/// As long as SHA-1's output (RFC 4226 §4).
+/// The length of SHA-1's output (RFC 4226 §4).
 const SECRET_BYTES: usize = 20;
-const RECOVERY_CODES: usize = 10;
-/// Random bytes of a recovery code: ten characters.
-const RECOVERY_BYTES: usize = 6;
+const RECOVERY_CODE_COUNT: usize = 10;
+/// Encodes to ten characters.
+const RECOVERY_CODE_BYTES: usize = 6;
 
-/// A second factor that is not confirmed yet.
+/// A second factor that awaits confirmation.
 #[derive(Debug)]
-pub struct Begun {
-    /// For who types it.
+pub struct SecondFactorSetup {
+    /// The secret for manual entry.
     pub secret: String,
-    /// For who scans it.
+    /// The URI for scanning.
     pub uri: String,
 }
 
-fn place(user: &User) -> String {
+fn seal_context(user: &User) -> String {
     format!("user/{}/{}/second_factor", user.account, user.email)
 }
 
-/// Makes a secret for the user's app. It counts when a code of its has been shown. An access token alone
-/// does not do: whoever had copied one would lock its user out.
+/// Generates a secret for the user's authenticator app. It takes effect once a code is confirmed.
+/// The password is required, because a stolen access token could otherwise lock the user out.
 ///
 /// # Errors
-/// `SIGN_IN_REFUSED` where the password is not the user's; `CONFLICT` where they have a second factor
-/// already.
+/// `SIGN_IN_REFUSED` for a wrong password; `CONFLICT` if the user already has a second factor.
 pub async fn begin(
     app: &App,
     signed_in: &SignedIn,
-    password: Plain,
-    client: &Client,
-) -> Result<Begun, AppError> {
+    password: PlainSecret,
+    client: &ClientInfo,
+) -> Result<SecondFactorSetup, AppError> {
     let user = &signed_in.user;
     confirm_password(app, user, password, client, "password").await?;
     let mut secret = [0; SECRET_BYTES];
     app.random().fill(&mut secret);
-    let sealed = app.keyring().seal(&place(user), &Plain::new(hex::encode(secret)), app.random());
+    let sealed = app.keyring().seal(
+        &seal_context(user),
+        &PlainSecret::new(hex::encode(secret)),
+        app.random(),
+    );
     let pending = Some(sealed.as_stored().to_owned());
-    change(app, user, None, move |facts| {
-        let is_free = facts.factor.is_none();
-        if is_free {
+    update_facts(app, user, None, move |facts| {
+        let is_unset = facts.factor.is_none();
+        if is_unset {
             facts.factor_pending = pending;
         }
-        is_free
+        is_unset
     })
     .await?;
-    Ok(Begun { secret: totp::base32(&secret), uri: totp::uri(&secret, &user.email) })
+    Ok(SecondFactorSetup { secret: totp::base32(&secret), uri: totp::uri(&secret, &user.email) })
 }
 
-/// Turns the second factor on by the first code of the user's app. Gives the recovery codes, which are
-/// never shown again.
+/// Enables the second factor with the first code from the user's app. Returns the recovery codes,
+/// which are never shown again.
 ///
 /// # Errors
-/// `SIGN_IN_REFUSED`: not a code of this app at this time; `CONFLICT`: nothing was begun.
+/// `SIGN_IN_REFUSED` for a wrong or expired code; `CONFLICT` if setup has not been started.
 pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<String>, AppError> {
     let user = &signed_in.user;
-    let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
+    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let pending = facts.factor_pending.clone().ok_or_else(|| {
         AppError::new(CONFLICT).with_detail("two-factor authentication setup has not been started")
     })?;
-    take_try(app, user)?;
-    let secret = opened(app, user, &pending)?;
-    let step = totp::step_of(&secret, code, 0, app.clock().now()).ok_or_else(|| {
+    count_attempt(app, user)?;
+    let secret = unseal_secret(app, user, &pending)?;
+    let step = totp::matching_step(&secret, code, 0, app.clock().now()).ok_or_else(|| {
         AppError::field(SIGN_IN_REFUSED, "code", "the verification code is incorrect or expired")
     })?;
-    let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| recovery_code(app)).collect();
+    let codes: Vec<String> = (0..RECOVERY_CODE_COUNT).map(|_| recovery_code(app)).collect();
     let recovery = codes.iter().map(|code| hash(app, code)).collect();
-    let who = signed_in.who().to_string();
-    change(app, user, Some(("second_factor.set", who)), move |facts| {
+    let actor = signed_in.actor().to_string();
+    update_facts(app, user, Some(("second_factor.set", actor)), move |facts| {
         let is_same = facts.factor_pending.as_ref() == Some(&pending);
         if is_same {
             facts.factor = facts.factor_pending.take();
             facts.factor_step = step;
-            facts.recovery = recovery;
+            facts.recovery_hashes = recovery;
         }
         is_same
     })
     .await?;
-    forgive(app, user);
+    refund_attempt(app, user);
     Ok(codes)
 }
 
-/// Turns the second factor off.
+/// Disables the second factor.
 ///
 /// # Errors
-/// `SIGN_IN_REFUSED` where the password is not the user's.
+/// `SIGN_IN_REFUSED` for a wrong password.
 pub async fn remove(
     app: &App,
     signed_in: &SignedIn,
-    password: Plain,
-    client: &Client,
+    password: PlainSecret,
+    client: &ClientInfo,
 ) -> Result<(), AppError> {
     confirm_password(app, &signed_in.user, password, client, "password").await?;
-    drop_for(app, &signed_in.user, &signed_in.who()).await
+    clear(app, &signed_in.user, &signed_in.actor()).await
 }
 
-/// Takes the second factor from a user.
+/// Removes a user's second factor without a password check.
 ///
 /// # Errors
-/// Those of the database.
-pub(crate) async fn drop_for(app: &App, user: &User, who: &str) -> Result<(), AppError> {
-    change(app, user, Some(("second_factor.remove", who.to_owned())), |facts| {
+/// Database errors.
+pub(crate) async fn clear(app: &App, user: &User, actor: &str) -> Result<(), AppError> {
+    update_facts(app, user, Some(("second_factor.remove", actor.to_owned())), |facts| {
         let last_sign_in_at = facts.last_sign_in_at;
-        *facts = UserFacts { last_sign_in_at, ..UserFacts::none_of(&facts.account, &facts.email) };
+        *facts =
+            UserAuthState { last_sign_in_at, ..UserAuthState::empty(&facts.account, &facts.email) };
         true
     })
     .await
 }
 
-/// Whether a user who has shown the password may come in: where they have a second factor, with a code
-/// that nobody has used.
+/// Checks the second factor, if any, of a user whose password was accepted. Each code works only
+/// once.
 ///
 /// # Errors
 /// `SECOND_FACTOR_REQUIRED` without a code; `SIGN_IN_REFUSED` for a wrong or used one;
 /// `TOO_MANY_SIGN_INS`.
-pub(crate) async fn pass(app: &App, user: &User, code: Option<&str>) -> Result<(), AppError> {
-    let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
+pub(crate) async fn verify(app: &App, user: &User, code: Option<&str>) -> Result<(), AppError> {
+    let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let Some(sealed) = &facts.factor else { return Ok(()) };
     let code = code.ok_or_else(|| AppError::new(SECOND_FACTOR_REQUIRED))?;
-    take_try(app, user)?;
-    let secret = opened(app, user, sealed)?;
-    let step = totp::step_of(&secret, code, facts.factor_step, app.clock().now());
+    count_attempt(app, user)?;
+    let secret = unseal_secret(app, user, sealed)?;
+    let step = totp::matching_step(&secret, code, facts.factor_step, app.clock().now());
     let (account, email) = (user.account.clone(), user.email.to_string());
     let hashes = hashes(app, code);
     let writer = app.store().writer();
-    let is_fresh = writer
+    let accepted = writer
         .write(Lane::Live, move |tx| {
-            Box::pin(async move { use_up(tx, &account, &email, step, &hashes).await })
+            Box::pin(async move { consume_code(tx, &account, &email, step, &hashes).await })
         })
         .await?;
-    if is_fresh {
-        forgive(app, user);
+    if accepted {
+        refund_attempt(app, user);
         return Ok(());
     }
     Err(AppError::new(SIGN_IN_REFUSED))
 }
 
-/// Uses a code; false where it was used, or is none.
-async fn use_up(
+/// Marks a code as used. Returns false if it is invalid or already used.
+async fn consume_code(
     tx: &yunling_store::DatabaseTransaction,
     account: &AccountId,
     email: &str,
     step: Option<i64>,
     hashes: &[String],
 ) -> Result<bool, StoreError> {
-    let mut facts = user_facts::get_for_change(tx, account, email).await?;
+    let mut facts = user_auth::get_for_update(tx, account, email).await?;
     if let Some(step) = step {
         if step <= facts.factor_step {
             return Ok(false);
         }
         facts.factor_step = step;
     } else {
-        let unused = facts.recovery.len();
-        facts.recovery.retain(|hash| !hashes.contains(hash));
-        if facts.recovery.len() == unused {
+        let unused = facts.recovery_hashes.len();
+        facts.recovery_hashes.retain(|hash| !hashes.contains(hash));
+        if facts.recovery_hashes.len() == unused {
             return Ok(false);
         }
     }
-    user_facts::put(tx, &facts).await?;
+    user_auth::put(tx, &facts).await?;
     Ok(true)
 }
 
-/// Changes the user's facts, unless the change says that it does not fit any more.
-async fn change(
+/// Updates the user's facts. Fails with `CONFLICT` if `change` returns false.
+async fn update_facts(
     app: &App,
     user: &User,
-    noted: Option<(&'static str, String)>,
-    change: impl FnOnce(&mut UserFacts) -> bool + Send + 'static,
+    audit_action: Option<(&'static str, String)>,
+    change: impl FnOnce(&mut UserAuthState) -> bool + Send + 'static,
 ) -> Result<(), AppError> {
     let (account, email, now) = (user.account.clone(), user.email.to_string(), app.clock().now());
     let writer = app.store().writer();
-    let fits = writer
+    let applied = writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                let mut facts = user_facts::get_for_change(tx, &account, &email).await?;
+                let mut facts = user_auth::get_for_update(tx, &account, &email).await?;
                 if !change(&mut facts) {
                     return Ok(false);
                 }
-                user_facts::put(tx, &facts).await?;
-                if let Some((action, who)) = noted {
+                user_auth::put(tx, &facts).await?;
+                if let Some((action, actor)) = audit_action {
                     let (action, object) = (action.to_owned(), format!("user/{email}"));
                     let entry =
-                        AuditEntry { at: now, account, who, action, object, detail: json!({}) };
+                        AuditEntry { at: now, account, actor, action, object, detail: json!({}) };
                     audit::append(tx, &entry).await?;
                 }
                 Ok(true)
@@ -205,12 +209,12 @@ async fn change(
         })
         .await?;
     let changed_meanwhile = "two-factor authentication is already enabled or has just changed";
-    fits.then_some(()).ok_or_else(|| AppError::new(CONFLICT).with_detail(changed_meanwhile))
+    applied.then_some(()).ok_or_else(|| AppError::new(CONFLICT).with_detail(changed_meanwhile))
 }
 
-fn opened(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, AppError> {
-    let opened = app.keyring().unseal(&place(user), &Sealed::of_stored(sealed));
-    let secret = opened.map_err(|error| error.to_string()).and_then(|secret| {
+fn unseal_secret(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, AppError> {
+    let unsealed = app.keyring().unseal(&seal_context(user), &SealedValue::from_stored(sealed));
+    let secret = unsealed.map_err(|error| error.to_string()).and_then(|secret| {
         hex::decode(secret.expose()).map_err(|_| "invalid hexadecimal".to_owned())
     });
     secret.map_err(|error| {
@@ -219,38 +223,42 @@ fn opened(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, AppError> {
     })
 }
 
-fn tries(user: &User) -> [(String, super::throttle::Rule); 1] {
-    [(format!("code\n{}\n{}", user.account, user.email), OF_CODE)]
+fn throttle_keys(user: &User) -> [(String, super::throttle::ThrottleRule); 1] {
+    [(format!("code\n{}\n{}", user.account, user.email), PER_SECOND_FACTOR)]
 }
 
-fn take_try(app: &App, user: &User) -> Result<(), AppError> {
-    let taken = app.sign_in_context().throttle().take(&tries(user), app.clock().now());
+fn count_attempt(app: &App, user: &User) -> Result<(), AppError> {
+    let taken =
+        app.sign_in_context().throttle().count_attempt(&throttle_keys(user), app.clock().now());
     taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
-fn forgive(app: &App, user: &User) {
-    app.sign_in_context().throttle().forgive(&tries(user));
+fn refund_attempt(app: &App, user: &User) {
+    app.sign_in_context().throttle().record_success(&throttle_keys(user));
 }
 
-/// `abcde-fgh23`: fifty random bits or nearly so, which nobody guesses ten times.
+/// Generates a code such as `abcde-fgh23`. Its 48 random bits cannot be guessed in ten attempts.
 fn recovery_code(app: &App) -> String {
-    let mut bytes = [0; RECOVERY_BYTES];
+    let mut bytes = [0; RECOVERY_CODE_BYTES];
     app.random().fill(&mut bytes);
     let text = totp::base32(&bytes).to_lowercase();
     let (front, back) = text.split_at(text.len() / 2);
     format!("{front}-{back}")
 }
 
-/// A code as it is typed, without what people add and forget.
-fn bare(code: &str) -> Plain {
+/// Lower-cases a typed code and strips separators.
+fn normalise_code(code: &str) -> PlainSecret {
     let chars = code.chars().filter(char::is_ascii_alphanumeric);
-    Plain::new(chars.map(|char| char.to_ascii_lowercase()).collect::<String>())
+    PlainSecret::new(chars.map(|char| char.to_ascii_lowercase()).collect::<String>())
 }
 
 fn hash(app: &App, code: &str) -> String {
-    hex::encode(app.keyring().hash_token(&bare(code)).as_bytes())
+    hex::encode(app.keyring().hash_token(&normalise_code(code)).as_bytes())
 }
 
 fn hashes(app: &App, code: &str) -> Vec<String> {
-    app.keyring().hashes_of(&bare(code)).map(|hash| hex::encode(hash.as_bytes())).collect()
+    app.keyring()
+        .all_hashes(&normalise_code(code))
+        .map(|hash| hex::encode(hash.as_bytes()))
+        .collect()
 }

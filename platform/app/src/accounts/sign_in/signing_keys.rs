@@ -1,102 +1,102 @@
-//! What access tokens are signed with: keys of 256 bits in the database, sealed. A key signs for a
-//! week; then the next is made, and the old one goes when no token of its can hold any more.
+//! The 256-bit keys that sign access tokens, stored sealed in the database. A key signs for a week,
+//! and is deleted once all its tokens have expired.
 
-use super::access_token::HOLDS_S;
-use crate::secrets::{Plain, Sealed};
+use super::access_token::TTL_S;
+use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_domain::Micros;
 use yunling_store::{Lane, signing_keys};
 
-/// How long a key signs.
-const SIGNS_FOR_MS: i64 = 7 * 24 * 3_600 * 1_000;
-/// How far the clocks of two nodes may be apart.
-const SKEW_MS: i64 = 3_600 * 1_000;
-/// A token that names an unknown key may be another node's; it may just as well be made up. So the
-/// database is asked for keys only so often.
-const LOOK_EVERY_MS: i64 = 1_000;
+const ROTATION_INTERVAL_MS: i64 = 7 * 24 * 3_600 * 1_000;
+/// Tolerance between the clocks of two nodes.
+const CLOCK_SKEW_MS: i64 = 3_600 * 1_000;
+/// Limits reloads for an unknown key ID, which may come from another node or from a forged token.
+const MIN_RELOAD_INTERVAL_MS: i64 = 1_000;
 
-/// One key.
 #[derive(Clone)]
-pub(super) struct Key {
+pub(super) struct AccessTokenKey {
     pub(super) id: String,
     pub(super) secret: [u8; 32],
     pub(super) created_at: Micros,
 }
 
-/// The keys as they were read last.
+/// The keys as last loaded.
 #[derive(Default)]
-pub(super) struct Known {
-    pub(super) keys: Vec<Key>,
-    read_at: Option<Micros>,
+pub(super) struct KeySet {
+    pub(super) keys: Vec<AccessTokenKey>,
+    loaded_at: Option<Micros>,
 }
 
-/// The key that signs now, if there is one.
-fn in_force(keys: &[Key], now: Micros) -> Option<&Key> {
+/// Returns the newest key, unless it is due for rotation.
+fn current_key(keys: &[AccessTokenKey], now: Micros) -> Option<&AccessTokenKey> {
     let newest = keys.iter().max_by_key(|key| key.created_at)?;
-    (now < newest.created_at.plus_ms(SIGNS_FOR_MS)).then_some(newest)
+    (now < newest.created_at.plus_ms(ROTATION_INTERVAL_MS)).then_some(newest)
 }
 
-/// Every key of which a token may still hold, read again where the one that a token names is not
-/// among them.
-pub(super) async fn that_hold(app: &App, named: Option<&str>) -> Result<Arc<Known>, AppError> {
-    let (known, now) = (app.sign_in_context().keys(), app.clock().now());
-    let has = |name: &str| known.keys.iter().any(|key| key.id == name);
-    let looked = known.read_at.is_some_and(|at| now < at.plus_ms(LOOK_EVERY_MS));
-    if looked || named.is_none_or(has) {
-        return Ok(known);
+/// Returns all keys that may have valid tokens, reloading them if `key_id` is unknown.
+pub(super) async fn verification_keys(
+    app: &App,
+    key_id: Option<&str>,
+) -> Result<Arc<KeySet>, AppError> {
+    let (key_set, now) = (app.sign_in_context().keys(), app.clock().now());
+    let has_key = |name: &str| key_set.keys.iter().any(|key| key.id == name);
+    let recently_loaded =
+        key_set.loaded_at.is_some_and(|at| now < at.plus_ms(MIN_RELOAD_INTERVAL_MS));
+    if recently_loaded || key_id.is_none_or(has_key) {
+        return Ok(key_set);
     }
-    read(app).await
+    load(app).await
 }
 
-async fn read(app: &App) -> Result<Arc<Known>, AppError> {
+async fn load(app: &App) -> Result<Arc<KeySet>, AppError> {
     let rows = signing_keys::load(app.store().reader()).await?;
     let keys = rows.into_iter().filter_map(|row| {
-        let sealed = Sealed::of_stored(row.sealed);
-        let opened = app.keyring().unseal(&place(&row.id), &sealed);
-        let opened = opened.inspect_err(|error| {
+        let sealed = SealedValue::from_stored(row.sealed);
+        let unsealed = app.keyring().unseal(&seal_context(&row.id), &sealed);
+        let unsealed = unsealed.inspect_err(|error| {
             tracing::error!(key = %row.id, %error, "failed to load an access token key");
         });
         let mut secret = [0; 32];
-        hex::decode_to_slice(opened.ok()?.expose(), &mut secret).ok()?;
-        Some(Key { id: row.id, secret, created_at: row.created_at })
+        hex::decode_to_slice(unsealed.ok()?.expose(), &mut secret).ok()?;
+        Some(AccessTokenKey { id: row.id, secret, created_at: row.created_at })
     });
-    let known = Known { keys: keys.collect(), read_at: Some(app.clock().now()) };
-    Ok(app.sign_in_context().learn_keys(known))
+    let key_set = KeySet { keys: keys.collect(), loaded_at: Some(app.clock().now()) };
+    Ok(app.sign_in_context().cache_keys(key_set))
 }
 
-/// The key to sign with; makes one where the last has served its time.
-pub(super) async fn to_sign_with(app: &App) -> Result<Key, AppError> {
+/// Returns the key to sign with, creating one if the last is due for rotation.
+pub(super) async fn signing_key(app: &App) -> Result<AccessTokenKey, AppError> {
     let now = app.clock().now();
-    if let Some(key) = in_force(&app.sign_in_context().keys().keys, now) {
+    if let Some(key) = current_key(&app.sign_in_context().keys().keys, now) {
         return Ok(key.clone());
     }
-    if let Some(key) = in_force(&read(app).await?.keys, now) {
+    if let Some(key) = current_key(&load(app).await?.keys, now) {
         return Ok(key.clone());
     }
     let (mut id, mut secret) = ([0; 6], [0; 32]);
     app.random().fill(&mut id);
     app.random().fill(&mut secret);
-    let key = Key { id: hex::encode(id), secret, created_at: now };
-    let text = Plain::new(hex::encode(secret));
-    let sealed = app.keyring().seal(&place(&key.id), &text, app.random());
+    let key = AccessTokenKey { id: hex::encode(id), secret, created_at: now };
+    let text = PlainSecret::new(hex::encode(secret));
+    let sealed = app.keyring().seal(&seal_context(&key.id), &text, app.random());
     let row = signing_keys::SigningKey {
         id: key.id.clone(),
         sealed: sealed.as_stored().to_owned(),
         created_at: now,
     };
-    let oldest = now.plus_ms(-(SIGNS_FOR_MS + HOLDS_S * 1_000 + SKEW_MS));
+    let oldest = now.plus_ms(-(ROTATION_INTERVAL_MS + TTL_S * 1_000 + CLOCK_SKEW_MS));
     let writer = app.store().writer();
     writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move { signing_keys::insert(tx, &row, oldest).await })
         })
         .await?;
-    read(app).await?;
+    load(app).await?;
     Ok(key)
 }
 
-fn place(id: &str) -> String {
+fn seal_context(id: &str) -> String {
     format!("signing_key/{id}")
 }
 
@@ -108,12 +108,12 @@ mod tests {
     fn the_newest_key_signs_for_a_week() {
         let key = |id: &str, day: i64| {
             let created_at = Micros(0).plus_ms(day * 24 * 3_600 * 1_000);
-            Key { id: id.to_owned(), secret: [0; 32], created_at }
+            AccessTokenKey { id: id.to_owned(), secret: [0; 32], created_at }
         };
         let keys = [key("a", 0), key("c", 7), key("b", 3)];
-        let at = |day: i64| in_force(&keys, Micros(0).plus_ms(day * 24 * 3_600 * 1_000));
+        let at = |day: i64| current_key(&keys, Micros(0).plus_ms(day * 24 * 3_600 * 1_000));
         assert_eq!(at(8).map(|key| key.id.as_str()), Some("c"));
         assert_eq!(at(13).map(|key| key.id.as_str()), Some("c"));
-        assert!(at(14).is_none() && in_force(&[], Micros(0)).is_none());
+        assert!(at(14).is_none() && current_key(&[], Micros(0)).is_none());
     }
 }

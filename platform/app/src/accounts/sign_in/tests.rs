@@ -2,14 +2,14 @@
 use super::*;
 use crate::auth::{ManageUsers, ReadCalls, SignedIn};
 use crate::fakes::{ACCOUNT, TENANT, World};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED, CONFLICT, NOT_FOUND, SCOPE_MISSING,
     SECOND_FACTOR_REQUIRED, SESSION_ENDED, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS, UNAUTHORIZED,
 };
 
-/// A sub-account, people of every kind, and one person in two accounts.
-const PEOPLE: &str = r#"
+/// A sub-account, users of every kind, and one user in two accounts.
+const USERS: &str = r#"
 set: people
 operators: [{ email: ops@example.com, password: "ops-secret" }]
 accounts:
@@ -25,37 +25,45 @@ accounts:
     users: [{ email: both@example.com, password: "both-secret", role: analyst }]
 "#;
 
-fn wish(email: &str, password: &str) -> Wish {
-    Wish { email: email.to_owned(), password: Plain::new(password), code: None, account: None }
+fn sign_in_request(email: &str, password: &str) -> SignInRequest {
+    SignInRequest {
+        email: email.to_owned(),
+        password: PlainSecret::new(password),
+        code: None,
+        account: None,
+    }
 }
 
-async fn opened(world: &World, email: &str, password: &str) -> Opened {
-    match with_password(&world.app, &wish(email, password), &Client::default()).await.unwrap() {
-        Answer::Opened(opened) => *opened,
-        Answer::Choose(choices) => panic!("{choices:?}"),
+async fn sign_in_as(world: &World, email: &str, password: &str) -> SessionTokens {
+    match with_password(&world.app, &sign_in_request(email, password), &ClientInfo::default())
+        .await
+        .unwrap()
+    {
+        SignInOutcome::SignedIn(tokens) => *tokens,
+        SignInOutcome::ChooseAccount(choices) => panic!("{choices:?}"),
     }
 }
 
 async fn signed_in(world: &World, email: &str, password: &str) -> SignedIn {
-    check(&world.app, &opened(world, email, password).await.access_token).await.unwrap()
+    authenticate(&world.app, &sign_in_as(world, email, password).await.access_token).await.unwrap()
 }
 
-/// The code with which an access token is refused.
-async fn refused(world: &World, opened: &Opened) -> &'static str {
-    check(&world.app, &opened.access_token).await.unwrap_err().code.name
+/// Returns the name of the error with which an access token is rejected.
+async fn rejection_code(world: &World, tokens: &SessionTokens) -> &'static str {
+    authenticate(&world.app, &tokens.access_token).await.unwrap_err().code.name
 }
 
 #[tokio::test]
-async fn a_password_opens_a_session_and_nothing_tells_what_was_wrong() {
+async fn password_opens_a_session_and_failures_are_indistinguishable() {
     let world = World::open().await;
-    world.apply(PEOPLE).await.unwrap();
-    let (app, client) = (&world.app, Client::default());
-    let admin = opened(&world, " Admin@Example.com ", "change-me").await;
+    world.apply(USERS).await.unwrap();
+    let (app, client) = (&world.app, ClientInfo::default());
+    let admin = sign_in_as(&world, " Admin@Example.com ", "change-me").await;
     assert_eq!(
         admin.me.account,
         Some((yunling_domain::AccountId::new(ACCOUNT), "Demo".to_owned()))
     );
-    assert!(check(app, &admin.access_token).await.is_ok());
+    assert!(authenticate(app, &admin.access_token).await.is_ok());
     for (email, password) in [
         ("admin@example.com", "change-me "),
         ("admin@example.com", ""),
@@ -64,77 +72,84 @@ async fn a_password_opens_a_session_and_nothing_tells_what_was_wrong() {
         ("no address", "change-me"),
         ("", ""),
     ] {
-        let refusal = with_password(app, &wish(email, password), &client).await.unwrap_err();
-        assert_eq!(refusal.code, SIGN_IN_REFUSED, "{email} {password}");
-        assert_eq!(refusal.detail, SIGN_IN_REFUSED.en, "{email} {password}");
+        let error =
+            with_password(app, &sign_in_request(email, password), &client).await.unwrap_err();
+        assert_eq!(error.code, SIGN_IN_REFUSED, "{email} {password}");
+        assert_eq!(error.detail, SIGN_IN_REFUSED.en, "{email} {password}");
     }
-    let forged = check(app, "eyJhbGciOiJub25lIn0.e30.").await.unwrap_err();
+    let forged = authenticate(app, "eyJhbGciOiJub25lIn0.e30.").await.unwrap_err();
     assert_eq!(forged.code, UNAUTHORIZED);
 }
 
 #[tokio::test]
-async fn who_is_a_user_of_several_accounts_chooses() {
+async fn a_user_of_several_accounts_must_choose() {
     let world = World::open().await;
-    world.apply(PEOPLE).await.unwrap();
-    let mut wish = wish("both@example.com", "both-secret");
-    let client = Client::default();
-    let Answer::Choose(choices) = with_password(&world.app, &wish, &client).await.unwrap() else {
+    world.apply(USERS).await.unwrap();
+    let mut request = sign_in_request("both@example.com", "both-secret");
+    let client = ClientInfo::default();
+    let SignInOutcome::ChooseAccount(choices) =
+        with_password(&world.app, &request, &client).await.unwrap()
+    else {
         panic!("signed in")
     };
     let mut sids: Vec<_> = choices.iter().map(|choice| choice.account.as_str()).collect();
     sids.sort_unstable();
     assert_eq!(sids, ["elsewhere", "parent"]);
-    wish.account = Some("elsewhere".into());
-    let answer = with_password(&world.app, &wish, &client).await.unwrap();
-    let Answer::Opened(opened) = answer else { panic!("chooses again") };
-    assert_eq!(opened.me.account.unwrap().0.as_str(), "elsewhere");
-    wish.account = Some(ACCOUNT.into());
-    assert!(with_password(&world.app, &wish, &client).await.is_err());
+    request.account = Some("elsewhere".into());
+    let outcome = with_password(&world.app, &request, &client).await.unwrap();
+    let SignInOutcome::SignedIn(tokens) = outcome else { panic!("chooses again") };
+    assert_eq!(tokens.me.account.unwrap().0.as_str(), "elsewhere");
+    request.account = Some(ACCOUNT.into());
+    assert!(with_password(&world.app, &request, &client).await.is_err());
 }
 
 #[tokio::test]
-async fn a_refresh_token_is_good_once_and_for_two_tabs_at_once() {
+async fn a_refresh_token_is_single_use_but_allows_concurrent_refreshes() {
     let world = World::open().await;
     let app = &world.app;
-    let first = opened(&world, "admin@example.com", "change-me").await;
+    let first = sign_in_as(&world, "admin@example.com", "change-me").await;
     world.clock.advance_ms(540_000);
-    // Both tabs show the same cookie; whichever answer comes last leaves the same next one.
+    // Both tabs send the same cookie and get the same next token, whichever response arrives last.
     let (one, other) =
         tokio::join!(refresh(app, &first.refresh_token), refresh(app, &first.refresh_token));
     let (one, other) = (one.unwrap(), other.unwrap());
     assert_eq!(one.refresh_token, other.refresh_token);
     assert_ne!(one.refresh_token, first.refresh_token);
-    assert!(check(app, &other.access_token).await.is_ok());
+    assert!(authenticate(app, &other.access_token).await.is_ok());
     world.clock.advance_ms(540_000);
     let third = refresh(app, &one.refresh_token).await.unwrap();
 
     let stolen = refresh(app, &first.refresh_token).await.unwrap_err();
     assert_eq!(stolen.code, SESSION_ENDED);
     assert_eq!(refresh(app, &third.refresh_token).await.unwrap_err().code, SESSION_ENDED);
-    assert_eq!(refused(&world, &third).await, "session_ended", "at once, not when it expires");
-    assert!(refresh(app, &Plain::new("ylr_x.y.z")).await.is_err());
+    assert_eq!(
+        rejection_code(&world, &third).await,
+        "session_ended",
+        "at once, not when it expires"
+    );
+    assert!(refresh(app, &PlainSecret::new("ylr_x.y.z")).await.is_err());
 }
 
 #[tokio::test]
-async fn sessions_end_by_themselves_and_by_hand() {
+async fn sessions_expire_or_end_on_request() {
     let world = World::open().await;
     let app = &world.app;
     let (here, there) = (
-        opened(&world, "admin@example.com", "change-me").await,
-        opened(&world, "admin@example.com", "change-me").await,
+        sign_in_as(&world, "admin@example.com", "change-me").await,
+        sign_in_as(&world, "admin@example.com", "change-me").await,
     );
-    let me = check(app, &here.access_token).await.unwrap();
-    let sessions = list(app, &me).await.unwrap();
+    let me = authenticate(app, &here.access_token).await.unwrap();
+    let sessions = list_sessions(app, &me).await.unwrap();
     assert_eq!(sessions.len(), 2);
     let other = sessions.iter().find(|session| session.id != *me.session).unwrap();
-    end(app, &me, &other.id).await.unwrap();
-    assert_eq!(refused(&world, &there).await, "session_ended");
+    end_session(app, &me, &other.id).await.unwrap();
+    assert_eq!(rejection_code(&world, &there).await, "session_ended");
     assert!(refresh(app, &there.refresh_token).await.is_err());
-    assert_eq!(end(app, &me, &other.id).await.unwrap_err().code, NOT_FOUND, "it is over");
-    assert_eq!(list(app, &me).await.unwrap().len(), 1);
+    assert_eq!(end_session(app, &me, &other.id).await.unwrap_err().code, NOT_FOUND, "it is over");
+    assert_eq!(list_sessions(app, &me).await.unwrap().len(), 1);
 
     world.clock.advance_ms(600_000);
-    assert_eq!(refused(&world, &here).await, "session_ended", "after ten minutes");
+    assert_eq!(rejection_code(&world, &here).await, "session_ended", "after ten minutes");
     let mut last = refresh(app, &here.refresh_token).await.unwrap();
     for _ in 0..6 {
         world.clock.advance_ms(13 * 86_400_000);
@@ -142,7 +157,7 @@ async fn sessions_end_by_themselves_and_by_hand() {
     }
     world.clock.advance_ms(13 * 86_400_000);
     assert!(refresh(app, &last.refresh_token).await.is_err(), "after ninety days");
-    let idle = opened(&world, "admin@example.com", "change-me").await;
+    let idle = sign_in_as(&world, "admin@example.com", "change-me").await;
     world.clock.advance_ms(14 * 86_400_000);
     assert!(refresh(app, &idle.refresh_token).await.is_err(), "after fourteen days of nothing");
 }
@@ -150,52 +165,52 @@ async fn sessions_end_by_themselves_and_by_hand() {
 #[tokio::test]
 async fn a_user_has_a_hundred_sessions_at_most() {
     let world = World::open().await;
-    let (app, first) = (&world.app, opened(&world, "admin@example.com", "change-me").await);
-    let me = check(app, &first.access_token).await.unwrap();
+    let (app, first) = (&world.app, sign_in_as(&world, "admin@example.com", "change-me").await);
+    let me = authenticate(app, &first.access_token).await.unwrap();
     for _ in 1..open::MAX_SESSIONS {
         world.clock.advance_ms(1);
-        open(app, &me.user, &Client::default(), "test").await.unwrap();
+        open_session(app, &me.user, &ClientInfo::default(), "test").await.unwrap();
     }
-    assert!(check(app, &first.access_token).await.is_ok());
+    assert!(authenticate(app, &first.access_token).await.is_ok());
     world.clock.advance_ms(1);
-    open(app, &me.user, &Client::default(), "test").await.unwrap();
-    assert_eq!(refused(&world, &first).await, "session_ended", "the oldest makes room");
-    assert_eq!(list(app, &me).await.unwrap().len() as u64, open::MAX_SESSIONS);
+    open_session(app, &me.user, &ClientInfo::default(), "test").await.unwrap();
+    assert_eq!(rejection_code(&world, &first).await, "session_ended", "the oldest makes room");
+    assert_eq!(list_sessions(app, &me).await.unwrap().len() as u64, open::MAX_SESSIONS);
 }
 
 #[tokio::test]
-async fn who_may_not_sign_in_any_more_is_out_at_once_and_for_good() {
-    let closed = |text: &str, change: (&str, &str)| text.replace(change.0, change.1);
+async fn disabling_or_suspending_ends_sessions_permanently() {
+    let patched = |text: &str, change: (&str, &str)| text.replace(change.0, change.1);
     let user = "{ email: admin@example.com, password: \"change-me\", role: admin }";
-    for (change, why) in [
+    for (change, expected_code) in [
         ((user, &*user.replace("role: admin", "role: admin, disabled: true")), SIGN_IN_REFUSED),
         (("    name: Demo", "    name: Demo\n    status: suspended"), ACCOUNT_SUSPENDED),
     ] {
         let world = World::open().await;
-        let before = opened(&world, "admin@example.com", "change-me").await;
-        assert!(check(&world.app, &before.access_token).await.is_ok());
-        world.apply(&closed(TENANT, change)).await.unwrap();
-        assert_eq!(refused(&world, &before).await, "session_ended", "{change:?}");
-        let again = wish("admin@example.com", "change-me");
-        let refusal = with_password(&world.app, &again, &Client::default()).await.unwrap_err();
-        assert_eq!(refusal.code, why);
+        let before = sign_in_as(&world, "admin@example.com", "change-me").await;
+        assert!(authenticate(&world.app, &before.access_token).await.is_ok());
+        world.apply(&patched(TENANT, change)).await.unwrap();
+        assert_eq!(rejection_code(&world, &before).await, "session_ended", "{change:?}");
+        let again = sign_in_request("admin@example.com", "change-me");
+        let error = with_password(&world.app, &again, &ClientInfo::default()).await.unwrap_err();
+        assert_eq!(error.code, expected_code);
         world.apply(TENANT).await.unwrap();
-        assert_eq!(refused(&world, &before).await, "session_ended", "signs in anew");
+        assert_eq!(rejection_code(&world, &before).await, "session_ended", "signs in anew");
         assert!(refresh(&world.app, &before.refresh_token).await.is_err());
     }
 }
 
 #[tokio::test]
-async fn each_role_acts_where_it_belongs() {
+async fn each_role_acts_only_in_its_permitted_accounts() {
     let world = World::open().await;
-    world.apply(PEOPLE).await.unwrap();
+    world.apply(USERS).await.unwrap();
     let directory = world.app.directory();
     let people = [
         signed_in(&world, "ops@example.com", "ops-secret").await,
         signed_in(&world, "owner@example.com", "owner-secret").await,
         signed_in(&world, "admin@parent.example", "admin-secret").await,
     ];
-    // For an operator, an owner and an admin: the account that they act in, or why not.
+    // For an operator, an owner and an admin: the account that they act in, or the error.
     let cases = [
         (None, [Err(SCOPE_MISSING), Ok("parent"), Ok("parent")]),
         (Some("parent"), [Ok("parent"), Ok("parent"), Ok("parent")]),
@@ -205,20 +220,21 @@ async fn each_role_acts_where_it_belongs() {
         (Some("nowhere"), [Err(ACCOUNT_MISMATCH); 3]),
         (Some(""), [Err(ACCOUNT_MISMATCH); 3]),
     ];
-    for (named, expected) in cases {
+    for (requested, expected) in cases {
         for (person, expected) in people.iter().zip(expected) {
-            let granted = person.grant::<ManageUsers>(&directory, named);
-            let found = granted.as_ref().map(|to| to.account().as_str()).map_err(|no| no.code);
-            assert_eq!(found, expected, "{} in {named:?}", person.user.email);
+            let granted = person.grant::<ManageUsers>(&directory, requested);
+            let found =
+                granted.as_ref().map(|to| to.account().as_str()).map_err(|error| error.code);
+            assert_eq!(found, expected, "{} in {requested:?}", person.user.email);
         }
     }
     let owner = people[1].grant::<ReadCalls>(&directory, None).unwrap();
-    assert_eq!(owner.who(), "user owner@example.com");
+    assert_eq!(owner.actor(), "user owner@example.com");
     assert_eq!(people.map(|person| person.operator().is_some()), [true, false, false]);
 }
 
 #[tokio::test]
-async fn sub_accounts_have_one_level_and_operators_stand_apart() {
+async fn rejects_nested_sub_accounts_and_operators_in_accounts() {
     let world = World::open().await;
     let cases = [
         ("accounts: [{ sid: a, parent: nowhere }]", "not found"),
@@ -228,9 +244,9 @@ async fn sub_accounts_have_one_level_and_operators_stand_apart() {
             "cannot be nested",
         ),
     ];
-    for (text, said) in cases {
+    for (text, message) in cases {
         let error = world.apply(text).await.unwrap_err().to_string();
-        assert!(error.contains(said), "{text}: {error}");
+        assert!(error.contains(message), "{text}: {error}");
     }
     let text = "accounts: [{ sid: a, users: [{ email: a@b.c, role: operator }] }]";
     let error =
@@ -239,72 +255,74 @@ async fn sub_accounts_have_one_level_and_operators_stand_apart() {
 }
 
 #[tokio::test]
-async fn a_second_factor_is_asked_for_and_its_codes_are_good_once() {
+async fn second_factor_is_required_and_codes_are_single_use() {
     let world = World::open().await;
-    let (app, client) = (&world.app, Client::default());
+    let (app, client) = (&world.app, ClientInfo::default());
     let me = signed_in(&world, "admin@example.com", "change-me").await;
     let code_at = |secret: &str, world: &World| totp::code_now(secret, app_now(world));
-    let begin =
-        async |password: &str| begin_second_factor(app, &me, Plain::new(password), &client).await;
+    let begin = async |password: &str| {
+        begin_second_factor(app, &me, PlainSecret::new(password), &client).await
+    };
     assert_eq!(begin("x").await.unwrap_err().code, SIGN_IN_REFUSED, "a token is not enough");
-    let begun = begin("change-me").await.unwrap();
+    let setup = begin("change-me").await.unwrap();
     assert!(confirm_second_factor(app, &me, "000000").await.is_err());
-    let recovery = confirm_second_factor(app, &me, &code_at(&begun.secret, &world)).await.unwrap();
+    let recovery = confirm_second_factor(app, &me, &code_at(&setup.secret, &world)).await.unwrap();
     assert_eq!(recovery.len(), 10);
-    assert!(me_of(&world, &me).await.second_factor);
+    assert!(profile(&world, &me).await.second_factor);
     assert_eq!(begin("change-me").await.unwrap_err().code, CONFLICT, "remove it first");
 
-    let with = async |code: Option<&str>| {
+    let sign_in_with_code = async |code: Option<&str>| {
         let code = code.map(str::to_owned);
-        let wish = Wish { code, ..wish("admin@example.com", "change-me") };
-        with_password(app, &wish, &client).await.map(drop).map_err(|refusal| refusal.code)
+        let request = SignInRequest { code, ..sign_in_request("admin@example.com", "change-me") };
+        with_password(app, &request, &client).await.map(drop).map_err(|error| error.code)
     };
     for _ in 0..40 {
-        // The console's first question. As many as this from one place would be too many guesses.
-        assert_eq!(with(None).await, Err(SECOND_FACTOR_REQUIRED));
+        // The console's first request has no code. These 40 would exceed the throttle if they
+        // counted.
+        assert_eq!(sign_in_with_code(None).await, Err(SECOND_FACTOR_REQUIRED));
     }
     assert_eq!(
-        with(Some(&code_at(&begun.secret, &world))).await,
+        sign_in_with_code(Some(&code_at(&setup.secret, &world))).await,
         Err(SIGN_IN_REFUSED),
         "it was used"
     );
     world.clock.advance_ms(30_000);
-    let code = code_at(&begun.secret, &world);
-    // The same code twice at the same moment: one is in.
-    let (one, other) = tokio::join!(with(Some(&code)), with(Some(&code)));
+    let code = code_at(&setup.secret, &world);
+    // Of two concurrent uses of one code, only one succeeds.
+    let (one, other) = tokio::join!(sign_in_with_code(Some(&code)), sign_in_with_code(Some(&code)));
     assert!(one.is_ok() != other.is_ok(), "{one:?} {other:?}");
-    assert_eq!(with(Some(&recovery[3].to_uppercase())).await, Ok(()));
-    assert_eq!(with(Some(&recovery[3])).await, Err(SIGN_IN_REFUSED), "it was used");
+    assert_eq!(sign_in_with_code(Some(&recovery[3].to_uppercase())).await, Ok(()));
+    assert_eq!(sign_in_with_code(Some(&recovery[3])).await, Err(SIGN_IN_REFUSED), "it was used");
 
-    let wrong = remove_second_factor(app, &me, Plain::new("x"), &client).await.unwrap_err();
+    let wrong = remove_second_factor(app, &me, PlainSecret::new("x"), &client).await.unwrap_err();
     assert_eq!(wrong.code, SIGN_IN_REFUSED);
-    remove_second_factor(app, &me, Plain::new("change-me"), &client).await.unwrap();
-    assert_eq!(with(None).await, Ok(()));
+    remove_second_factor(app, &me, PlainSecret::new("change-me"), &client).await.unwrap();
+    assert_eq!(sign_in_with_code(None).await, Ok(()));
 }
 
 #[tokio::test]
-async fn guessing_becomes_slow_alike_for_users_and_nobody() {
+async fn throttles_known_and_unknown_users_alike() {
     let world = World::open().await;
-    let from = |address: &str| Client { address: address.to_owned(), ..Client::default() };
+    let from = |address: &str| ClientInfo { address: address.to_owned(), ..ClientInfo::default() };
     for email in ["admin@example.com", "nobody@example.com"] {
         let client = from("192.0.2.7");
-        let tried = async |password: &str, client: &Client| {
-            with_password(&world.app, &wish(email, password), client).await.map(drop)
+        let attempt = async |password: &str, client: &ClientInfo| {
+            with_password(&world.app, &sign_in_request(email, password), client).await.map(drop)
         };
         for _ in 0..5 {
-            assert_eq!(tried("guess", &client).await.unwrap_err().code, SIGN_IN_REFUSED);
+            assert_eq!(attempt("guess", &client).await.unwrap_err().code, SIGN_IN_REFUSED);
         }
-        let refusal = tried("change-me", &client).await.unwrap_err();
-        assert_eq!((refusal.code, refusal.retry_after_s), (TOO_MANY_SIGN_INS, Some(2)), "{email}");
-        let elsewhere = tried("change-me", &from("192.0.2.8")).await;
+        let error = attempt("change-me", &client).await.unwrap_err();
+        assert_eq!((error.code, error.retry_after_s), (TOO_MANY_SIGN_INS, Some(2)), "{email}");
+        let elsewhere = attempt("change-me", &from("192.0.2.8")).await;
         assert_eq!(elsewhere.is_ok(), email.starts_with("admin"), "others are not locked out");
         world.clock.advance_ms(2_000);
-        assert_eq!(tried("change-me", &client).await.is_ok(), email.starts_with("admin"));
+        assert_eq!(attempt("change-me", &client).await.is_ok(), email.starts_with("admin"));
     }
     let page = yunling_store::PageRequest { limit: 50, after: None };
     let account = yunling_domain::AccountId::new(ACCOUNT);
-    let (reader, always) = (world.app.store().reader(), yunling_store::TimeRange::default());
-    let audit = yunling_store::audit::list(reader, &account, always, &page).await.unwrap();
+    let (reader, all_time) = (world.app.store().reader(), yunling_store::TimeRange::default());
+    let audit = yunling_store::audit::list(reader, &account, all_time, &page).await.unwrap();
     let actions: Vec<_> = audit.rows.into_iter().map(|row| row.action).collect();
     assert_eq!(actions.iter().filter(|action| *action == "session.refuse").count(), 5);
     assert_eq!(actions.iter().filter(|action| *action == "session.begin").count(), 2);
@@ -314,6 +332,6 @@ fn app_now(world: &World) -> yunling_domain::Micros {
     world.app.clock().now()
 }
 
-async fn me_of(world: &World, signed_in: &SignedIn) -> Me {
+async fn profile(world: &World, signed_in: &SignedIn) -> Me {
     me(&world.app, signed_in).await.unwrap()
 }

@@ -1,44 +1,51 @@
-//! The codes of authenticator apps: TOTP (RFC 6238) with SHA-1, 30 seconds and six digits, which is
-//! what all of them know. Pure: the time is an argument.
+//! TOTP (RFC 6238) with SHA-1, 30 seconds and six digits, which every authenticator app supports.
+//! The time is passed in.
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use totp_rs::{Builder, Secret};
 use yunling_domain::Micros;
 
 const STEP_S: i64 = 30;
-/// A telephone's clock may be off by so many steps.
-const STEPS_OFF: i64 = 1;
+/// Tolerance for a phone's clock.
+const MAX_SKEW_STEPS: i64 = 1;
 const ISSUER: &str = "Yunling";
 
-/// The code of one step.
+/// Returns the code for a time step.
 fn code(secret: &[u8], step: i64) -> String {
     let totp = Builder::new().with_secret(secret).build_noncompliant();
     totp.generate((step * STEP_S).unsigned_abs()).to_string()
 }
 
-/// The step whose code was typed, where it is a present one and later than the last that was used.
-pub(super) fn step_of(secret: &[u8], typed: &str, last_used: i64, now: Micros) -> Option<i64> {
+/// Returns the time step of a typed code, if it is current and later than `last_used`.
+pub(super) fn matching_step(
+    secret: &[u8],
+    typed: &str,
+    last_used: i64,
+    now: Micros,
+) -> Option<i64> {
     let typed: String = typed.chars().filter(|char| !char.is_whitespace()).collect();
-    let present = now.second().div_euclid(STEP_S);
-    let is = |step: &i64| {
+    let current = now.second().div_euclid(STEP_S);
+    let matches = |step: &i64| {
         // In constant time.
         verify_slices_are_equal(code(secret, *step).as_bytes(), typed.as_bytes()).is_ok()
     };
-    (present - STEPS_OFF..=present + STEPS_OFF).filter(|step| *step > last_used).find(is)
+    (current - MAX_SKEW_STEPS..=current + MAX_SKEW_STEPS)
+        .filter(|step| *step > last_used)
+        .find(matches)
 }
 
-/// A secret as people type it.
+/// Encodes a secret for manual entry.
 pub(super) fn base32(bytes: &[u8]) -> String {
     Secret::from(bytes).to_base32()
 }
 
-/// What an authenticator app reads from a QR code.
+/// Returns the URI that an authenticator app scans as a QR code.
 pub(super) fn uri(secret: &[u8], email: &str) -> String {
     let email: String = url::form_urlencoded::byte_serialize(email.as_bytes()).collect();
     format!("otpauth://totp/{ISSUER}:{email}?secret={}&issuer={ISSUER}", base32(secret))
 }
 
-/// What the app of somebody who typed this secret shows now.
+/// Returns the current code for a base32 secret.
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 pub(super) fn code_now(secret: &str, now: Micros) -> String {
@@ -52,7 +59,7 @@ mod tests {
     const SECRET: &[u8] = b"12345678901234567890";
 
     #[test]
-    fn codes_are_those_of_the_rfc() {
+    fn codes_match_the_rfc_vectors() {
         // RFC 6238, appendix B, SHA-1; the last six digits.
         let cases = [
             (59, "287082"),
@@ -68,20 +75,20 @@ mod tests {
     }
 
     #[test]
-    fn a_code_is_taken_once_and_around_its_time() {
+    fn accepts_a_code_once_and_within_the_skew() {
         let at = |second: i64| Micros(second * 1_000_000);
-        assert_eq!(step_of(SECRET, "287082", 0, at(59)), Some(1));
-        assert_eq!(step_of(SECRET, " 287 082 ", 0, at(59)), Some(1));
-        assert_eq!(step_of(SECRET, "287082", 0, at(89)), Some(1), "a step late");
-        assert_eq!(step_of(SECRET, "287082", 0, at(90)), None, "two steps late");
-        assert_eq!(step_of(SECRET, "287082", 1, at(59)), None, "it was used");
+        assert_eq!(matching_step(SECRET, "287082", 0, at(59)), Some(1));
+        assert_eq!(matching_step(SECRET, " 287 082 ", 0, at(59)), Some(1));
+        assert_eq!(matching_step(SECRET, "287082", 0, at(89)), Some(1), "a step late");
+        assert_eq!(matching_step(SECRET, "287082", 0, at(90)), None, "two steps late");
+        assert_eq!(matching_step(SECRET, "287082", 1, at(59)), None, "it was used");
         for typed in ["", "28708", "2870820", "287083"] {
-            assert_eq!(step_of(SECRET, typed, 0, at(59)), None, "{typed:?}");
+            assert_eq!(matching_step(SECRET, typed, 0, at(59)), None, "{typed:?}");
         }
     }
 
     #[test]
-    fn secrets_are_written_as_apps_read_them() {
+    fn encodes_secrets_for_authenticator_apps() {
         // RFC 4648 §10, without padding.
         for (plain, text) in [
             ("", ""),

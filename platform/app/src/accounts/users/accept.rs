@@ -1,132 +1,140 @@
-//! What somebody does with a link: becomes a user, or sets another password. Either way they are signed
-//! in then.
+//! Accepts an invitation or password reset link, and signs the user in.
 
-use super::edit::{Edit, NewPassword, Place, edit, fresh, nobody, read};
+use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc, user_doc, user_not_found};
 use super::invite::role_name;
-use super::rights::is_backed;
-use crate::accounts::sign_in::{Client, Opened, open, pass_second_factor};
+use super::permissions::is_creator_authorised;
+use crate::accounts::sign_in::{ClientInfo, SessionTokens, open_session, pass_second_factor};
 use crate::config::documents::{Role, UserDoc};
 use crate::config::yaml::Parsed;
-use crate::requests::fields::bad;
-use crate::secrets::Plain;
+use crate::requests::fields::bad_field;
+use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{CONFLICT, INVITATION_INVALID};
-use yunling_store::invitations::platform_side::of_token;
-use yunling_store::invitations::{Invitation, Purpose};
+use yunling_store::invitations::platform_side::find_by_token;
+use yunling_store::invitations::{Invitation, InvitationPurpose};
 
-/// What a link is, for whoever holds it.
+/// The details shown to the holder of a link.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Looked {
-    /// For whom it is.
+pub struct LinkInfo {
     pub email: String,
-    /// The account's name; absent for the platform's operators.
+    /// The account's name. `None` for platform operators.
     pub account: Option<String>,
-    /// What it is for.
-    pub purpose: Purpose,
+    pub purpose: InvitationPurpose,
 }
 
-/// What whoever holds a link chooses.
 #[derive(Debug)]
-pub struct Acceptance {
-    /// The link's token.
-    pub token: Plain,
-    /// Their password from now on.
-    pub password: Plain,
-    /// How they are called; absent: as the invitation says.
+pub struct AcceptRequest {
+    pub token: PlainSecret,
+    /// The new password.
+    pub password: PlainSecret,
+    /// The user's name. `None` uses the name in the invitation.
     pub name: Option<String>,
-    /// The code of their second factor, where they have one already.
+    /// The second-factor code, if the user already has a second factor.
     pub code: Option<String>,
 }
 
-async fn find(app: &App, token: &Plain) -> Result<Invitation, AppError> {
-    let hashes = app.keyring().hashes_of(token).map(|hash| hex::encode(hash.as_bytes())).collect();
-    let found = of_token(app.store().reader(), hashes, app.clock().now()).await?;
-    let found = found.filter(|link| is_backed(&app.directory(), link));
+async fn find_link(app: &App, token: &PlainSecret) -> Result<Invitation, AppError> {
+    let hashes = app.keyring().all_hashes(token).map(|hash| hex::encode(hash.as_bytes())).collect();
+    let found = find_by_token(app.store().reader(), hashes, app.clock().now()).await?;
+    let found = found.filter(|link| is_creator_authorised(&app.directory(), link));
     found.ok_or_else(|| AppError::new(INVITATION_INVALID))
 }
 
-/// Says what a link is, without using it.
+/// Describes a link without using it up.
 ///
 /// # Errors
-/// `INVITATION_INVALID`: it is none, was used or withdrawn, has expired, or whoever made it could not any
-/// more.
-pub async fn look(app: &App, token: &Plain) -> Result<Looked, AppError> {
-    let link = find(app, token).await?;
+/// `INVITATION_INVALID` if the link is unknown, used, withdrawn or expired, or its creator is no
+/// longer authorised.
+pub async fn inspect_link(app: &App, token: &PlainSecret) -> Result<LinkInfo, AppError> {
+    let link = find_link(app, token).await?;
     let account = app.directory().account(&link.account).map(|account| account.name.clone());
-    Ok(Looked { email: link.email, account, purpose: link.purpose })
+    Ok(LinkInfo { email: link.email, account, purpose: link.purpose })
 }
 
-/// Uses a link, once.
+/// Uses up a link.
 ///
 /// # Errors
-/// `INVITATION_INVALID`; `BAD_PARAMETER`; `SECOND_FACTOR_REQUIRED` and `SIGN_IN_REFUSED` for who has a
-/// second factor: a link does not take its place.
-pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Opened, AppError> {
-    let link = find(app, &wish.token).await?;
-    let password = NewPassword::of(app, wish.password, "password").await?;
+/// `INVITATION_INVALID`; `BAD_PARAMETER`; `SECOND_FACTOR_REQUIRED` or `SIGN_IN_REFUSED` for a user
+/// with a second factor, which a link does not replace.
+pub async fn accept(
+    app: &App,
+    request: AcceptRequest,
+    client: &ClientInfo,
+) -> Result<SessionTokens, AppError> {
+    let link = find_link(app, &request.token).await?;
+    let password = NewPassword::new(app, request.password, "password").await?;
     let (account, email) = (link.account.clone(), link.email.clone());
-    if link.purpose == Purpose::PasswordReset {
+    if link.purpose == InvitationPurpose::PasswordReset {
         let directory = app.directory();
-        let user = directory.user(&account, &email).ok_or_else(nobody)?;
-        pass_second_factor(app, user, wish.code.as_deref()).await?;
+        let user = directory.user(&account, &email).ok_or_else(user_not_found)?;
+        pass_second_factor(app, user, request.code.as_deref()).await?;
     }
-    let who = format!("user {email}");
-    let place = Place { account: &account, email: &email, who: &who };
-    let name = wish.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
+    let actor = format!("user {email}");
+    let target = EditTarget { account: &account, email: &email, actor: &actor };
+    let name = request.name.as_deref().map(str::trim).filter(|name| !name.is_empty());
     let name = name.map(str::to_owned).or_else(|| link.name.clone());
-    edit(app, place, move |stored| {
+    edit(app, target, move |stored| {
         let (mut doc, action) = match (link.purpose, stored) {
-            (Purpose::PasswordReset, Some(doc)) => {
-                // Made for who could do less, it would open more than its maker may.
-                let is_same = read(&doc).is_some_and(|user| role_name(user.role) == link.role);
-                if !is_same {
+            (InvitationPurpose::PasswordReset, Some(doc)) => {
+                // A link made for a lesser role could give more access than its creator has.
+                let has_same_role =
+                    user_doc(&doc).is_some_and(|user| role_name(user.role) == link.role);
+                if !has_same_role {
                     return Err(AppError::new(INVITATION_INVALID));
                 }
                 (doc, "user.password")
             }
-            (Purpose::PasswordReset, None) => return Err(nobody()),
-            (Purpose::Invitation, None) => {
-                (fresh(&link.account, &invited(&link, name)?), "user.accept")
+            (InvitationPurpose::PasswordReset, None) => return Err(user_not_found()),
+            (InvitationPurpose::Invitation, None) => {
+                (new_stored_doc(&link.account, &invited_user_doc(&link, name)?), "user.accept")
             }
-            (Purpose::Invitation, Some(_)) => {
+            (InvitationPurpose::Invitation, Some(_)) => {
                 return Err(
                     AppError::new(CONFLICT).with_detail("this user already exists in the account")
                 );
             }
         };
-        password.set(&mut doc);
+        password.store_in(&mut doc);
         let detail = json!({ "by": link.invited_by });
-        Ok(Edit { doc: Some(doc), action, detail, keeps: None, uses: Some(link.id) })
+        Ok(Edit { doc: Some(doc), action, detail, keep_session: None, used_link: Some(link.id) })
     })
     .await?;
-    let user = crate::accounts::sign_in::entitled(app, &account, &email).ok_or_else(nobody)?;
-    open(app, &user, client, "link").await
+    let user =
+        crate::accounts::sign_in::active_user(app, &account, &email).ok_or_else(user_not_found)?;
+    open_session(app, &user, client, "link").await
 }
 
-/// Makes a user of somebody who was invited and signs in without a password of ours.
+/// Creates the user for an invitee who signs in through single sign-on.
 ///
 /// # Errors
-/// `INVITATION_INVALID` where it was used meanwhile.
+/// `INVITATION_INVALID` if the invitation has been used in the meantime.
 pub(crate) async fn join_invited(app: &App, link: Invitation) -> Result<(), AppError> {
     let (account, email) = (link.account.clone(), link.email.clone());
-    let who = format!("user {email}");
-    let place = Place { account: &account, email: &email, who: &who };
-    edit(app, place, move |stored| {
+    let actor = format!("user {email}");
+    let target = EditTarget { account: &account, email: &email, actor: &actor };
+    edit(app, target, move |stored| {
         let doc = match stored {
             Some(doc) => doc,
-            None => fresh(&link.account, &invited(&link, link.name.clone())?),
+            None => new_stored_doc(&link.account, &invited_user_doc(&link, link.name.clone())?),
         };
         let detail = json!({ "by": link.invited_by });
-        Ok(Edit { doc: Some(doc), action: "user.accept", detail, keeps: None, uses: Some(link.id) })
+        Ok(Edit {
+            doc: Some(doc),
+            action: "user.accept",
+            detail,
+            keep_session: None,
+            used_link: Some(link.id),
+        })
     })
     .await
 }
 
-/// The document of somebody who accepts.
-fn invited(link: &Invitation, name: Option<String>) -> Result<UserDoc, AppError> {
+/// Builds the user document for an accepted invitation.
+fn invited_user_doc(link: &Invitation, name: Option<String>) -> Result<UserDoc, AppError> {
     let invalid = || AppError::new(INVITATION_INVALID);
-    let name = name.map(|name| name.parse().map(Parsed).map_err(|problem| bad("name", problem)));
+    let name =
+        name.map(|name| name.parse().map(Parsed).map_err(|problem| bad_field("name", problem)));
     let role: Role = serde_json::from_value(link.role.clone().into()).map_err(|_| invalid())?;
     Ok(UserDoc {
         email: Parsed(link.email.parse().map_err(|_| invalid())?),

@@ -1,11 +1,11 @@
-//! One change of one user, in a transaction that sees all users of the account.
+//! Changes one user in a transaction that sees all of the account's users.
 
-use super::overtaken::{Turn, clear};
-use super::rights::keeps_somebody;
+use super::permissions::ensure_admin_remains;
+use super::revocation::{UserTransition, revoke_stale_access};
 use crate::config::documents::{ResourceKind, SecretName, UserDoc};
-use crate::config::quota::{MOST_OF_A_KIND, full};
+use crate::config::quota::{MAX_PER_KIND, limit_reached};
 use crate::config::stored::{Owner, StoredDoc, StoredSecret};
-use crate::secrets::{Fingerprint, PasswordHash, Plain};
+use crate::secrets::{Fingerprint, PasswordHash, PlainSecret};
 use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::AccountId;
@@ -16,61 +16,61 @@ use yunling_store::{DatabaseTransaction, Lane, StoreError, invitations};
 
 pub(super) const KIND: &str = ResourceKind::User.as_str();
 
-/// A user in question.
-pub(super) struct Place<'a> {
+/// The user to edit.
+pub(super) struct EditTarget<'a> {
     pub(super) account: &'a AccountId,
     pub(super) email: &'a str,
-    /// Who changes them, for the audit log.
-    pub(super) who: &'a str,
+    /// The author of the change, for the audit log.
+    pub(super) actor: &'a str,
 }
 
-/// What becomes of the user.
+/// The change to make.
 pub(super) struct Edit {
-    /// The document from now on; absent: they are no user any more.
+    /// The new document. `None` removes the user.
     pub(super) doc: Option<StoredDoc>,
-    /// As the audit log names it.
+    /// The audit log action.
     pub(super) action: &'static str,
-    /// For the audit log.
+    /// The audit log detail.
     pub(super) detail: Value,
-    /// The session that stays where the others end.
-    pub(super) keeps: Option<String>,
-    /// The invitation that this uses up.
-    pub(super) uses: Option<String>,
+    /// A session that survives if the others are ended.
+    pub(super) keep_session: Option<String>,
+    /// The ID of the link that this edit uses up.
+    pub(super) used_link: Option<String>,
 }
 
-/// Lets `decide` make of the stored user what it likes, and writes that.
+/// Passes the stored user to `decide` and writes the result.
 pub(super) async fn edit(
     app: &App,
-    place: Place<'_>,
+    target: EditTarget<'_>,
     decide: impl FnOnce(Option<StoredDoc>) -> Result<Edit, AppError> + Send + 'static,
 ) -> Result<(), AppError> {
     let now = app.clock().now();
-    let Place { account, email, who } = place;
-    let (account, email, who) = (account.clone(), email.to_owned(), who.to_owned());
+    let EditTarget { account, email, actor } = target;
+    let (account, email, actor) = (account.clone(), email.to_owned(), actor.to_owned());
     let writer = app.store().writer();
     let ended = writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                // First, because this row is what changes of the configuration wait for each other on.
-                resources::moved(tx).await?;
-                let rows = resources::of_account(tx, KIND, account.as_str()).await?;
-                let before = rows.iter().filter_map(user).collect::<Vec<_>>();
+                // Comes first, because configuration changes are serialised on this row.
+                resources::bump_config_version(tx).await?;
+                let rows = resources::list_for_account(tx, KIND, account.as_str()).await?;
+                let before = rows.iter().filter_map(user_of_row).collect::<Vec<_>>();
                 let stored = rows.iter().find(|row| row.key == email).cloned().map(stored_doc);
                 let stored = stored.transpose()?;
                 let edit = match decide(stored.clone()) {
                     Ok(edit) => edit,
-                    Err(refusal) => return Ok(Err(refusal)),
+                    Err(error) => return Ok(Err(error)),
                 };
                 let is_new = rows.iter().all(|row| row.key != email);
-                if is_new && edit.doc.is_some() && rows.len() as u64 >= MOST_OF_A_KIND {
-                    return Ok(Err(full(ResourceKind::User.list(), MOST_OF_A_KIND)));
+                if is_new && edit.doc.is_some() && rows.len() as u64 >= MAX_PER_KIND {
+                    return Ok(Err(limit_reached(ResourceKind::User.list_name(), MAX_PER_KIND)));
                 }
-                let others = rows.iter().filter(|row| row.key != email).filter_map(user);
-                let after = others.chain(edit.doc.as_ref().and_then(read)).collect::<Vec<_>>();
-                if let Err(refusal) = keeps_somebody(&before, &after) {
-                    return Ok(Err(refusal));
+                let others = rows.iter().filter(|row| row.key != email).filter_map(user_of_row);
+                let after = others.chain(edit.doc.as_ref().and_then(user_doc)).collect::<Vec<_>>();
+                if let Err(error) = ensure_admin_remains(&before, &after) {
+                    return Ok(Err(error));
                 }
-                if let Some(id) = &edit.uses
+                if let Some(id) = &edit.used_link
                     && !invitations::delete(tx, &account, id).await?
                 {
                     return Ok(Err(AppError::new(INVITATION_INVALID)));
@@ -78,24 +78,25 @@ pub(super) async fn edit(
                 let entry = AuditEntry {
                     at: now,
                     account: account.clone(),
-                    who,
+                    actor,
                     action: edit.action.to_owned(),
                     object: format!("user/{email}"),
                     detail: edit.detail,
                 };
                 audit::append(tx, &entry).await?;
                 let (before, after) = (stored.as_ref(), edit.doc.as_ref());
-                let turn = Turn { account: &account, email: &email, before, after };
-                let ended = clear(tx, turn, edit.keeps.as_deref(), now).await?;
+                let transition = UserTransition { account: &account, email: &email, before, after };
+                let ended =
+                    revoke_stale_access(tx, transition, edit.keep_session.as_deref(), now).await?;
                 write(tx, &account, &email, edit.doc, now).await?;
                 Ok(Ok(ended))
             })
         })
         .await??;
     for session in ended {
-        app.sign_in_context().learn(&session, false, now);
+        app.sign_in_context().cache_session(&session, false, now);
     }
-    app.follow().await;
+    app.reload_after_commit().await;
     Ok(())
 }
 
@@ -128,25 +129,24 @@ async fn write(
 pub(super) fn stored_doc(row: Resource) -> Result<StoredDoc, StoreError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner)
-        .map_err(|error| StoreError::Undecodable { table: "resource", what: error.to_string() })
+        .map_err(|error| StoreError::Undecodable { table: "resource", detail: error.to_string() })
 }
 
-pub(super) fn user(row: &Resource) -> Option<UserDoc> {
-    read(&stored_doc(row.clone()).ok()?)
+pub(super) fn user_of_row(row: &Resource) -> Option<UserDoc> {
+    user_doc(&stored_doc(row.clone()).ok()?)
 }
 
-/// The user's document, without what it says of secrets.
-pub(super) fn read(doc: &StoredDoc) -> Option<UserDoc> {
+/// Parses the user's document, without secrets.
+pub(super) fn user_doc(doc: &StoredDoc) -> Option<UserDoc> {
     serde_json::from_value(Value::Object(doc.fields.clone())).ok()
 }
 
-/// What those are told who name nobody.
-pub(super) fn nobody() -> AppError {
+pub(super) fn user_not_found() -> AppError {
     AppError::new(NOT_FOUND).with_detail("user not found")
 }
 
-/// A user that no file knows.
-pub(super) fn fresh(account: &AccountId, doc: &UserDoc) -> StoredDoc {
+/// Creates the stored document of a user that no file manages.
+pub(super) fn new_stored_doc(account: &AccountId, doc: &UserDoc) -> StoredDoc {
     StoredDoc {
         kind: ResourceKind::User,
         account: account.to_string(),
@@ -158,31 +158,35 @@ pub(super) fn fresh(account: &AccountId, doc: &UserDoc) -> StoredDoc {
     }
 }
 
-/// A password that was chosen, ready to be stored.
+/// A validated and hashed password.
 pub(super) struct NewPassword {
     hash: PasswordHash,
     fingerprint: Fingerprint,
 }
 
 impl NewPassword {
-    /// Hashes it.
+    /// Validates and hashes a password.
     ///
     /// # Errors
-    /// `BAD_PARAMETER` for that field of the request where it is too short, too long or guessable.
-    pub(super) async fn of(app: &App, password: Plain, field: &str) -> Result<Self, AppError> {
-        if let Some(problem) = crate::config::documents::unfit_password(&password) {
-            return Err(crate::requests::fields::bad(field, problem));
+    /// `BAD_PARAMETER`, naming `field`, if it is too short, too long or guessable.
+    pub(super) async fn new(
+        app: &App,
+        password: PlainSecret,
+        field: &str,
+    ) -> Result<Self, AppError> {
+        if let Some(problem) = crate::config::documents::password_problem(&password) {
+            return Err(crate::requests::fields::bad_field(field, problem));
         }
         if super::guessable::is_guessable(password.expose()) {
             let problem = "too easy to guess: avoid sequences, repetitions and common words";
-            return Err(crate::requests::fields::bad(field, problem));
+            return Err(crate::requests::fields::bad_field(field, problem));
         }
         let fingerprint = app.keyring().fingerprint(&password);
         Ok(Self { hash: crate::accounts::sign_in::hash(app, password).await?, fingerprint })
     }
 
-    /// Puts it in the place of the one that was.
-    pub(super) fn set(self, doc: &mut StoredDoc) {
+    /// Replaces the document's password.
+    pub(super) fn store_in(self, doc: &mut StoredDoc) {
         let Self { hash, fingerprint } = self;
         doc.secrets.insert(SecretName::Password, StoredSecret::Password { hash, fingerprint });
     }

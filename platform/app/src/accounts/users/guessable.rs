@@ -1,6 +1,6 @@
 //! Passwords that an attacker tries first (NIST SP 800-63B §5.1.1.2).
 
-/// Runs along the digits, the alphabet and the keyboard.
+/// Digit, alphabet and keyboard sequences.
 const SEQUENCES: [&str; 6] = [
     "01234567890123456789",
     "abcdefghijklmnopqrstuvwxyz",
@@ -9,20 +9,20 @@ const SEQUENCES: [&str; 6] = [
     "1q2w3e4r5t6y7u8i9o0p",
     "q1w2e3r4t5y6u7i8o9p0",
 ];
-/// Common with a few digits or signs around them.
-const WORDS: &str = "password passw0rd p@ssw0rd admin administrator root welcome iloveyou woaini \
+/// Words that are common with a few digits or symbols around them.
+const COMMON_WORDS: &str = "password passw0rd p@ssw0rd admin administrator root welcome iloveyou woaini \
                      yunling qwerty qwer qwe asdf abc abcd aa a qq";
 
-/// Whether it is a sequence, a repetition or a common word with digits.
+/// Whether the password is a sequence, a repetition or a common word with digits.
 pub(super) fn is_guessable(password: &str) -> bool {
     let lower = password.to_lowercase();
-    let letters: Vec<char> = lower.chars().collect();
-    let reversed: String = letters.iter().rev().collect();
+    let chars: Vec<char> = lower.chars().collect();
+    let reversed: String = chars.iter().rev().collect();
     let is_sequence = SEQUENCES.iter().any(|run| run.contains(&lower) || run.contains(&reversed));
-    let repeats = (1..=4).any(|step| letters.iter().skip(step).zip(&letters).all(|(a, b)| a == b));
+    let repeats = (1..=4).any(|step| chars.iter().skip(step).zip(&chars).all(|(a, b)| a == b));
     let word = lower.trim_matches(|c: char| !c.is_alphabetic());
-    let is_word = WORDS.split_whitespace().any(|common| common == word)
-        && letters.len() <= word.chars().count() + 8;
+    let is_word = COMMON_WORDS.split_whitespace().any(|common| common == word)
+        && chars.len() <= word.chars().count() + 8;
     is_sequence || repeats || is_word
 }
 

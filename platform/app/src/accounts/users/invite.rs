@@ -1,14 +1,14 @@
-//! Links that somebody who manages users hands out: to become a user, or to set another password.
+//! Invitation and password reset links that an administrator creates.
 
-use super::edit::nobody;
-use super::link::make;
-use super::rights::{may_change, may_give};
-use super::room;
+use super::edit::user_not_found;
+use super::link::build_link;
+use super::permissions::{ensure_can_change, ensure_can_grant};
+use super::quota;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::documents::{Email, Role};
 use crate::config::yaml::Text;
-use crate::requests::fields::bad;
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::fields::bad_field;
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -16,32 +16,30 @@ use yunling_domain::Micros;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_store::Lane;
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::invitations::{self, Invitation, Purpose};
+use yunling_store::invitations::{self, Invitation, InvitationPurpose};
 
-/// The operations, as idempotency keys are stored for them.
+/// The operation names under which idempotency keys are stored.
 const INVITE_ROUTE: &str = "inviteUser";
 const RESET_ROUTE: &str = "resetUserPassword";
 
-/// A link, to be handed to whom it is for.
+/// A link to give to its recipient.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Invited {
-    /// By which it is withdrawn.
+pub struct IssuedLink {
+    /// Identifies the link for withdrawal.
     pub id: String,
-    /// For whom it is.
     pub email: String,
-    /// Which role they get, or have.
+    /// The role that the recipient gets, or already has.
     pub role: Role,
-    /// The link. It is shown this once.
+    /// Shown only this once.
     pub url: String,
-    /// Until when it holds.
     pub expires_at: Micros,
 }
 
-/// Invites somebody. A second invitation takes the first one's place.
+/// Invites a user. A new invitation replaces an earlier one.
 ///
 /// # Errors
-/// `BAD_PARAMETER`; `SCOPE_MISSING`: the role may do more than the caller; `CONFLICT`: the account has
-/// this user already, or as many as it may have; those of the `Idempotency-Key`.
+/// `BAD_PARAMETER`; `SCOPE_MISSING` if the role has permissions that the caller lacks; `CONFLICT`
+/// if the user exists or the account is at its user limit; `Idempotency-Key` errors.
 pub async fn invite(
     app: &App,
     caller: &Granted<ManageUsers>,
@@ -49,91 +47,94 @@ pub async fn invite(
     role: Role,
     name: Option<&str>,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Invited>, AppError> {
-    let repeatable = Repeatable::new(app, caller, INVITE_ROUTE, idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, INVITE_ROUTE, idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
-    let email = email.parse::<Email>().map_err(|problem| bad("email", problem))?.to_string();
-    may_give(caller.scopes(), role)?;
+    let email = email.parse::<Email>().map_err(|problem| bad_field("email", problem))?.to_string();
+    ensure_can_grant(caller.scopes(), role)?;
     let name = name.map(str::trim).filter(|name| !name.is_empty());
-    let name = name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad("name", problem)));
+    let name =
+        name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad_field("name", problem)));
     if app.directory().user(caller.account(), &email).is_some() {
         return Err(AppError::field(CONFLICT, "email", "this user already exists in the account"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
-    room::for_guest(app, caller.account(), &email).await?;
-    link(app, caller, Purpose::Invitation, (email, role, name), repeatable).await
+    quota::check_invitation(app, caller.account(), &email).await?;
+    issue_link(app, caller, InvitationPurpose::Invitation, (email, role, name), repeatable).await
 }
 
-/// Makes a link by which a user sets another password.
+/// Creates a password reset link for a user.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING`: they may do more than the caller; those of the `Idempotency-Key`.
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks;
+/// `Idempotency-Key` errors.
 pub async fn reset_password(
     app: &App,
     caller: &Granted<ManageUsers>,
     email: &str,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Invited>, AppError> {
-    let repeatable = Repeatable::new(app, caller, RESET_ROUTE, idempotency);
-    if let Some(earlier) = repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, RESET_ROUTE, idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
         return Ok(earlier);
     }
     let directory = app.directory();
-    let user = directory.user(caller.account(), email).ok_or_else(nobody)?;
-    may_change(caller.scopes(), user.role)?;
-    let whom = (email.to_owned(), user.role, user.name.clone());
-    link(app, caller, Purpose::PasswordReset, whom, repeatable).await
+    let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
+    ensure_can_change(caller.scopes(), user.role)?;
+    let recipient = (email.to_owned(), user.role, user.name.clone());
+    issue_link(app, caller, InvitationPurpose::PasswordReset, recipient, repeatable).await
 }
 
-/// The invitations that were not used yet, the newest first.
+/// Lists pending invitations, newest first.
 ///
 /// # Errors
-/// Those of the database.
-pub async fn invitations(
+/// Database errors.
+pub async fn list_invitations(
     app: &App,
     caller: &Granted<ManageUsers>,
 ) -> Result<Vec<Invitation>, AppError> {
     let links =
         invitations::list(app.store().reader(), caller.account(), app.clock().now()).await?;
-    Ok(links.into_iter().filter(|link| link.purpose == Purpose::Invitation).collect())
+    Ok(links.into_iter().filter(|link| link.purpose == InvitationPurpose::Invitation).collect())
 }
 
 /// Withdraws an invitation.
 ///
 /// # Errors
-/// `NOT_FOUND` where the account has none with this id, or it was used.
+/// `NOT_FOUND` if the account has no pending invitation with this ID.
 pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Result<(), AppError> {
     let (account, id) = (caller.account().clone(), id.to_owned());
-    let entry = entry(app, caller, "invitation.withdraw", format!("invitation/{id}"), json!({}));
+    let entry =
+        audit_entry(app, caller, "invitation.withdraw", format!("invitation/{id}"), json!({}));
     let writer = app.store().writer();
-    let was_there = writer
+    let existed = writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                let was_there = invitations::delete(tx, &account, &id).await?;
-                if was_there {
+                let existed = invitations::delete(tx, &account, &id).await?;
+                if existed {
                     audit::append(tx, &entry).await?;
                 }
-                Ok(was_there)
+                Ok(existed)
             })
         })
         .await?;
     let missing = "pending invitation not found";
-    was_there.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(missing))
+    existed.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(missing))
 }
 
-async fn link(
+async fn issue_link(
     app: &App,
     caller: &Granted<ManageUsers>,
-    purpose: Purpose,
-    whom: (String, Role, Option<String>),
-    repeatable: Repeatable,
-) -> Result<Once<Invited>, AppError> {
-    let made = make(app, (caller.account(), caller.who()), purpose, whom);
-    let (handed, row, entry) = (made.handed, made.row, made.entry);
+    purpose: InvitationPurpose,
+    recipient: (String, Role, Option<String>),
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<IssuedLink>, AppError> {
+    let new_link = build_link(app, (caller.account(), caller.actor()), purpose, recipient);
+    let (issued, row, entry) = (new_link.issued, new_link.row, new_link.entry);
     repeatable
-        .write(handed, move |tx| {
+        .write(issued, move |tx| {
             Box::pin(async move {
                 invitations::insert(tx, &row).await?;
                 audit::append(tx, &entry).await
@@ -142,7 +143,7 @@ async fn link(
         .await
 }
 
-/// As documents write it.
+/// Returns the role's name as written in documents.
 pub(super) fn role_name(role: Role) -> String {
     serde_json::to_value(role)
         .ok()
@@ -150,7 +151,7 @@ pub(super) fn role_name(role: Role) -> String {
         .unwrap_or_default()
 }
 
-fn entry(
+fn audit_entry(
     app: &App,
     caller: &Granted<ManageUsers>,
     action: &str,
@@ -160,7 +161,7 @@ fn entry(
     AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: action.to_owned(),
         object,
         detail,

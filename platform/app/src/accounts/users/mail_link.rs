@@ -1,94 +1,101 @@
-//! Links go by mail to those whom they are for, where mail is set up. Whoever made one has it all the
-//! same.
+//! Emails links to their recipients, if mail is configured. The creator receives the link either
+//! way.
 
-use super::invite::Invited;
+use super::invite::IssuedLink;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::directory::Account;
-use crate::ports::Letter;
-use crate::requests::idempotency::Once;
-use crate::secrets::Plain;
+use crate::ports::OutgoingEmail;
+use crate::requests::idempotency::IdempotentOutcome;
+use crate::secrets::PlainSecret;
 use crate::{App, mail};
 use yunling_domain::{AccountId, Lang};
-use yunling_store::invitations::Purpose;
+use yunling_store::invitations::InvitationPurpose;
 
-/// Sends a link that somebody has made, in the language in which they asked for it. For a repeat of their
-/// request nothing is sent again. Whoever has their answer after this has a letter that is stored.
+/// Emails a link in the language of its creator's request. A replayed request sends nothing. The
+/// email is stored before this returns.
 pub async fn mail_link(
     app: &App,
     caller: &Granted<ManageUsers>,
-    purpose: Purpose,
-    link: &Once<Invited>,
+    purpose: InvitationPurpose,
+    link: &IdempotentOutcome<IssuedLink>,
     lang: Lang,
 ) {
     if !link.replayed {
-        let by = caller.user().map(|by| &*by.user.email);
-        post(app, (caller.account(), by), purpose, &link.outcome, lang).await;
+        let creator = caller.user().map(|creator| &*creator.user.email);
+        send_link(app, (caller.account(), creator), purpose, &link.outcome, lang).await;
     }
 }
 
-/// The same, made by a user of this address, or by nobody who has one.
-pub(super) async fn post(
+/// Emails a link. `creator` is the creator's address, if they have one.
+pub(super) async fn send_link(
     app: &App,
-    (account, by): (&AccountId, Option<&str>),
-    purpose: Purpose,
-    link: &Invited,
+    (account, creator): (&AccountId, Option<&str>),
+    purpose: InvitationPurpose,
+    link: &IssuedLink,
     lang: Lang,
 ) {
     let Some(account) = app.directory().account(account).cloned() else { return };
-    let letter = letter(&account, by, purpose, link, lang);
-    mail::post(app, &letter, link.expires_at).await;
+    let email = compose_email(&account, creator, purpose, link, lang);
+    mail::enqueue(app, &email, link.expires_at).await;
 }
 
-fn letter(
+fn compose_email(
     account: &Account,
-    by: Option<&str>,
-    purpose: Purpose,
-    link: &Invited,
+    creator: Option<&str>,
+    purpose: InvitationPurpose,
+    link: &IssuedLink,
     lang: Lang,
-) -> Letter {
+) -> OutgoingEmail {
     let (name, url, zone) = (&account.name, &link.url, account.zone.name());
-    let until = link.expires_at.rfc3339(account.zone);
-    let until = format!("{} {}", &until[..10], &until[11..16]);
+    let expires = link.expires_at.rfc3339(account.zone);
+    let expires = format!("{} {}", &expires[..10], &expires[11..16]);
     let (subject, text) = match (purpose, lang) {
-        (Purpose::Invitation, Lang::Zh) => {
-            let who = by.map_or_else(|| "您受邀".to_owned(), |by| format!("{by} 邀请您"));
+        (InvitationPurpose::Invitation, Lang::Zh) => {
+            let creator_text =
+                creator.map_or_else(|| "您受邀".to_owned(), |creator| format!("{creator} 邀请您"));
             (
                 format!("邀请您加入云铃：{name}"),
                 format!(
-                    "{who}加入云铃账号“{name}”。\n\n打开链接设置密码，即可登录：\n{url}\n\n链接只能使用一次，有效期至 {until}（{zone}）。\n"
+                    "{creator_text}加入云铃账号“{name}”。\n\n打开链接设置密码，即可登录：\n{url}\n\n链接只能使用一次，有效期至 {expires}（{zone}）。\n"
                 ),
             )
         }
-        (Purpose::Invitation, Lang::En) => {
-            let who = by.map_or_else(
+        (InvitationPurpose::Invitation, Lang::En) => {
+            let creator_text = creator.map_or_else(
                 || "You have been invited".to_owned(),
-                |by| format!("{by} has invited you"),
+                |creator| format!("{creator} has invited you"),
             );
             (
                 format!("Invitation to Yunling: {name}"),
                 format!(
-                    "{who} to the account {name} on Yunling.\n\nSet a password to accept the invitation:\n{url}\n\nThe link can be used once and expires at {until} ({zone}).\n"
+                    "{creator_text} to the account {name} on Yunling.\n\nSet a password to accept the invitation:\n{url}\n\nThe link can be used once and expires at {expires} ({zone}).\n"
                 ),
             )
         }
-        (Purpose::PasswordReset, Lang::Zh) => {
-            let who = by.map_or_else(|| "有人".to_owned(), |by| format!("{by} "));
+        (InvitationPurpose::PasswordReset, Lang::Zh) => {
+            let creator_text =
+                creator.map_or_else(|| "有人".to_owned(), |creator| format!("{creator} "));
             (
                 format!("重设云铃密码：{name}"),
                 format!(
-                    "{who}申请重设您在云铃账号“{name}”的密码。\n\n打开链接设置新密码：\n{url}\n\n链接只能使用一次，有效期至 {until}（{zone}）。如不需要，请忽略此邮件，密码不会改变。\n"
+                    "{creator_text}申请重设您在云铃账号“{name}”的密码。\n\n打开链接设置新密码：\n{url}\n\n链接只能使用一次，有效期至 {expires}（{zone}）。如不需要，请忽略此邮件，密码不会改变。\n"
                 ),
             )
         }
-        (Purpose::PasswordReset, Lang::En) => {
-            let who = by.unwrap_or("Somebody");
+        (InvitationPurpose::PasswordReset, Lang::En) => {
+            let creator_text = creator.unwrap_or("Somebody");
             (
                 format!("Reset your Yunling password: {name}"),
                 format!(
-                    "{who} requested a password reset for your user in the account {name} on Yunling.\n\nSet a new password:\n{url}\n\nThe link can be used once and expires at {until} ({zone}). To keep your current password, ignore this email.\n"
+                    "{creator_text} requested a password reset for your user in the account {name} on Yunling.\n\nSet a new password:\n{url}\n\nThe link can be used once and expires at {expires} ({zone}). To keep your current password, ignore this email.\n"
                 ),
             )
         }
     };
-    Letter { id: link.id.clone(), to: link.email.clone(), subject, text: Plain::new(text) }
+    OutgoingEmail {
+        id: link.id.clone(),
+        to: link.email.clone(),
+        subject,
+        text: PlainSecret::new(text),
+    }
 }

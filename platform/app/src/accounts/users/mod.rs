@@ -1,37 +1,37 @@
-//! The users of an account, as those who manage them see and change them. Nobody gives more than they
-//! have, nobody changes who has more, and an account keeps somebody who manages its users.
+//! User management. A caller cannot grant permissions that they lack or change a user who has more,
+//! and an account always keeps a user who can manage users.
 
 mod accept;
 mod change;
 mod change_password;
 mod document;
 mod edit;
-mod forgotten;
+mod forgotten_password;
 mod guessable;
 mod invite;
 mod link;
 mod list;
 mod mail_link;
 mod operators;
-mod overtaken;
+mod permissions;
+mod quota;
 mod remove;
 mod remove_second_factor;
-mod rights;
-mod room;
+mod revocation;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use accept::join_invited;
-pub use accept::{Acceptance, Looked, accept, look};
-pub use change::{Change, change};
+pub use accept::{AcceptRequest, LinkInfo, accept, inspect_link};
+pub use change::{UserUpdate, change};
 pub use change_password::change_password;
-pub(crate) use document::{may_detach, may_put};
-pub use forgotten::send_forgotten;
-pub use invite::{Invited, invitations, invite, reset_password, withdraw};
-pub use list::{State, UserView, list};
+pub(crate) use document::{authorise_detach, authorise_put};
+pub use forgotten_password::send_reset_links;
+pub use invite::{IssuedLink, invite, list_invitations, reset_password, withdraw};
+pub use list::{UserState, UserView, list};
 pub use mail_link::mail_link;
 pub use operators::{an_operator_can_sign_in, create_operator, set_operator_password};
-pub(crate) use overtaken::clear_for_row;
+pub(crate) use permissions::is_creator_authorised;
 pub use remove::remove;
 pub use remove_second_factor::{remove_operators_second_factor, remove_second_factor};
-pub(crate) use rights::is_backed;
+pub(crate) use revocation::revoke_for_row;

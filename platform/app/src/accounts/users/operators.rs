@@ -1,10 +1,10 @@
 //! Creates the first operator and resets an operator's password, without a signed-in user.
 
-use super::edit::{Edit, NewPassword, Place, edit, fresh};
+use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc};
 use crate::auth::Operator;
 use crate::config::documents::{Email, Role, UserDoc};
 use crate::config::yaml::Parsed;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::AccountId;
@@ -26,9 +26,9 @@ pub async fn create_operator(
     app: &App,
     caller: &Operator,
     email: &Email,
-    password: Plain,
+    password: PlainSecret,
 ) -> Result<(), AppError> {
-    let password = NewPassword::of(app, password, "password").await?;
+    let password = NewPassword::new(app, password, "password").await?;
     let platform = AccountId::new("");
     let user = UserDoc {
         email: Parsed(email.clone()),
@@ -39,15 +39,21 @@ pub async fn create_operator(
         role: Role::Operator,
         disabled: None,
     };
-    let mut doc = fresh(&platform, &user);
-    password.set(&mut doc);
-    let place = Place { account: &platform, email: email.as_str(), who: caller.who() };
-    edit(app, place, move |stored| {
+    let mut doc = new_stored_doc(&platform, &user);
+    password.store_in(&mut doc);
+    let target = EditTarget { account: &platform, email: email.as_str(), actor: caller.actor() };
+    edit(app, target, move |stored| {
         if stored.is_some() {
             return Err(AppError::new(CONFLICT).with_detail("this operator already exists"));
         }
         let detail = json!({ "role": Role::Operator });
-        Ok(Edit { doc: Some(doc), action: "user.create", detail, keeps: None, uses: None })
+        Ok(Edit {
+            doc: Some(doc),
+            action: "user.create",
+            detail,
+            keep_session: None,
+            used_link: None,
+        })
     })
     .await
 }
@@ -60,18 +66,24 @@ pub async fn set_operator_password(
     app: &App,
     caller: &Operator,
     email: &Email,
-    password: Plain,
+    password: PlainSecret,
 ) -> Result<(), AppError> {
-    let password = NewPassword::of(app, password, "password").await?;
+    let password = NewPassword::new(app, password, "password").await?;
     let platform = AccountId::new("");
-    let place = Place { account: &platform, email: email.as_str(), who: caller.who() };
-    edit(app, place, move |stored| {
+    let target = EditTarget { account: &platform, email: email.as_str(), actor: caller.actor() };
+    edit(app, target, move |stored| {
         let mut doc = stored.ok_or_else(|| {
             AppError::new(NOT_FOUND).with_detail("no operator has this email address")
         })?;
-        password.set(&mut doc);
+        password.store_in(&mut doc);
         let detail = json!({});
-        Ok(Edit { doc: Some(doc), action: "user.password", detail, keeps: None, uses: None })
+        Ok(Edit {
+            doc: Some(doc),
+            action: "user.password",
+            detail,
+            keep_session: None,
+            used_link: None,
+        })
     })
     .await
 }

@@ -1,28 +1,28 @@
-use super::edit::nobody;
-use super::rights::may_change;
+use super::edit::user_not_found;
+use super::permissions::ensure_can_change;
 use crate::accounts::sign_in::drop_second_factor;
 use crate::auth::{Granted, ManageUsers, Operator};
 use crate::{App, AppError};
 use yunling_domain::AccountId;
 use yunling_domain::error_code::NOT_FOUND;
 
-/// Takes the second factor from a user who has lost it. They sign in with their password until they set
+/// Removes a user's lost second factor. They sign in with only their password until they set up
 /// another.
 ///
 /// # Errors
-/// `NOT_FOUND`; `SCOPE_MISSING`: they may do more than the caller.
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks.
 pub async fn remove_second_factor(
     app: &App,
     caller: &Granted<ManageUsers>,
     email: &str,
 ) -> Result<(), AppError> {
     let directory = app.directory();
-    let user = directory.user(caller.account(), email).ok_or_else(nobody)?;
-    may_change(caller.scopes(), user.role)?;
-    drop_second_factor(app, user, caller.who()).await
+    let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
+    ensure_can_change(caller.scopes(), user.role)?;
+    drop_second_factor(app, user, caller.actor()).await
 }
 
-/// The same for one of the platform's operators, whom no account's users manage.
+/// Removes the second factor of a platform operator, whom no account manages.
 ///
 /// # Errors
 /// `NOT_FOUND`.
@@ -35,5 +35,5 @@ pub async fn remove_operators_second_factor(
     let user = directory.user(&platform, email).ok_or_else(|| {
         AppError::new(NOT_FOUND).with_detail("no operator has this email address")
     })?;
-    drop_second_factor(app, user, operator.who()).await
+    drop_second_factor(app, user, operator.actor()).await
 }

@@ -1,46 +1,46 @@
-//! Writing a batch.
+//! Writes a batch to the database.
 
-use super::{AcceptedBatch, BatchPlace, ROUTE, discard, numbers::Numbers};
+use super::{AcceptedBatch, BatchPermit, ROUTE, discard, numbers::Numbers};
 use crate::config::directory::{Account, Application};
-use crate::notices::submit::Envelope;
-use crate::notices::submit::accept::urls;
-use crate::notices::submit::validate::Checked;
+use crate::notices::submit::RequestMetadata;
+use crate::notices::submit::accept::urls_to_store;
+use crate::notices::submit::validate::ValidatedNotice;
 use crate::requests::idempotency;
 use crate::{App, AppError};
 use std::sync::{Arc, Weak};
 use yunling_domain::error_code::INTERNAL;
 use yunling_domain::{AccountId, IdKind, Micros, Number, RequestId};
 use yunling_store::batches::{self, BatchNumber, NewBatch};
-use yunling_store::idempotency::{KeptAnswer, Known, keep};
+use yunling_store::idempotency::{KeyState, StoredResponse, store_response};
 use yunling_store::requests::NewRequest;
-use yunling_store::trace_contexts::platform_side::note;
+use yunling_store::trace_contexts::platform_side::insert;
 use yunling_store::{Lane, RequestKind, StoreError, requests};
 
-/// What goes in with the last commit.
-struct Last {
+/// The data written by the last commit.
+struct FinalCommit {
     account: AccountId,
     id: RequestId,
-    /// What the key stands for from now on.
-    answer: Option<KeptAnswer>,
+    /// The response to store under the idempotency key.
+    response: Option<StoredResponse>,
     traceparent: Option<String>,
     now: Micros,
 }
 
-/// What a batch is stored with, beside what its fields say.
-pub(super) struct Answered {
-    pub(super) envelope: Envelope,
+/// The context of a batch request, apart from its fields.
+pub(super) struct SubmitContext {
+    pub(super) envelope: RequestMetadata,
     /// Held until the batch is stored.
-    pub(super) place: BatchPlace,
+    pub(super) permit: BatchPermit,
 }
 
-/// Writes a batch and makes it ready, if somebody still waits for the answer then: whoever has given up may
-/// have sent it again.
-pub(super) async fn run(
+/// Writes a batch and makes it ready, unless the client has disconnected by then and so may have
+/// sent it again.
+pub(super) async fn store_batch(
     app: &App,
     account: &Account,
     application: &Application,
-    checked: Checked<Numbers>,
-    Answered { envelope, place }: Answered,
+    checked: ValidatedNotice<Numbers>,
+    SubmitContext { envelope, permit }: SubmitContext,
 ) -> Result<AcceptedBatch, AppError> {
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
@@ -52,11 +52,11 @@ pub(super) async fn run(
         kind: RequestKind::Batch,
         spec: serde_json::to_value(&checked.spec)
             .expect("a spec is texts and numbers, which become JSON"),
-        // Every call reads its request: it must not carry all the other numbers.
+        // Every call reads its request, so the request must not carry all the numbers.
         to_raw: String::new(),
         userdata: checked.userdata,
-        // As they are now: a request keeps the addresses that it was accepted with.
-        urls: urls(checked.cdr_url, checked.status_url, application),
+        // A request keeps the URLs that it was accepted with.
+        urls: urls_to_store(checked.cdr_url, checked.status_url, application),
         from_number: checked.from.as_ref().map(|from| from.national().to_owned()),
         api_version: envelope.api_version,
         created_at: now,
@@ -66,65 +66,65 @@ pub(super) async fn run(
         account: account.id.clone(),
         application: application.id.clone(),
         node: app.settings().node.0,
-        // One that is not named is chosen when a number is dialled: the account may change its own meanwhile.
+        // If none is given, it is chosen at dial time, because the account's caller IDs may change.
         from_number: checked.from.as_ref().map(Number::stored),
         from_pool: checked.from_pool,
         total: checked.to.total(),
         duplicates: checked.to.duplicates,
         created_at: now,
     };
-    let last = Last {
+    let final_commit = FinalCommit {
         account: account.id.clone(),
         id,
-        answer: envelope.idempotency.map(|given| given.answered_by(&account.id, ROUTE, &accepted)),
+        response: envelope.idempotency.map(|key| key.with_response(&account.id, ROUTE, &accepted)),
         traceparent: envelope.traceparent,
         now,
     };
     let (app, numbers) = (app.clone(), checked.to.entries);
-    // Dropped with the request when its connection breaks.
-    let asker = Arc::new(());
-    let waits = Arc::downgrade(&asker);
-    // What has begun is also tidied up when nobody waits any more.
+    // Dropped with the request if its connection breaks.
+    let client_guard = Arc::new(());
+    let client = Arc::downgrade(&client_guard);
+    // Spawned, so that a partial batch is cleaned up even if the request is dropped.
     let loading = tokio::spawn(async move {
-        let _place = place;
-        let (account, id) = (last.account.clone(), last.id.clone());
-        let loaded = load(&app, request, batch, numbers, last, waits).await;
+        let _permit = permit;
+        let (account, id) = (final_commit.account.clone(), final_commit.id.clone());
+        let loaded = load(&app, request, batch, numbers, final_commit, client).await;
         match loaded {
             Ok(None) => {
                 tracing::info!(request = %id, "dropped a batch because the client disconnected");
-                discard::one(&app, &account, &id).await;
+                discard::batch(&app, &account, &id).await;
                 Err(AppError::new(INTERNAL))
             }
-            Ok(Some(Known::New)) => Ok(accepted),
+            Ok(Some(KeyState::New)) => Ok(accepted),
             Ok(Some(known)) => {
-                discard::one(&app, &account, &id).await;
-                let earlier: AcceptedBatch = idempotency::answer_of_another(known)?;
+                discard::batch(&app, &account, &id).await;
+                let earlier: AcceptedBatch = idempotency::competing_response(known)?;
                 Ok(AcceptedBatch { replayed: true, ..earlier })
             }
             Err(error) => {
-                discard::one(&app, &account, &id).await;
+                discard::batch(&app, &account, &id).await;
                 Err(error.into())
             }
         }
     });
-    let answer = loading.await;
-    drop(asker);
-    answer.unwrap_or_else(|error| {
+    let result = loading.await;
+    drop(client_guard);
+    result.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to store a batch");
         Err(AppError::new(INTERNAL))
     })
 }
 
-/// Gives what the key stood for at the end: [`Known::New`] where the batch is ready, nothing where nobody
-/// waits for it any more.
+/// Returns the idempotency key's final state: [`KeyState::New`] if the batch is ready, or `None` if
+/// the client has disconnected.
 async fn load(
     app: &App,
     request: NewRequest,
     batch: NewBatch,
     numbers: Vec<BatchNumber>,
-    last: Last,
-    waits: Weak<()>,
-) -> Result<Option<Known>, StoreError> {
+    final_commit: FinalCommit,
+    client: Weak<()>,
+) -> Result<Option<KeyState>, StoreError> {
     let writer = app.store().writer();
     writer
         .write(Lane::Live, move |tx| {
@@ -134,29 +134,30 @@ async fn load(
             })
         })
         .await?;
-    let id = last.id.clone();
+    let id = final_commit.id.clone();
     writer
-        .write_rows(numbers, move |tx, turn| {
+        .write_rows(numbers, move |tx, chunk| {
             let id = id.clone();
-            Box::pin(async move { batches::add(tx, &id, &turn).await })
+            Box::pin(async move { batches::add(tx, &id, &chunk).await })
         })
         .await
         .map_err(|stopped| stopped.error)?;
     writer
-        .write_patiently(Lane::Live, move |tx| {
+        .write_with_backpressure(Lane::Live, move |tx| {
             Box::pin(async move {
-                if waits.strong_count() == 0 {
+                if client.strong_count() == 0 {
                     return Ok(None);
                 }
-                let known = keep(tx, last.answer.as_ref(), last.now).await?;
-                if known != Known::New {
+                let known =
+                    store_response(tx, final_commit.response.as_ref(), final_commit.now).await?;
+                if known != KeyState::New {
                     return Ok(Some(known));
                 }
-                batches::make_ready(tx, &last.account, &last.id).await?;
-                if let Some(traceparent) = &last.traceparent {
-                    note(tx, last.id.as_str(), traceparent, last.now).await?;
+                batches::make_ready(tx, &final_commit.account, &final_commit.id).await?;
+                if let Some(traceparent) = &final_commit.traceparent {
+                    insert(tx, final_commit.id.as_str(), traceparent, final_commit.now).await?;
                 }
-                Ok(Some(Known::New))
+                Ok(Some(KeyState::New))
             })
         })
         .await

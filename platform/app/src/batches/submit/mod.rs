@@ -1,23 +1,23 @@
-//! BatchVoiceNotices: takes a notice to many numbers (RESOLUTIONS, batch `to`). Its numbers are
-//! written in turns that let live calls pass; only when the last one is in is the batch anything to
-//! anybody, and only then is the request answered.
+//! BatchVoiceNotices: accepts a notice to many numbers (RESOLUTIONS, batch `to`). The numbers are
+//! written in chunks, so that live calls are not held up. The batch becomes visible, and the
+//! response is sent, only after the last chunk.
 
+mod capacity;
 mod discard;
 mod load;
 mod numbers;
-mod room;
 
-pub use discard::{lost as discard_lost, unready as discard_unready};
-pub use room::{BatchPlace, BatchRoom};
+pub use capacity::{BatchCapacity, BatchPermit};
+pub use discard::{orphaned as discard_orphaned, unready as discard_unready};
 
 use crate::auth::{Granted, SendNotices};
 use crate::compliance::caller_id_pools;
 use crate::config::directory::{Account, Application};
 use crate::notices;
 use crate::notices::submit::validate;
-use crate::notices::submit::validate::Checked;
-use crate::notices::submit::{Envelope, NoticeRequest, Passed};
-use crate::requests::fields::{FieldText, bad, number};
+use crate::notices::submit::validate::ValidatedNotice;
+use crate::notices::submit::{GateApproval, NoticeRequest, RequestMetadata};
+use crate::requests::fields::{FieldText, bad_field, parse_dialable_number};
 use crate::requests::idempotency;
 use crate::{App, AppError, background};
 use numbers::Numbers;
@@ -31,140 +31,140 @@ use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{Number, RequestId};
 use yunling_store::batches;
 
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "BatchVoiceNotices";
 const KIND: &str = "batch";
-/// When an account's batches are likely to have gone on, seconds.
-const QUEUE_RETRY_S: u32 = 60;
+/// The `Retry-After` when an account has too many pending numbers.
+const QUEUE_RETRY_AFTER_S: u32 = 60;
 
-/// The batch was taken.
+/// The response to an accepted batch.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AcceptedBatch {
     /// `requestid`
     pub request_id: RequestId,
-    /// Whether this is the answer to an earlier request with the same `Idempotency-Key`.
+    /// Whether this replays the response to an earlier request with the same `Idempotency-Key`.
     #[serde(skip)]
     pub replayed: bool,
 }
 
-/// Takes a batch. An entry that is no number, and a number that the gate lets nobody call, gets a
-/// result of its own later.
+/// Accepts a batch. An invalid entry, or a number that the gate rejects, later gets its own result.
 ///
 /// # Errors
-/// [`AppError`] as for a notice; for `to` `-4` where no entry is a number or there are too many, and
-/// `-5` or `-6` where the gate lets through none.
+/// [`AppError`] as for a notice. For `to`: `-4` if there is no valid number or there are too many,
+/// and `-5` or `-6` if the gate rejects them all.
 pub async fn submit(
     app: &App,
     caller: &Granted<SendNotices>,
     request: NoticeRequest,
-    envelope: Envelope,
-    place: &BatchPlace,
+    envelope: RequestMetadata,
+    permit: &BatchPermit,
 ) -> Result<AcceptedBatch, AppError> {
-    let outcome = decide_and_store(app, caller, request, envelope, place).await;
+    let outcome = validate_and_store(app, caller, request, envelope, permit).await;
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
         Ok(_) => metrics::counter!("yunling_requests_accepted_total", "kind" => KIND).increment(1),
-        Err(refusal) => notices::submit::count_refusal(KIND, refusal),
+        Err(error) => notices::submit::count_rejection(KIND, error),
     }
     outcome
 }
 
-async fn decide_and_store(
+async fn validate_and_store(
     app: &App,
     caller: &Granted<SendNotices>,
     request: NoticeRequest,
-    envelope: Envelope,
-    place: &BatchPlace,
+    envelope: RequestMetadata,
+    permit: &BatchPermit,
 ) -> Result<AcceptedBatch, AppError> {
     if let Some(key) = &envelope.idempotency {
         let earlier =
-            idempotency::earlier_answer::<AcceptedBatch>(app, caller.account(), ROUTE, key).await?;
+            idempotency::find_response::<AcceptedBatch>(app, caller.account(), ROUTE, key).await?;
         if let Some(earlier) = earlier {
             return Ok(AcceptedBatch { replayed: true, ..earlier });
         }
     }
-    app.takes_requests()?;
+    app.ensure_accepting_requests()?;
     let directory = app.directory();
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let application = notices::submit::application(account, &request.appid)?;
+    let application = notices::submit::find_application(account, &request.appid)?;
     if request.to == FieldText::NotText {
         let expected =
             "expected a string of comma-separated numbers, such as \"13800100001,13900100002\"";
-        return Err(bad("to", expected));
+        return Err(bad_field("to", expected));
     }
     let pool = caller_id_pools::read_name("from", &request.from, &request.from_pool)?;
     let from = match pool {
         Some(pool) => Some(caller_id_pools::check(account, application, "fromPool", &pool)?),
-        None => request.from.text().and_then(|from| number("from", from).ok()),
+        None => request.from.text().and_then(|from| parse_dialable_number("from", from).ok()),
     };
-    let checked = examine(app, account, application, request, from, place).await?;
+    let checked = validate_batch(app, account, application, request, from, permit).await?;
     let total = checked.to.total();
-    room_for(app, account, total).await?;
-    let answered = load::Answered { envelope, place: place.clone() };
-    let accepted = load::run(app, account, application, checked, answered).await?;
+    check_pending_limit(app, account, total).await?;
+    let context = load::SubmitContext { envelope, permit: permit.clone() };
+    let accepted = load::store_batch(app, account, application, checked, context).await?;
     if !accepted.replayed {
         tracing::info!(request = %accepted.request_id, total, "batch accepted");
     }
     Ok(accepted)
 }
 
-/// Checks the fields, and asks the gate for number after number until it lets one through. Apart
-/// from the threads that serve calls: a hundred thousand numbers take a while.
-async fn examine(
+/// Validates the fields, and checks numbers against the gate until one passes. Runs on a background
+/// thread, because 100,000 numbers take a while.
+async fn validate_batch(
     app: &App,
     account: &Arc<Account>,
     application: &Arc<Application>,
     request: NoticeRequest,
     from: Option<Number>,
-    place: &BatchPlace,
-) -> Result<Checked<Numbers>, AppError> {
-    let (app, application, place) = (app.clone(), Arc::clone(application), place.clone());
+    permit: &BatchPermit,
+) -> Result<ValidatedNotice<Numbers>, AppError> {
+    let (app, application, permit) = (app.clone(), Arc::clone(application), permit.clone());
     let account = Arc::clone(account);
-    let examined = background::run(move || {
-        let _place = place;
+    let task = background::run(move || {
+        let _permit = permit;
         let limit = app.settings().calls.batch_max_numbers;
         let now = app.clock().now();
-        let mut asked: Option<Result<Passed, AppError>> = None;
-        let ask = |to: &Number| {
-            if asked.as_ref().is_none_or(depends_on_number) {
-                // Of each callee is asked when its turn comes.
+        let mut gate_result: Option<Result<GateApproval, AppError>> = None;
+        let check_number = |to: &Number| {
+            if gate_result.as_ref().is_none_or(depends_on_number) {
+                // Per-callee rules are checked when each number is due.
                 let to = (to, CalleeFacts::default());
-                let answer = notices::submit::ask_gate(&app, &application, to, from.as_ref(), now);
-                // The first refusal is told, if no later number passes.
-                if asked.is_none() || answer.is_ok() {
-                    asked = Some(answer);
+                let result =
+                    notices::submit::check_gate(&app, &application, to, from.as_ref(), now);
+                // The first rejection is reported if no later number passes.
+                if gate_result.is_none() || result.is_ok() {
+                    gate_result = Some(result);
                 }
             }
         };
-        let read = |to: &str| numbers::read(to, limit, ask);
-        let checked = validate::check(&app, &request, &account, &application, read)?;
-        asked.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
+        let parse_numbers = |to: &str| numbers::parse(to, limit, check_number);
+        let checked = validate::check(&app, &request, &account, &application, parse_numbers)?;
+        gate_result.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
         Ok(checked)
     });
-    examined.await.unwrap_or_else(|error| {
+    task.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a batch's numbers");
         Err(AppError::new(INTERNAL))
     })
 }
 
-/// Whether another number may be answered otherwise: what the tenant has not configured, no number
-/// has.
-fn depends_on_number(answer: &Result<Passed, AppError>) -> bool {
-    let of_number =
+/// Whether another number could get a different result. Missing tenant configuration affects all
+/// numbers.
+fn depends_on_number(result: &Result<GateApproval, AppError>) -> bool {
+    let per_number =
         [ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, ROUTE_WITHOUT_TRUNK];
-    answer.as_ref().is_err_and(|refusal| of_number.contains(&refusal.code))
+    result.as_ref().is_err_and(|error| per_number.contains(&error.code))
 }
 
-/// Whether the account may have so many numbers more that wait.
-async fn room_for(app: &App, account: &Account, total: u32) -> Result<(), AppError> {
-    let most = app.settings().calls.batch_max_waiting;
-    let waiting = batches::waiting_of(app.store().reader(), &account.id).await?;
-    if waiting + u64::from(total) > u64::from(most) {
+/// Checks that `total` more numbers fit the account's limit on pending numbers.
+async fn check_pending_limit(app: &App, account: &Account, total: u32) -> Result<(), AppError> {
+    let limit = app.settings().calls.batch_max_waiting;
+    let waiting = batches::count_unqueued(app.store().reader(), &account.id).await?;
+    if waiting + u64::from(total) > u64::from(limit) {
         let detail = format!(
-            "the account's batches have {waiting} pending numbers and this batch adds {total}: the limit is {most}"
+            "the account's batches have {waiting} pending numbers and this batch adds {total}: the limit is {limit}"
         );
-        return Err(AppError::new(QUEUE_FULL).with_detail(detail).retry_after(QUEUE_RETRY_S));
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail).retry_after(QUEUE_RETRY_AFTER_S));
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
-//! A batch's `to`: numbers between commas, semicolons or line ends, trimmed, each once.
+//! Parses a batch's `to`: splits it at commas, semicolons or line ends, trims and deduplicates.
 
 use crate::AppError;
-use crate::requests::fields::voice_number;
+use crate::requests::fields::parse_voice_number;
 use std::collections::HashSet;
 use yunling_domain::Number;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
@@ -12,9 +12,9 @@ const SEPARATORS: [char; 7] = [',', '，', '、', ';', '；', '\r', '\n'];
 /// The entries of a batch.
 #[derive(Debug, Default)]
 pub(super) struct Numbers {
-    /// In their order, without duplicates; `to_number` is empty where an entry is no number.
+    /// In input order, without duplicates. `to_number` is empty for an invalid entry.
     pub(super) entries: Vec<BatchNumber>,
-    /// How many were dropped because an earlier one names the same.
+    /// The count of entries dropped as duplicates.
     pub(super) duplicates: u32,
 }
 
@@ -24,15 +24,15 @@ impl Numbers {
     }
 }
 
-/// Reads them; tells each number, once, to `found`. Nothing between two separators is no entry. Two ways
-/// to write a number are one.
+/// Parses the list and passes each distinct valid number to `on_number`. Skips empty entries.
+/// Different notations of one number are duplicates.
 ///
 /// # Errors
-/// `-4`: no entry is a number, or there are more than `limit`.
-pub(super) fn read(
+/// `-4` if there is no valid number, or there are more than `limit` entries.
+pub(super) fn parse(
     to: &str,
     limit: u32,
-    mut found: impl FnMut(&Number),
+    mut on_number: impl FnMut(&Number),
 ) -> Result<Numbers, AppError> {
     let mut numbers = Numbers::default();
     let mut seen = HashSet::new();
@@ -41,7 +41,7 @@ pub(super) fn read(
     // Text read from a file may begin with a byte order mark.
     let entries = to.trim_start_matches('\u{feff}').split(SEPARATORS);
     for entry in entries.map(str::trim).filter(|entry| !entry.is_empty()) {
-        let (to_number, to_shown) = match voice_number("to", entry) {
+        let (to_number, to_shown) = match parse_voice_number("to", entry) {
             Ok(number) => {
                 any_number = true;
                 let stored = number.stored();
@@ -49,16 +49,16 @@ pub(super) fn read(
                     numbers.duplicates += 1;
                     continue;
                 }
-                found(&number);
+                on_number(&number);
                 (stored, number.national().to_owned())
             }
-            Err(refusal) => {
-                // What is no number is told apart from every number by its letters or its length.
+            Err(error) => {
+                // An invalid entry differs from every stored number in its characters or length.
                 if !seen.insert(entry.to_owned()) {
                     numbers.duplicates += 1;
                     continue;
                 }
-                first_problem.get_or_insert(refusal);
+                first_problem.get_or_insert(error);
                 (String::new(), entry.to_owned())
             }
         };
@@ -86,16 +86,16 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
-    fn read_all(to: &str) -> (Vec<(String, String)>, u32, usize) {
-        let mut told = 0;
-        let numbers = read(to, 5, |_| told += 1).unwrap();
+    fn parse_all(to: &str) -> (Vec<(String, String)>, u32, usize) {
+        let mut reported = 0;
+        let numbers = parse(to, 5, |_| reported += 1).unwrap();
         let entries =
-            numbers.entries.iter().map(|one| (one.to_number.clone(), one.to_shown.clone()));
-        (entries.collect(), numbers.duplicates, told)
+            numbers.entries.iter().map(|entry| (entry.to_number.clone(), entry.to_shown.clone()));
+        (entries.collect(), numbers.duplicates, reported)
     }
 
     #[test]
-    fn numbers_are_split_trimmed_and_taken_once() {
+    fn numbers_are_split_trimmed_and_deduplicated() {
         // RESOLUTIONS, batch `to`: (to, entries as stored and shown, duplicates)
         type Case = (&'static str, &'static [(&'static str, &'static str)], u32);
         let cases: [Case; 6] = [
@@ -114,7 +114,7 @@ mod tests {
                 &[("+8613800100001", "13800100001"), ("+8613800100002", "13800100002")],
                 2,
             ),
-            // An entry that is no number keeps its place, and is itself taken once.
+            // An invalid entry keeps its position, and is also deduplicated.
             (
                 "abc,13800100001,abc, 95588",
                 &[("", "abc"), ("+8613800100001", "13800100001"), ("", "95588")],
@@ -125,15 +125,15 @@ mod tests {
                 &[("+8613800100001", "13800100001"), ("+8613800100002", "13800100002")],
                 4,
             ),
-            // The gate refuses it by name.
+            // An emergency number parses, so that the gate can reject it specifically.
             ("110,13800100001", &[("110", "110"), ("+8613800100001", "13800100001")], 0),
         ];
         for (to, expected, duplicates) in cases {
-            let (entries, found, told) = read_all(to);
+            let (entries, found, reported) = parse_all(to);
             let expected: Vec<(String, String)> =
                 expected.iter().map(|(a, b)| ((*a).to_owned(), (*b).to_owned())).collect();
             assert_eq!((&entries, found), (&expected, duplicates), "{to:?}");
-            assert_eq!(told, entries.iter().filter(|(number, _)| !number.is_empty()).count());
+            assert_eq!(reported, entries.iter().filter(|(number, _)| !number.is_empty()).count());
         }
     }
 
@@ -143,23 +143,23 @@ mod tests {
             let path = format!("{}/fixtures/batch-{name}.json", env!("CARGO_MANIFEST_DIR"));
             let body: serde_json::Value =
                 serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
-            let (entries, _, valid) = read_all(body["to"].as_str().unwrap());
+            let (entries, _, valid) = parse_all(body["to"].as_str().unwrap());
             assert_eq!((entries.len(), valid), (count, count), "{name}");
         }
     }
 
     #[test]
-    fn none_that_is_valid_and_too_many_are_refused() {
-        let refused = |to: &str| {
-            let refusal = read(to, 2, |_| ()).unwrap_err();
-            (refusal.code.name, refusal.detail.clone())
+    fn rejects_no_valid_number_or_too_many() {
+        let rejection = |to: &str| {
+            let error = parse(to, 2, |_| ()).unwrap_err();
+            (error.code.name, error.detail.clone())
         };
-        assert_eq!(refused("abc,1380010000").0, "bad_number");
-        assert!(refused("abc").1.contains("the first"));
-        assert_eq!(refused(" , ,").0, "bad_number");
-        assert_eq!(refused("13800100001,13800100002,abc").0, "bad_parameter");
+        assert_eq!(rejection("abc,1380010000").0, "bad_number");
+        assert!(rejection("abc").1.contains("the first"));
+        assert_eq!(rejection(" , ,").0, "bad_number");
+        assert_eq!(rejection("13800100001,13800100002,abc").0, "bad_parameter");
         assert!(
-            read("13800100001,13800100002,13800100002", 2, |_| ()).is_ok(),
+            parse("13800100001,13800100002,13800100002", 2, |_| ()).is_ok(),
             "a duplicate is none"
         );
     }

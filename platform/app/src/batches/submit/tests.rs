@@ -9,7 +9,7 @@ use crate::requests::idempotency::Idempotency;
 use serde_json::{Value, json};
 use yunling_domain::{AccountId, IdKind};
 use yunling_store::Lane;
-use yunling_store::attempts::{AttemptLane, of_request};
+use yunling_store::attempts::{AttemptLane, for_request};
 use yunling_store::batches::{BatchNumber, BatchState, NewBatch};
 use yunling_store::requests::{self, NewRequest, RequestState};
 
@@ -20,19 +20,19 @@ fn batch(to: &str) -> Value {
 async fn send(world: &World, body: &Value, key: Option<&str>) -> Result<AcceptedBatch, AppError> {
     let text = body.to_string();
     let idempotency = key.map(|key| Idempotency::new(key, text.as_bytes())).transpose()?;
-    let envelope = Envelope { idempotency, ..Envelope::default() };
+    let envelope = RequestMetadata { idempotency, ..RequestMetadata::default() };
     let caller = world.caller();
     let request = NoticeRequest::from_body(text.as_bytes())?;
-    let place = world.app.batch_room().enter(caller.account())?;
-    super::submit(&world.app, &caller, request, envelope, &place).await
+    let permit = world.app.batch_capacity().acquire(caller.account())?;
+    super::submit(&world.app, &caller, request, envelope, &permit).await
 }
 
 async fn attempts_of(world: &World, id: &RequestId) -> Vec<yunling_store::attempts::Attempt> {
-    of_request(world.app.store().reader(), &AccountId::new(ACCOUNT), id).await.unwrap()
+    for_request(world.app.store().reader(), &AccountId::new(ACCOUNT), id).await.unwrap()
 }
 
 #[tokio::test]
-async fn a_batch_is_whole_when_it_is_answered_and_then_fed() {
+async fn a_batch_is_stored_before_the_response_and_then_fed() {
     let world = World::open().await;
     let to: Vec<String> = (0..1_200).map(|n| format!("138{n:08}")).collect();
     let accepted = send(&world, &batch(&(to.join(",") + ",x,x")), None).await.unwrap();
@@ -49,7 +49,7 @@ async fn a_batch_is_whole_when_it_is_answered_and_then_fed() {
     assert_eq!(fed.queued, 256);
     assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the window is full");
     let attempts = attempts_of(&world, &accepted.request_id).await;
-    let shown: Vec<&str> = attempts.iter().map(|one| one.queued.to_shown.as_str()).collect();
+    let shown: Vec<&str> = attempts.iter().map(|item| item.queued.to_shown.as_str()).collect();
     assert_eq!(shown, to[..256].iter().map(String::as_str).collect::<Vec<_>>());
     let first = &attempts[0].queued;
     assert_eq!(first.lane, AttemptLane::Batch);
@@ -57,11 +57,11 @@ async fn a_batch_is_whole_when_it_is_answered_and_then_fed() {
 }
 
 #[tokio::test]
-async fn a_batch_that_is_sent_too_late_goes_on_in_the_morning() {
+async fn a_late_batch_resumes_in_the_morning() {
     let mut world = World::open().await;
     let mut settings = world.app.settings().clone();
     settings.calls.batch_hours = Some(CampaignHours::default());
-    world.app = world.reopened_under(settings).await;
+    world.app = world.reopen_with_settings(settings).await;
     // From 14:00 in Shanghai to 22:00; batches call from 08:00 to 21:00.
     world.clock.advance_ms(8 * 3_600_000);
     let accepted = send(&world, &batch("13800000001,13800000002"), None).await.unwrap();
@@ -78,7 +78,7 @@ async fn a_batch_that_is_sent_too_late_goes_on_in_the_morning() {
 }
 
 #[tokio::test]
-async fn a_number_that_the_gate_refuses_is_taken_among_others_and_not_alone() {
+async fn accepts_a_batch_only_if_one_number_passes_the_gate() {
     let world = World::open().await;
     for (to, expected) in [
         ("110,+85221234567,13800100001", Ok(3)),
@@ -95,8 +95,8 @@ async fn a_number_that_the_gate_refuses_is_taken_among_others_and_not_alone() {
                         .unwrap();
                 assert_eq!(view.progress.batch.total, total, "{to}");
             }
-            (Err(refusal), Err(told)) => {
-                assert_eq!((refusal.code.surface, refusal.code.name), told, "{to}");
+            (Err(error), Err(expected_error)) => {
+                assert_eq!((error.code.surface, error.code.name), expected_error, "{to}");
             }
             (outcome, _) => panic!("{to}: {outcome:?}"),
         }
@@ -107,39 +107,44 @@ async fn a_number_that_the_gate_refuses_is_taken_among_others_and_not_alone() {
 }
 
 #[tokio::test]
-async fn numbers_in_a_list_are_told_how_they_belong() {
+async fn rejects_a_json_array_and_explains_the_format() {
     let world = World::open().await;
     let listed = json!(["13800100001", "13900100002"]);
     let body =
         json!({ "appid": APPID, "to": listed, "contents": [{ "type": "digits", "content": "1" }] });
-    let refusal = send(&world, &body, None).await.unwrap_err();
-    assert_eq!((refusal.code.name, refusal.field.as_deref()), ("bad_parameter", Some("to")));
-    assert!(refusal.detail.contains("comma-separated"), "{}", refusal.detail);
+    let error = send(&world, &body, None).await.unwrap_err();
+    assert_eq!((error.code.name, error.field.as_deref()), ("bad_parameter", Some("to")));
+    assert!(error.detail.contains("comma-separated"), "{}", error.detail);
 }
 
 #[tokio::test]
-async fn the_same_key_gets_the_same_answer_and_one_batch() {
+async fn the_same_key_gets_the_same_response_and_one_batch() {
     let world = Arc::new(World::open().await);
     let mut sending = tokio::task::JoinSet::new();
-    // As many as an account may send at once.
+    // The limit on an account's concurrent batches.
     for _ in 0..2 {
         let world = Arc::clone(&world);
         sending.spawn(async move { send(&world, &batch("13800100001,x"), Some("k")).await });
     }
-    let answers: Vec<AcceptedBatch> =
+    let responses: Vec<AcceptedBatch> =
         sending.join_all().await.into_iter().map(Result::unwrap).collect();
-    assert!(answers.iter().all(|one| one.request_id == answers[0].request_id), "{answers:?}");
-    assert_eq!(answers.iter().filter(|one| !one.replayed).count(), 1);
-    let waiting =
-        yunling_store::batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT))
-            .await;
+    assert!(
+        responses.iter().all(|item| item.request_id == responses[0].request_id),
+        "{responses:?}"
+    );
+    assert_eq!(responses.iter().filter(|item| !item.replayed).count(), 1);
+    let waiting = yunling_store::batches::count_unqueued(
+        world.app.store().reader(),
+        &AccountId::new(ACCOUNT),
+    )
+    .await;
     assert_eq!(waiting.unwrap(), 2, "what lost the race left nothing");
     let other = send(&world, &batch("13800100002"), Some("k")).await.unwrap_err();
     assert_eq!(other.code.name, "idempotency_conflict");
 }
 
 #[tokio::test]
-async fn a_batch_whose_sender_has_gone_calls_nobody() {
+async fn discards_a_batch_if_the_client_disconnects() {
     let world = Arc::new(World::open().await);
     let writer = world.app.store().writer();
     let (held, release) = tokio::sync::oneshot::channel::<()>();
@@ -155,7 +160,7 @@ async fn a_batch_whose_sender_has_gone_calls_nobody() {
         let world = Arc::clone(&world);
         async move { send(&world, &batch("13800100001"), Some("k")).await }
     });
-    let given_up = async {
+    let disconnect = async {
         inside.await.unwrap();
         while world.app.store().writer().waiting(Lane::Live) == 0 {
             tokio::task::yield_now().await;
@@ -164,14 +169,16 @@ async fn a_batch_whose_sender_has_gone_calls_nobody() {
         assert!(sending.await.unwrap_err().is_cancelled());
         drop(held);
     };
-    let (written, ()) = tokio::join!(holding, given_up);
+    let (written, ()) = tokio::join!(holding, disconnect);
     written.unwrap();
     let account = AccountId::new(ACCOUNT);
     let again = send(&world, &batch("13800100001"), Some("k")).await.unwrap();
     assert!(!again.replayed, "the first was nothing");
-    // What was written of the first is dropped by the task that wrote it.
+    // The first batch's task discards its partial rows.
     let page = yunling_store::PageRequest { after: None, limit: 10 };
-    while yunling_store::batches::waiting_of(world.app.store().reader(), &account).await.unwrap()
+    while yunling_store::batches::count_unqueued(world.app.store().reader(), &account)
+        .await
+        .unwrap()
         != 1
     {
         tokio::task::yield_now().await;
@@ -187,9 +194,9 @@ async fn a_batch_whose_sender_has_gone_calls_nobody() {
     assert_eq!(all.rows.len(), 1);
 }
 
-/// The node died while it took a batch in.
-async fn leave_half(world: &World, id: &RequestId) {
-    let (request, half) = half_of_one(world, id);
+/// Simulates a node that died while loading a batch.
+async fn insert_partial_batch(world: &World, id: &RequestId) {
+    let (request, partial) = partial_batch_rows(world, id);
     world
         .app
         .store()
@@ -197,7 +204,7 @@ async fn leave_half(world: &World, id: &RequestId) {
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
-                yunling_store::batches::begin(tx, &half).await?;
+                yunling_store::batches::begin(tx, &partial).await?;
                 let numbers: Vec<BatchNumber> = (0..500)
                     .map(|n| BatchNumber {
                         n,
@@ -205,7 +212,7 @@ async fn leave_half(world: &World, id: &RequestId) {
                         to_shown: "x".into(),
                     })
                     .collect();
-                yunling_store::batches::add(tx, &half.request_id, &numbers).await
+                yunling_store::batches::add(tx, &partial.request_id, &numbers).await
             })
         })
         .await
@@ -213,25 +220,27 @@ async fn leave_half(world: &World, id: &RequestId) {
 }
 
 #[tokio::test]
-async fn half_a_batch_is_dropped_when_its_node_does_not_come_back() {
+async fn discards_a_dead_nodes_partial_batch() {
     let world = World::open().await;
     let id = RequestId::new(world.app.ids().mint(IdKind::Request));
-    leave_half(&world, &id).await;
-    assert_eq!(discard_lost(&world.app).await.unwrap(), 0, "it may still be taken in");
+    insert_partial_batch(&world, &id).await;
+    assert_eq!(discard_orphaned(&world.app).await.unwrap(), 0, "it may still be taken in");
     world.clock.advance_ms(11 * 60_000);
-    assert_eq!(discard_lost(&world.app).await.unwrap(), 1);
-    let waiting =
-        yunling_store::batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT))
-            .await;
+    assert_eq!(discard_orphaned(&world.app).await.unwrap(), 1);
+    let waiting = yunling_store::batches::count_unqueued(
+        world.app.store().reader(),
+        &AccountId::new(ACCOUNT),
+    )
+    .await;
     assert_eq!(waiting.unwrap(), 0);
 }
 
 #[tokio::test]
-async fn half_a_batch_is_dropped_by_the_next_start() {
+async fn discards_a_partial_batch_at_the_next_start() {
     let world = World::open().await;
     let id = RequestId::new(world.app.ids().mint(IdKind::Request));
     let account = AccountId::new(ACCOUNT);
-    leave_half(&world, &id).await;
+    insert_partial_batch(&world, &id).await;
     assert!(batches::feed(&world.app, None).await.unwrap().batches.is_empty(), "it is nothing yet");
     assert!(batches::get(&world.app, &world.caller::<ReadCalls>(), &id).await.is_err());
     let whole = send(&world, &batch("13800100001"), None).await.unwrap();
@@ -239,13 +248,13 @@ async fn half_a_batch_is_dropped_by_the_next_start() {
     assert_eq!(discard_unready(&world.app).await.unwrap(), 0);
     let reader = world.app.store().reader();
     assert!(requests::get(reader, &account, &id).await.unwrap().is_none());
-    assert_eq!(yunling_store::batches::waiting_of(reader, &account).await.unwrap(), 1);
+    assert_eq!(yunling_store::batches::count_unqueued(reader, &account).await.unwrap(), 1);
     assert!(
         batches::get(&world.app, &world.caller::<ReadCalls>(), &whole.request_id).await.is_ok()
     );
 }
 
-fn half_of_one(world: &World, id: &RequestId) -> (NewRequest, NewBatch) {
+fn partial_batch_rows(world: &World, id: &RequestId) -> (NewRequest, NewBatch) {
     let (account, application) =
         (AccountId::new(ACCOUNT), yunling_domain::ApplicationId::new(APPID));
     let created_at = world.app.clock().now();
@@ -277,12 +286,12 @@ fn half_of_one(world: &World, id: &RequestId) -> (NewRequest, NewBatch) {
 }
 
 #[tokio::test]
-async fn an_account_has_an_end_of_numbers_that_wait() {
+async fn limits_an_accounts_pending_numbers() {
     let world = World::open().await;
     let account = AccountId::new(ACCOUNT);
     let directory = world.app.directory();
     let account = directory.account(&account).unwrap();
-    assert!(room_for(&world.app, account, 1_000_000).await.is_ok());
-    let refusal = room_for(&world.app, account, 1_000_001).await.unwrap_err();
-    assert_eq!((refusal.code.name, refusal.retry_after_s), ("queue_full", Some(60)));
+    assert!(check_pending_limit(&world.app, account, 1_000_000).await.is_ok());
+    let error = check_pending_limit(&world.app, account, 1_000_001).await.unwrap_err();
+    assert_eq!((error.code.name, error.retry_after_s), ("queue_full", Some(60)));
 }

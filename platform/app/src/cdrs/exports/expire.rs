@@ -6,16 +6,16 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::exports::{Export, ExportFormat, platform_side};
 use yunling_store::{Lane, StoreError};
 
-/// Exports that one turn looks at.
-const TURN: u64 = 200;
-/// Turns of one go: what is left by then comes with the next.
-const TURNS: u32 = 100;
-/// So long a row that says what was exported is kept at most, once the file is gone. It has the numbers
+/// Exports per query or write.
+const CHUNK_SIZE: u64 = 200;
+/// Limit on one run. The next run handles the rest.
+const MAX_CHUNKS: u32 = 100;
+/// The longest that an export's row is retained once its file is gone. The row holds the numbers
 /// that were searched for.
-const ROW_DAYS: i64 = 90;
+const ROW_RETENTION_DAYS: i64 = 90;
 
-/// Deletes the files of exports whose time is over; their rows stay for a while and say so. And what lies
-/// in the folder and is of no more use to any node. Gives how many exports.
+/// Deletes the files of expired exports, and any files in the folder that no node needs. The rows
+/// stay for a while, marked as expired. Returns the number of exports.
 ///
 /// # Errors
 /// The database cannot be read or written.
@@ -23,30 +23,30 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
     let node = app.settings().node.0.to_string();
     let now = app.clock().now();
     let mut expired = 0;
-    for _ in 0..TURNS {
-        let some = expire_some(app, &node, now).await?;
-        expired += some;
-        // There are no more; or what cannot be deleted now would be found again.
-        if some < TURN {
+    for _ in 0..MAX_CHUNKS {
+        let count = expire_chunk(app, &node, now).await?;
+        expired += count;
+        // Either none are left, or the next query would only find those that cannot be deleted now.
+        if count < CHUNK_SIZE {
             break;
         }
     }
-    tidy(app, now).await?;
-    for (account, before) in cdrs::retention::ends(app).await? {
-        forget(app, Some(&account), before).await?;
+    remove_orphaned_files(app, now).await?;
+    for (account, before) in cdrs::retention::cutoffs(app).await? {
+        purge_rows(app, Some(&account), before).await?;
     }
-    forget(app, None, now.plus_days(-ROW_DAYS)).await?;
+    purge_rows(app, None, now.plus_days(-ROW_RETENTION_DAYS)).await?;
     Ok(expired)
 }
 
-async fn expire_some(app: &App, node: &str, now: Micros) -> Result<u64, StoreError> {
+async fn expire_chunk(app: &App, node: &str, now: Micros) -> Result<u64, StoreError> {
     let mut expired = 0;
-    for export in platform_side::expired(app.store().reader(), node, now, TURN).await? {
-        if remove(app, &export).await {
-            let id = export.ordered.id.clone();
+    for export in platform_side::expired(app.store().reader(), node, now, CHUNK_SIZE).await? {
+        if remove_file(app, &export).await {
+            let id = export.request.id.clone();
             app.store()
                 .writer()
-                .write_patiently(Lane::Bulk, move |tx| {
+                .write_with_backpressure(Lane::Bulk, move |tx| {
                     Box::pin(async move { platform_side::mark_expired(tx, &id).await })
                 })
                 .await?;
@@ -56,53 +56,58 @@ async fn expire_some(app: &App, node: &str, now: Micros) -> Result<u64, StoreErr
     Ok(expired)
 }
 
-/// Deletes the rows of what was over before `before`, of one account or of all.
-async fn forget(app: &App, account: Option<&AccountId>, before: Micros) -> Result<(), StoreError> {
+/// Deletes the rows of exports that ended before `before`, for one account or all.
+async fn purge_rows(
+    app: &App,
+    account: Option<&AccountId>,
+    before: Micros,
+) -> Result<(), StoreError> {
     loop {
         let account = account.cloned();
-        let forgetting = app.store().writer().write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { platform_side::purge(tx, account.as_ref(), before, TURN).await })
+        let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
+            Box::pin(
+                async move { platform_side::purge(tx, account.as_ref(), before, CHUNK_SIZE).await },
+            )
         });
-        if forgetting.await? < TURN {
+        if purging.await? < CHUNK_SIZE {
             return Ok(());
         }
     }
 }
 
-/// Whether the file is gone.
-async fn remove(app: &App, export: &Export) -> bool {
-    if export.ordered.format == ExportFormat::Push {
+/// Deletes an export's file. Returns whether it is gone.
+async fn remove_file(app: &App, export: &Export) -> bool {
+    if export.request.format == ExportFormat::Push {
         return true;
     }
     file::discard(&file::path(app, export)).await;
-    let Some(objects) = app.objects().filter(|_| export.node.is_none()).map(Arc::clone) else {
+    let Some(objects) = app.object_store().filter(|_| export.node.is_none()).map(Arc::clone) else {
         return true;
     };
     match objects.delete(&file::object_key(export)).await {
         Ok(()) | Err(ObjectError::NotFound) => true,
         Err(ObjectError::Unavailable(error)) => {
-            tracing::warn!(export = export.ordered.id, error, "failed to delete an export");
+            tracing::warn!(export = export.request.id, error, "failed to delete an export");
             false
         }
     }
 }
 
-/// Another node took an export over, or does not come back, or a crash came between the move and the
-/// deletion.
-async fn tidy(app: &App, now: Micros) -> Result<(), StoreError> {
+/// Deletes files left behind by a takeover, a dead node, or a crash between upload and deletion.
+async fn remove_orphaned_files(app: &App, now: Micros) -> Result<(), StoreError> {
     let Ok(mut files) = tokio::fs::read_dir(app.settings().exports.folder()).await else {
-        // Nothing was exported here yet.
+        // Nothing has been exported on this node yet.
         return Ok(());
     };
     while let Ok(Some(entry)) = files.next_entry().await {
         let name = entry.file_name();
         let Some(id) = name.to_str().and_then(|name| name.split('.').next()) else { continue };
-        // What is not named as one of ours is none of our business.
+        // Ignores files that are not named after an export.
         if !id.starts_with(yunling_domain::IdKind::Export.prefix()) {
             continue;
         }
         let export = platform_side::get(app.store().reader(), id).await?;
-        if export.is_none_or(|export| !file::is_of_use(&export, now)) {
+        if export.is_none_or(|export| !file::is_needed(&export, now)) {
             file::discard(&entry.path()).await;
         }
     }

@@ -1,9 +1,9 @@
-//! A turn at an export with a file.
+//! Writes one slice of an export that has a file.
 
+use super::format::{FormatWriter, OutputFile};
 use super::link;
-use super::pages::Pages;
-use super::sheet::{Out, Sheet};
-use super::turn::{self, Pace, Stopped, TurnEnd};
+use super::pages::PageReader;
+use super::worker::{self, ExportPace, SliceError, SliceOutcome};
 use crate::ports::ObjectError;
 use crate::{App, background};
 use serde::{Deserialize, Serialize};
@@ -11,113 +11,122 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 use yunling_domain::Micros;
-use yunling_store::exports::{Export, ExportFormat, ExportState, Holder, Progress, platform_side};
+use yunling_store::exports::{
+    Export, ExportFormat, ExportState, LeaseHolder, Progress, platform_side,
+};
 use yunling_store::{Cursor, StoreError};
 
-/// What a writer goes on from. Stored, so its form is one that older rows have.
+/// The state from which a worker resumes. It is stored, so it must stay compatible with older rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Checkpoint {
-    reading: Reading,
-    sheet: Sheet,
+    reading: ReadPosition,
+    #[serde(rename = "sheet")]
+    writer: FormatWriter,
 }
 
-/// How far the reading is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Reading {
-    /// Behind this place; nowhere yet: from the newest.
+enum ReadPosition {
+    /// Continue after this cursor, or from the newest record if `None`.
     From(Option<Cursor>),
-    /// Nothing is left: the file is still to be completed.
+    /// All records are written, but the file is not yet finalised.
     Done,
 }
 
-/// The file and its format, handed to the threads that may block.
-struct Writing {
-    out: Out,
-    sheet: Sheet,
+/// The output file and its format writer, moved to a background thread for blocking I/O.
+struct OpenFile {
+    out: OutputFile,
+    writer: FormatWriter,
 }
 
-impl Writing {
-    async fn on_a_thread<T: Send + 'static>(
+impl OpenFile {
+    async fn run_blocking<T: Send + 'static>(
         mut self,
-        act: impl FnOnce(&mut Self) -> std::io::Result<T> + Send + 'static,
-    ) -> Result<(Self, T), Stopped> {
-        let acted = background::run(move || act(&mut self).map(|done| (self, done)));
-        Ok(acted.await.map_err(|error| StoreError::Panicked(error.to_string()))??)
+        operation: impl FnOnce(&mut Self) -> std::io::Result<T> + Send + 'static,
+    ) -> Result<(Self, T), SliceError> {
+        let task = background::run(move || operation(&mut self).map(|output| (self, output)));
+        Ok(task.await.map_err(|error| StoreError::Panicked(error.to_string()))??)
     }
 
-    /// Sees to it that the file is on the disk.
-    async fn sync(self) -> Result<Self, Stopped> {
-        Ok(self.on_a_thread(|writing| writing.out.sync()).await?.0)
+    /// Flushes the file to disk.
+    async fn sync(self) -> Result<Self, SliceError> {
+        Ok(self.run_blocking(|open_file| open_file.out.sync()).await?.0)
     }
 }
 
-/// Where an export's file lies on this node.
+/// Returns the path of an export's file on this node.
 pub(super) fn path(app: &App, export: &Export) -> PathBuf {
-    app.settings().exports.folder().join(link::name(export))
+    app.settings().exports.folder().join(link::file_name(export))
 }
 
-pub(super) async fn turn(
+pub(super) async fn write_slice(
     app: &App,
     export: &Export,
-    holder: &mut Holder,
-    pace: &Pace,
-) -> Result<TurnEnd, Stopped> {
+    holder: &mut LeaseHolder,
+    pace: &ExportPace,
+) -> Result<SliceOutcome, SliceError> {
     if holder.until <= app.clock().now() {
-        // That it was taken took too long to be known: another may write the file by now.
-        return Ok(TurnEnd::Lost);
+        // The lease expired while it was being claimed, so another worker may be writing the file.
+        return Ok(SliceOutcome::LeaseLost);
     }
     let path = path(app, export);
-    let (mut writing, reading, mut progress) = go_on(export, &path).await?;
-    if let Reading::From(after) = reading {
-        let mut pages = Pages::read(app, &export.ordered, after, *pace);
-        let mut kept_at = Instant::now();
+    let (mut open_file, reading, mut progress) = resume(export, &path).await?;
+    if let ReadPosition::From(after) = reading {
+        let mut pages = PageReader::spawn(app, &export.request, after, *pace);
+        let mut saved_at = Instant::now();
         for count in 1.. {
             let page = pages.next().await?;
             progress.records += page.len();
             progress.reached_at = page.reached_at.or(progress.reached_at);
-            let reading = page.next.clone().map_or(Reading::Done, |next| Reading::From(Some(next)));
-            let is_done = reading == Reading::Done;
-            let is_last_of_turn = count >= pace.pages || app.is_draining();
-            let (composer, account) = (app.clone(), export.ordered.account.clone());
-            let write = move |writing: &mut Writing| {
-                writing.sheet.write(&mut writing.out, &page.records(&composer, &account))
+            let reading =
+                page.next.clone().map_or(ReadPosition::Done, |next| ReadPosition::From(Some(next)));
+            let is_done = reading == ReadPosition::Done;
+            let is_last_page = count >= pace.pages_per_slice || app.is_draining();
+            let (thread_app, account) = (app.clone(), export.request.account.clone());
+            let write = move |open_file: &mut OpenFile| {
+                open_file.writer.write(&mut open_file.out, &page.records(&thread_app, &account))
             };
-            writing = writing.on_a_thread(write).await?.0;
-            if is_last_of_turn || is_done || kept_at.elapsed() >= pace.checkpoint {
-                writing = writing.sync().await?;
-                kept_at = Instant::now();
-                progress.octets = writing.out.octets();
-                let checkpoint = Checkpoint { reading, sheet: writing.sheet.clone() };
+            open_file = open_file.run_blocking(write).await?.0;
+            if is_last_page || is_done || saved_at.elapsed() >= pace.checkpoint_interval {
+                open_file = open_file.sync().await?;
+                saved_at = Instant::now();
+                progress.bytes = open_file.out.size();
+                let checkpoint = Checkpoint { reading, writer: open_file.writer.clone() };
                 progress.checkpoint = serde_json::to_value(checkpoint).ok();
-                if !turn::keep(app, export, holder, &progress).await? {
-                    let_go(app, export).await;
-                    return Ok(TurnEnd::Lost);
+                if !worker::save_progress(app, export, holder, &progress).await? {
+                    discard_if_unneeded(app, export).await;
+                    return Ok(SliceOutcome::LeaseLost);
                 }
             }
             if is_done {
                 break;
             }
-            if is_last_of_turn {
-                return Ok(TurnEnd::GoesOn(app.clock().now()));
+            if is_last_page {
+                return Ok(SliceOutcome::Continue(app.clock().now()));
             }
         }
     }
-    let (writing, ()) = writing.on_a_thread(|writing| writing.sheet.end(&mut writing.out)).await?;
-    let writing = writing.sync().await?;
-    let octets = writing.out.octets();
-    let moving = move_out(app, export, &path, octets);
-    let Some(in_objects) = turn::held(app, export, holder, &progress, moving).await? else {
-        let_go(app, export).await;
-        return Ok(TurnEnd::Lost);
+    let (open_file, ()) =
+        open_file.run_blocking(|open_file| open_file.writer.finish(&mut open_file.out)).await?;
+    let open_file = open_file.sync().await?;
+    let size = open_file.out.size();
+    let uploading = upload(app, export, &path, size);
+    let Some(in_object_store) =
+        worker::with_lease_renewal(app, export, holder, &progress, uploading).await?
+    else {
+        discard_if_unneeded(app, export).await;
+        return Ok(SliceOutcome::LeaseLost);
     };
-    let whole = Progress { octets, checkpoint: None, ..progress };
-    Ok(TurnEnd::Complete { whole, in_objects })
+    let final_progress = Progress { bytes: size, checkpoint: None, ..progress };
+    Ok(SliceOutcome::Complete { final_progress, in_object_store })
 }
 
-/// Opens the file where the checkpoint left it, or begins it.
-async fn go_on(export: &Export, path: &Path) -> Result<(Writing, Reading, Progress), Stopped> {
-    let (format, progress) = (export.ordered.format, export.progress.clone());
+/// Opens the file at its checkpoint, or creates it.
+async fn resume(
+    export: &Export,
+    path: &Path,
+) -> Result<(OpenFile, ReadPosition, Progress), SliceError> {
+    let (format, progress) = (export.request.format, export.progress.clone());
     let path = path.to_owned();
     let opened = background::run(move || open(format, &progress, &path));
     opened.await.map_err(|error| StoreError::Panicked(error.to_string()))?
@@ -127,41 +136,41 @@ fn open(
     format: ExportFormat,
     progress: &Progress,
     path: &Path,
-) -> Result<(Writing, Reading, Progress), Stopped> {
+) -> Result<(OpenFile, ReadPosition, Progress), SliceError> {
     let stored = progress.checkpoint.clone();
     let checkpoint = stored.and_then(|stored| serde_json::from_value::<Checkpoint>(stored).ok());
     if let Some(checkpoint) = checkpoint
-        && let Some(out) = Out::open(path, progress.octets)?
+        && let Some(out) = OutputFile::open(path, progress.bytes)?
     {
-        let writing = Writing { out, sheet: checkpoint.sheet };
-        return Ok((writing, checkpoint.reading, progress.clone()));
+        let open_file = OpenFile { out, writer: checkpoint.writer };
+        return Ok((open_file, checkpoint.reading, progress.clone()));
     }
     let no_file = || std::io::Error::other("an empty file cannot be opened");
-    let mut out = Out::open(path, 0)?.ok_or_else(no_file)?;
-    let sheet = Sheet::begin(format, &mut out)?;
-    let sheet = sheet.ok_or_else(|| std::io::Error::other("a push export has no file"))?;
-    Ok((Writing { out, sheet }, Reading::From(None), Progress::default()))
+    let mut out = OutputFile::open(path, 0)?.ok_or_else(no_file)?;
+    let writer = FormatWriter::begin(format, &mut out)?;
+    let writer = writer.ok_or_else(|| std::io::Error::other("a push export has no file"))?;
+    Ok((OpenFile { out, writer }, ReadPosition::From(None), Progress::default()))
 }
 
-/// Puts the complete file into the object store, where there is one. It may be done twice.
-async fn move_out(app: &App, export: &Export, path: &Path, octets: u64) -> Result<bool, Stopped> {
-    let Some(objects) = app.objects().map(Arc::clone) else { return Ok(false) };
-    match objects.put(&object_key(export), path, octets).await {
+/// Uploads the finished file if there is an object store, and returns whether there is one. Safe to
+/// repeat.
+async fn upload(app: &App, export: &Export, path: &Path, size: u64) -> Result<bool, SliceError> {
+    let Some(objects) = app.object_store().map(Arc::clone) else { return Ok(false) };
+    match objects.put(&object_key(export), path, size).await {
         Ok(()) => Ok(true),
         Err(ObjectError::NotFound) => {
-            Err(Stopped::Objects("the file to upload is missing".to_owned()))
+            Err(SliceError::ObjectStore("the file to upload is missing".to_owned()))
         }
-        Err(ObjectError::Unavailable(error)) => Err(Stopped::Objects(error)),
+        Err(ObjectError::Unavailable(error)) => Err(SliceError::ObjectStore(error)),
     }
 }
 
-/// The name in the object store.
 pub(super) fn object_key(export: &Export) -> String {
-    format!("exports/{}", link::name(export))
+    format!("exports/{}", link::file_name(export))
 }
 
-/// Whether a file in the folder may be of use to any node: they may share it.
-pub(super) fn is_of_use(export: &Export, now: Micros) -> bool {
+/// Whether any node may still need the export's file. Nodes may share the folder.
+pub(super) fn is_needed(export: &Export, now: Micros) -> bool {
     match export.state {
         ExportState::Waiting | ExportState::Running => true,
         ExportState::Ready => export.node.is_some() && export.expires_at.is_none_or(|at| at > now),
@@ -169,19 +178,18 @@ pub(super) fn is_of_use(export: &Export, now: Micros) -> bool {
     }
 }
 
-/// Deletes the file of an export that this node has nothing more to do with, unless it is of use to
-/// another one.
-pub(super) async fn let_go(app: &App, export: &Export) {
-    match platform_side::get(app.store().reader(), &export.ordered.id).await {
-        Ok(Some(known)) if is_of_use(&known, app.clock().now()) => {}
+/// Deletes the file of an export that this node has finished with, unless another node needs it.
+pub(super) async fn discard_if_unneeded(app: &App, export: &Export) {
+    match platform_side::get(app.store().reader(), &export.request.id).await {
+        Ok(Some(current)) if is_needed(&current, app.clock().now()) => {}
         Ok(_) => discard(&path(app, export)).await,
         Err(error) => {
-            tracing::warn!(export = export.ordered.id, %error, "postponed deleting an export file");
+            tracing::warn!(export = export.request.id, %error, "postponed deleting an export file");
         }
     }
 }
 
-/// Deletes a file that is of no more use here; one that is gone is fine.
+/// Deletes a file. A missing file is not an error.
 pub(super) async fn discard(path: &Path) {
     if let Err(error) = tokio::fs::remove_file(path).await
         && error.kind() != std::io::ErrorKind::NotFound

@@ -1,37 +1,36 @@
-//! Links to finished exports: whoever has one can download without credentials, until it expires.
+//! Signed links to finished exports, which allow a download without credentials until they expire.
 
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::signed_link;
 use crate::{App, AppError};
 use yunling_store::exports::{Export, ExportFormat, ExportState};
 
-use super::{order, sheet};
+use super::{format, order};
 
-/// What the signing key is for.
-const PURPOSE: &str = "export links";
+/// The label from which the signing key is derived.
+const KEY_PURPOSE: &str = "export links";
 
-/// The file's name below the folder, in the object store, and in links.
-pub(super) fn name(export: &Export) -> String {
-    let ordered = &export.ordered;
-    format!("{}.{}", ordered.id, sheet::extension(ordered.format))
+/// Returns the file's name in the folder, in the object store and in links.
+pub(super) fn file_name(export: &Export) -> String {
+    let ordered = &export.request;
+    format!("{}.{}", ordered.id, format::extension(ordered.format))
 }
 
-/// A fresh link for a caller who may see all that a finished file shows; nothing for others, and
-/// where there is no file.
+/// Returns a new link if there is a finished file and the caller may see all of its contents.
 pub fn for_caller<S: ScopeKind>(app: &App, caller: &Granted<S>, export: &Export) -> Option<String> {
-    let is_file = export.state_at(app.clock().now()) == ExportState::Ready
-        && export.ordered.format != ExportFormat::Push;
-    (is_file && order::may_see(caller, export).is_ok()).then(|| fresh(app, export))
+    let has_file = export.state_at(app.clock().now()) == ExportState::Ready
+        && export.request.format != ExportFormat::Push;
+    (has_file && order::ensure_can_read(caller, export).is_ok()).then(|| signed_url(app, export))
 }
 
-/// A link that holds for as long as the settings say.
-pub(super) fn fresh(app: &App, export: &Export) -> String {
-    let (base, name) = (app.settings().public_url(), name(export));
-    let holds_s = app.settings().exports.link_s;
-    format!("{base}/export/{name}{}", signed_link::query(app, PURPOSE, &name, holds_s))
+/// Returns a link that is valid for `exports.link_s`.
+pub(super) fn signed_url(app: &App, export: &Export) -> String {
+    let (base, name) = (app.settings().public_url(), file_name(export));
+    let ttl_s = app.settings().exports.link_s;
+    format!("{base}/export/{name}{}", signed_link::query(app, KEY_PURPOSE, &name, ttl_s))
 }
 
-/// Whether a link is one of ours and holds still; gives the identifier of its export.
+/// Verifies a link's signature and expiry, and returns its export's ID.
 ///
 /// # Errors
 /// `LINK_INVALID`, `LINK_EXPIRED`.
@@ -41,6 +40,6 @@ pub fn check<'a>(
     expires: Option<&str>,
     signature: Option<&str>,
 ) -> Result<&'a str, AppError> {
-    signed_link::check(app, PURPOSE, name, expires, signature)?;
+    signed_link::check(app, KEY_PURPOSE, name, expires, signature)?;
     Ok(name.split('.').next().unwrap_or_default())
 }

@@ -1,9 +1,9 @@
-//! A finished export's bytes on their way out.
+//! Opens finished exports for download.
 
-use super::{file, link, order, sheet};
+use super::{file, format, link, order};
 use crate::auth::{Granted, ScopeKind};
 use crate::ports::ObjectError;
-use crate::recordings::range::{NotSatisfiable, part};
+use crate::recordings::range::{NotSatisfiable, resolve_range};
 use crate::{App, AppError};
 use std::io::{ErrorKind, SeekFrom};
 use std::pin::Pin;
@@ -14,66 +14,64 @@ use yunling_domain::error_code::{
 };
 use yunling_store::exports::{Export, ExportFormat, ExportState, platform_side};
 
-/// A file on its way out.
 pub struct Download {
-    /// The file's name.
     pub name: String,
-    /// Its media type.
     pub media_type: &'static str,
-    /// The whole file's length.
-    pub whole: u64,
-    /// The first and the last byte of what is sent, where only a part was asked for.
-    pub part: Option<(u64, u64)>,
-    /// They come as they are read.
+    /// The length of the whole file.
+    pub total_len: u64,
+    /// The inclusive byte range, if only part of the file was requested.
+    pub range: Option<(u64, u64)>,
     pub bytes: Pin<Box<dyn AsyncRead + Send>>,
 }
 
 impl std::fmt::Debug for Download {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Download({}, {:?} of {})", self.name, self.part, self.whole)
+        write!(f, "Download({}, {:?} of {})", self.name, self.range, self.total_len)
     }
 }
 
 impl Download {
-    /// How many bytes are sent.
+    /// Returns the number of bytes to send.
     pub fn length(&self) -> u64 {
-        self.part.map_or(self.whole, |(first, last)| last - first + 1)
+        self.range.map_or(self.total_len, |(first, last)| last - first + 1)
     }
 }
 
-/// The export that a link names whose signature was checked: the signature stands for the tenant.
+/// Finds the export of a verified link. The signature replaces the tenant check.
 ///
 /// # Errors
-/// `NOT_FOUND`: there is none, or its file has another name.
-pub async fn by_link(app: &App, id: &str, name: &str) -> Result<Export, AppError> {
+/// `NOT_FOUND` if there is no such export, or its file has another name.
+pub async fn find_by_link(app: &App, id: &str, name: &str) -> Result<Export, AppError> {
     let found = platform_side::get(app.store().reader(), id).await?;
-    found.filter(|export| link::name(export) == name).ok_or_else(|| order::unknown(id))
+    found
+        .filter(|export| link::file_name(export) == name)
+        .ok_or_else(|| order::export_not_found(id))
 }
 
-/// The account's export with its bytes, whole or the part that a `Range` header asks for.
+/// Opens the account's export, in full or for a `Range` header.
 ///
 /// # Errors
-/// `NOT_FOUND`, `SCOPE_MISSING` where the file shows more than the caller may see, and those of
+/// `NOT_FOUND`; `SCOPE_MISSING` if the file shows more than the caller may see; the errors of
 /// [`open`].
-pub async fn of_account<S: ScopeKind>(
+pub async fn open_for_caller<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &str,
     range: Option<&str>,
 ) -> Result<Download, AppError> {
     let export = order::get(app, caller, id).await?;
-    order::may_see(caller, &export)?;
+    order::ensure_can_read(caller, &export)?;
     open(app, &export, range).await
 }
 
-/// Opens a finished export, whole or the part that a `Range` header asks for.
+/// Opens a finished export, in full or for a `Range` header.
 ///
 /// # Errors
-/// `EXPORT_NOT_READY`, `EXPORT_DELETED`, `RANGE_NOT_SATISFIABLE`; `RECORDING_STORE_UNAVAILABLE` where
-/// the file cannot be read now, or lies in a folder of another node.
+/// `EXPORT_NOT_READY`, `EXPORT_DELETED`, `RANGE_NOT_SATISFIABLE`; `RECORDING_STORE_UNAVAILABLE` if
+/// the file cannot be read now, or is in another node's folder.
 pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Download, AppError> {
     match export.state_at(app.clock().now()) {
-        ExportState::Ready if export.ordered.format != ExportFormat::Push => {}
+        ExportState::Ready if export.request.format != ExportFormat::Push => {}
         ExportState::Expired | ExportState::Cancelled => {
             return Err(AppError::new(EXPORT_DELETED));
         }
@@ -81,53 +79,55 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
             let detail = format!(
                 "the export's state is {} and its format is {}",
                 state.as_str(),
-                export.ordered.format.public_name()
+                export.request.format.public_name()
             );
             return Err(AppError::new(EXPORT_NOT_READY).with_detail(detail));
         }
     }
-    let whole = export.progress.octets;
-    let part = part(range, whole).map_err(|NotSatisfiable| {
-        AppError::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
+    let total_len = export.progress.bytes;
+    let range = resolve_range(range, total_len).map_err(|NotSatisfiable| {
+        AppError::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {total_len} bytes"))
     })?;
     let bytes = match &export.node {
-        None => in_objects(app, export, part).await?,
-        Some(node) => on_disk(app, export, node, part).await?,
+        None => open_in_object_store(app, export, range).await?,
+        Some(node) => open_on_disk(app, export, node, range).await?,
     };
-    let (name, media_type) = (file_name(app, export), sheet::media_type(export.ordered.format));
-    Ok(Download { name, media_type, whole, part, bytes })
+    let (name, media_type) =
+        (download_name(app, export), format::media_type(export.request.format));
+    Ok(Download { name, media_type, total_len, range, bytes })
 }
 
 /// A localised file is named after the days that it covers, or else the day of the export.
-fn file_name(app: &App, export: &Export) -> String {
-    let ordered = &export.ordered;
+fn download_name(app: &App, export: &Export) -> String {
+    let ordered = &export.request;
     let title = match ordered.format.language() {
         Some(Lang::Zh) => "话单",
         Some(Lang::En) => "call-records",
-        None => return link::name(export),
+        None => return link::file_name(export),
     };
     let directory = app.directory();
-    let zone = directory.account(&ordered.account).map_or(app.settings().zone.0, |own| own.zone);
+    let zone =
+        directory.account(&ordered.account).map_or(app.settings().zone.0, |account| account.zone);
     let range = ordered.filter.started;
     let last = range.to.map_or(ordered.created_at, |end| end.plus_ms(-1)).date(zone);
     let first = range.from.map(|start| start.date(zone)).filter(|first| *first < last);
     let first = first.map(|first| format!("{first}_")).unwrap_or_default();
-    format!("{title}_{first}{last}.{}", sheet::extension(ordered.format))
+    format!("{title}_{first}{last}.{}", format::extension(ordered.format))
 }
 
-type Bytes = Pin<Box<dyn AsyncRead + Send>>;
+type ByteStream = Pin<Box<dyn AsyncRead + Send>>;
 
-async fn in_objects(
+async fn open_in_object_store(
     app: &App,
     export: &Export,
-    part: Option<(u64, u64)>,
-) -> Result<Bytes, AppError> {
+    range: Option<(u64, u64)>,
+) -> Result<ByteStream, AppError> {
     let key = file::object_key(export);
-    let Some(objects) = app.objects() else {
+    let Some(objects) = app.object_store() else {
         tracing::error!(key, "an export is in an object store, but none is configured");
         return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
     };
-    match objects.get(&key, part).await {
+    match objects.get(&key, range).await {
         Ok(bytes) => Ok(bytes),
         Err(error @ (ObjectError::NotFound | ObjectError::Unavailable(_))) => {
             tracing::error!(key, %error, "failed to fetch an export from the object store");
@@ -136,30 +136,30 @@ async fn in_objects(
     }
 }
 
-async fn on_disk(
+async fn open_on_disk(
     app: &App,
     export: &Export,
     node: &str,
-    part: Option<(u64, u64)>,
-) -> Result<Bytes, AppError> {
+    range: Option<(u64, u64)>,
+) -> Result<ByteStream, AppError> {
     // Nodes may share their folder.
     let path = file::path(app, export);
     if !tokio::fs::try_exists(&path).await.unwrap_or(false) {
         app.forward_to(node)?;
     }
     let unreadable = |error: std::io::Error| {
-        let (path, refusal) = (path.display(), AppError::new(RECORDING_STORE_UNAVAILABLE));
+        let (path, unavailable) = (path.display(), AppError::new(RECORDING_STORE_UNAVAILABLE));
         if error.kind() == ErrorKind::NotFound && *node != app.settings().node.0.to_string() {
             tracing::error!(%path, node, "an export is on another node: give all nodes the same `exports.folder`, or an object store");
-            return refusal.with_detail(format!(
+            return unavailable.with_detail(format!(
                 "the file is on node {node} and is not accessible from this node: contact the platform operator"
             ));
         }
         tracing::error!(%path, %error, "failed to read an export");
-        refusal
+        unavailable
     };
     let mut file = tokio::fs::File::open(&path).await.map_err(unreadable)?;
-    let Some((first, last)) = part else { return Ok(Box::pin(file)) };
+    let Some((first, last)) = range else { return Ok(Box::pin(file)) };
     file.seek(SeekFrom::Start(first)).await.map_err(unreadable)?;
     Ok(Box::pin(file.take(last - first + 1)))
 }

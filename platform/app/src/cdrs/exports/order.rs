@@ -1,5 +1,5 @@
 use crate::auth::{Granted, Scope, ScopeKind};
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, cdrs};
 use serde_json::json;
 use yunling_domain::error_code::{NOT_FOUND, SCOPE_MISSING, TOO_MANY_EXPORTS};
@@ -9,102 +9,100 @@ use yunling_store::cdrs::CdrFilter;
 use yunling_store::exports::{self, Export, ExportFormat, NewExport};
 use yunling_store::{Lane, Page, PageRequest};
 
-use super::tell;
+use super::notify;
 use crate::cdrs::compose::Visibility;
 
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "createCdrExport";
-/// Exports of an account that may wait or run at once; more are refused.
+/// Limit on an account's queued and running exports.
 const MAX_OPEN: u64 = 50;
-/// When a caller who has too many may try again, seconds.
-const RETRY_S: u32 = 60;
+/// The `Retry-After` at that limit.
+const RETRY_AFTER_S: u32 = 60;
 
-/// An export as it is wanted, once or again and again.
+/// A requested export, either single or scheduled.
 #[derive(Debug, Clone)]
-pub struct ExportOrder {
-    /// What becomes of the records.
+pub struct ExportRequest {
     pub format: ExportFormat,
-    /// Which records.
     pub filter: CdrFilter,
-    /// The application whose `cdr_url` is told when it is ready, or has failed.
-    pub tells: Option<ApplicationId>,
+    /// The application whose `cdr_url` is notified when the export is ready or has failed.
+    pub notify_application: Option<ApplicationId>,
 }
 
-impl ExportOrder {
-    /// Nobody is told of it.
+impl ExportRequest {
+    /// Creates a request without a notification.
     pub fn new(format: ExportFormat, filter: CdrFilter) -> Self {
-        Self { format, filter, tells: None }
+        Self { format, filter, notify_application: None }
     }
 
-    /// What the records may show: of a push, which goes where callbacks go, what callbacks show.
-    pub(super) fn sight<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
+    /// Returns what the records may show. A push shows the same as callbacks.
+    pub(super) fn visibility<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
         if self.format == ExportFormat::Push {
             return Visibility::CALLBACK;
         }
-        Visibility::of_scopes(caller.scopes())
+        Visibility::for_scopes(caller.scopes())
     }
 }
 
-/// Stores an order for everything that the filter picks. What its caller may not see now, the file
-/// will not show.
+/// Orders an export of the records that match the filter. The file omits what the caller may not
+/// see now.
 ///
 /// # Errors
-/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING`, `BAD_PARAMETER` and `NO_CDR_URL` where somebody is to be told who
-/// can't be, or by a caller who may not; those of the `Idempotency-Key`.
+/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING`, `BAD_PARAMETER` or `NO_CDR_URL` if the caller may not
+/// request callbacks or the application cannot receive them; `Idempotency-Key` errors.
 pub async fn order<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
-    wanted: ExportOrder,
+    wanted: ExportRequest,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Export>, AppError> {
+) -> Result<IdempotentOutcome<Export>, AppError> {
     let route = if wanted.format == ExportFormat::Push { cdrs::push::ROUTE } else { ROUTE };
-    let repeatable = Repeatable::new(app, caller, route, idempotency);
-    let ordered = match repeatable.earlier().await? {
+    let repeatable = IdempotentRequest::new(app, caller, route, idempotency);
+    let ordered = match repeatable.find_replay().await? {
         Some(earlier) => earlier,
         None => store(app, caller, wanted, repeatable).await?,
     };
-    // As it is now, the first time and any other.
+    // A replay also returns the current state.
     let outcome = get(app, caller, &ordered.outcome).await?;
-    Ok(Once { outcome, replayed: ordered.replayed })
+    Ok(IdempotentOutcome { outcome, replayed: ordered.replayed })
 }
 
-/// Gives its identifier.
+/// Stores the export and returns its ID.
 async fn store<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
-    wanted: ExportOrder,
-    repeatable: Repeatable,
-) -> Result<Once<String>, AppError> {
+    wanted: ExportRequest,
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<String>, AppError> {
     let account = caller.account().clone();
-    if exports::open(app.store().reader(), &account).await? >= MAX_OPEN {
+    if exports::count_unfinished(app.store().reader(), &account).await? >= MAX_OPEN {
         let detail = format!("the account already has {MAX_OPEN} queued or running exports");
-        return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_S));
+        return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_AFTER_S));
     }
-    tell::check(app, caller, &wanted)?;
-    let sight = wanted.sight(caller);
+    notify::validate(app, caller, &wanted)?;
+    let visibility = wanted.visibility(caller);
     let now = app.clock().now();
     let new = NewExport {
         id: app.ids().mint(IdKind::Export),
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         format: wanted.format,
-        filter: CdrFilter { masked_numbers: !sight.numbers, ..wanted.filter },
-        sees_numbers: sight.numbers,
-        sees_recordings: sight.recordings,
+        filter: CdrFilter { masked_numbers: !visibility.numbers, ..wanted.filter },
+        sees_numbers: visibility.numbers,
+        sees_recordings: visibility.recordings,
         schedule: None,
-        tells: wanted.tells,
+        notify_application: wanted.notify_application,
         created_at: now,
         due_at: now,
     };
     let entry = AuditEntry {
         at: now,
         account,
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "cdr_export.create".to_owned(),
         object: format!("cdr_export/{}", new.id),
         detail: json!({
             "format": new.format.public_name(), "filter": new.filter,
-            "notifyApplication": new.tells.as_ref().map(ToString::to_string),
+            "notifyApplication": new.notify_application.as_ref().map(ToString::to_string),
         }),
     };
     repeatable
@@ -117,23 +115,23 @@ async fn store<S: ScopeKind>(
         .await
 }
 
-/// The account's export of that identifier.
+/// Returns one of the account's exports.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too.
+/// `NOT_FOUND`, also for another account's export.
 pub async fn get<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &str,
 ) -> Result<Export, AppError> {
     let found = exports::get(app.store().reader(), caller.account(), id).await?;
-    found.ok_or_else(|| unknown(id))
+    found.ok_or_else(|| export_not_found(id))
 }
 
-/// One page of the account's exports, newest first.
+/// Returns one page of the account's exports, newest first.
 ///
 /// # Errors
-/// Those of the database.
+/// Database errors.
 pub async fn list<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
@@ -142,8 +140,7 @@ pub async fn list<S: ScopeKind>(
     Ok(exports::list(app.store().reader(), caller.account(), page).await?)
 }
 
-/// Ends an export that nobody wants any more, and deletes its file soon. A second time changes
-/// nothing.
+/// Cancels an export. Its file is deleted soon after. Idempotent.
 ///
 /// # Errors
 /// `NOT_FOUND`.
@@ -162,17 +159,20 @@ pub async fn cancel<S: ScopeKind>(
     get(app, caller, id).await
 }
 
-/// Whether a caller may see all that an export shows: whoever ordered it may see more.
+/// Checks that the caller may see everything in an export, whose creator may have had more scopes.
 ///
 /// # Errors
 /// `SCOPE_MISSING`.
-pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Result<(), AppError> {
-    let ordered = &export.ordered;
+pub(super) fn ensure_can_read<S: ScopeKind>(
+    caller: &Granted<S>,
+    export: &Export,
+) -> Result<(), AppError> {
+    let ordered = &export.request;
     for (is_shown, scope) in [
         (ordered.sees_numbers, Scope::ReadNumbers),
         (ordered.sees_recordings, Scope::ReadRecordings),
     ] {
-        if is_shown && !caller.scopes().include(scope) {
+        if is_shown && !caller.scopes().includes(scope) {
             let detail = format!("this file requires the scope {scope}");
             return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
         }
@@ -180,6 +180,6 @@ pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Res
     Ok(())
 }
 
-pub(super) fn unknown(id: &str) -> AppError {
+pub(super) fn export_not_found(id: &str) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("export {id} not found"))
 }

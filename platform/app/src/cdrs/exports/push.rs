@@ -1,8 +1,8 @@
-//! Pushing a range of records again: each page a callback with up to 500 of them
-//! (RESOLUTIONS, CDR push, re-push, batch push, query).
+//! Pushes a range of records again, with up to 500 in each callback (RESOLUTIONS, CDR push,
+//! re-push, batch push, query).
 
-use super::pages::Pages;
-use super::turn::{self, Pace, Stopped, TurnEnd};
+use super::pages::PageReader;
+use super::worker::{self, ExportPace, SliceError, SliceOutcome};
 use crate::App;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -10,46 +10,46 @@ use yunling_domain::cdr::CdrObject;
 use yunling_domain::{AccountId, ApplicationId, Micros};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, DeliveryState, NewDelivery};
-use yunling_store::exports::{Export, Holder, Progress, platform_side};
+use yunling_store::exports::{Export, LeaseHolder, Progress, platform_side};
 use yunling_store::{Cursor, Lane, StoreError};
 
-/// Records of one callback at most.
+/// Limit on the records in one callback.
 pub(crate) const MAX_RECORDS: usize = 500;
-/// Callbacks of one push that may wait to be delivered; then it waits for its receiver.
-const AHEAD: u32 = 20;
-/// How long it waits before it looks again.
-const WAIT_MS: i64 = 5_000;
+/// A push waits for its receiver once this many of its callbacks are undelivered.
+const MAX_PENDING_CALLBACKS: u32 = 20;
+/// How often a waiting push checks its receiver's progress.
+const POLL_INTERVAL_MS: i64 = 5_000;
 
-/// What a push goes on from. Stored, so its form is one that older rows have.
+/// The state from which a push resumes. It is stored, so it must stay compatible with older rows.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Checkpoint {
     after: Option<Cursor>,
-    /// Callbacks so far.
+    /// The number of callbacks so far.
     callbacks: u32,
 }
 
-pub(super) async fn turn(
+pub(super) async fn write_slice(
     app: &App,
     export: &Export,
-    holder: &mut Holder,
-    pace: &Pace,
-) -> Result<TurnEnd, Stopped> {
+    holder: &mut LeaseHolder,
+    pace: &ExportPace,
+) -> Result<SliceOutcome, SliceError> {
     let mut progress = export.progress.clone();
     let stored = progress.checkpoint.clone();
     let mut checkpoint: Checkpoint =
         stored.and_then(|stored| serde_json::from_value(stored).ok()).unwrap_or_default();
-    let ordered = &export.ordered;
-    let pace = Pace { records: pace.records.min(MAX_RECORDS as u64), ..*pace };
+    let ordered = &export.request;
+    let pace = ExportPace { page_records: pace.page_records.min(MAX_RECORDS as u64), ..*pace };
     let mut pages = None;
-    for _ in 0..pace.pages {
+    for _ in 0..pace.pages_per_slice {
         let now = app.clock().now();
         if app.is_draining() {
-            return Ok(TurnEnd::GoesOn(now));
+            return Ok(SliceOutcome::Continue(now));
         }
-        if is_far_ahead(app, export, checkpoint.callbacks).await? {
-            return Ok(TurnEnd::GoesOn(now.plus_ms(WAIT_MS)));
+        if is_backlogged(app, export, checkpoint.callbacks).await? {
+            return Ok(SliceOutcome::Continue(now.plus_ms(POLL_INTERVAL_MS)));
         }
-        let start = || Pages::read(app, ordered, checkpoint.after.clone(), pace);
+        let start = || PageReader::spawn(app, ordered, checkpoint.after.clone(), pace);
         let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
         for (application, records) in by_application(&page.records(app, &ordered.account)) {
@@ -62,19 +62,19 @@ pub(super) async fn turn(
         progress.reached_at = page.reached_at.or(progress.reached_at);
         checkpoint.after = page.next;
         progress.checkpoint = serde_json::to_value(&checkpoint).ok();
-        if !keep(app, export, holder, &progress, callbacks).await? {
-            return Ok(TurnEnd::Lost);
+        if !save_checkpoint(app, export, holder, &progress, callbacks).await? {
+            return Ok(SliceOutcome::LeaseLost);
         }
-        app.poke().deliveries();
+        app.wake().deliveries();
         if checkpoint.after.is_none() {
-            let whole = Progress { checkpoint: None, ..progress };
-            return Ok(TurnEnd::Complete { whole, in_objects: false });
+            let final_progress = Progress { checkpoint: None, ..progress };
+            return Ok(SliceOutcome::Complete { final_progress, in_object_store: false });
         }
     }
-    Ok(TurnEnd::GoesOn(app.clock().now()))
+    Ok(SliceOutcome::Continue(app.clock().now()))
 }
 
-/// A callback with these records.
+/// Builds a `cdr.batch` callback with these records.
 pub(crate) fn batch(
     id: String,
     application: ApplicationId,
@@ -96,49 +96,51 @@ pub(crate) fn batch(
     }
 }
 
-/// Where an application's records are pushed: the rest of a page is nobody's.
+/// Returns the URL to which an application's records are pushed. Without one, a push skips them.
 pub(crate) fn url(app: &App, account: &AccountId, application: &ApplicationId) -> Option<String> {
     let directory = app.directory();
     let application = directory.application(account, application)?;
     application.cdr_url.as_deref().map(str::to_owned)
 }
 
-/// Each application's records, in their order.
+/// Groups records by application, preserving their order.
 pub(crate) fn by_application(records: &[CdrObject]) -> BTreeMap<ApplicationId, Vec<&CdrObject>> {
-    let mut parted: BTreeMap<ApplicationId, Vec<&CdrObject>> = BTreeMap::new();
+    let mut groups: BTreeMap<ApplicationId, Vec<&CdrObject>> = BTreeMap::new();
     for record in records {
         let application = ApplicationId::new(record.app_sid.as_str());
-        parted.entry(application).or_default().push(record);
+        groups.entry(application).or_default().push(record);
     }
-    parted
+    groups
 }
 
 fn callback_id(export: &str, n: u32) -> String {
     format!("msg_{export}_{n}")
 }
 
-/// Whether the callback so many before the next one still waits to be delivered.
-async fn is_far_ahead(app: &App, export: &Export, callbacks: u32) -> Result<bool, StoreError> {
-    let Some(n) = callbacks.checked_sub(AHEAD).filter(|n| *n > 0) else { return Ok(false) };
-    let id = callback_id(&export.ordered.id, n);
-    let found = deliveries::get(app.store().reader(), &export.ordered.account, &id).await?;
+/// Whether the callback [`MAX_PENDING_CALLBACKS`] before the latest is still undelivered.
+async fn is_backlogged(app: &App, export: &Export, callbacks: u32) -> Result<bool, StoreError> {
+    let Some(n) = callbacks.checked_sub(MAX_PENDING_CALLBACKS).filter(|n| *n > 0) else {
+        return Ok(false);
+    };
+    let id = callback_id(&export.request.id, n);
+    let found = deliveries::get(app.store().reader(), &export.request.account, &id).await?;
     Ok(found.is_some_and(|(delivery, _)| delivery.state == DeliveryState::Pending))
 }
 
-async fn keep(
+async fn save_checkpoint(
     app: &App,
     export: &Export,
-    holder: &mut Holder,
+    holder: &mut LeaseHolder,
     progress: &Progress,
     callbacks: Vec<NewDelivery>,
 ) -> Result<bool, StoreError> {
-    turn::renew(app, holder);
-    let (ordered, holder, progress) = (export.ordered.clone(), holder.clone(), progress.clone());
+    worker::extend_lease(app, holder);
+    let (ordered, holder, progress) = (export.request.clone(), holder.clone(), progress.clone());
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                if !platform_side::keep(tx, &ordered.id, &holder, &progress).await? {
+                if !platform_side::save_progress(tx, &ordered.id, &holder, &progress).await? {
                     return Ok(false);
                 }
                 for callback in &callbacks {

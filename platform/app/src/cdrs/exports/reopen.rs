@@ -1,13 +1,13 @@
 use super::QUEUE;
 use yunling_domain::Micros;
 use yunling_store::exports::platform_side;
-use yunling_store::jobs::Work;
+use yunling_store::jobs::JobInfo;
 use yunling_store::{ConnectionTrait, StoreError};
 
-/// Makes an export due that an operator wants tried again; other work is none of its business.
+/// Makes an export due again when an operator retries it. Ignores other kinds of work.
 pub(crate) async fn reopen(
     tx: &impl ConnectionTrait,
-    work: &Work,
+    work: &JobInfo,
     now: Micros,
 ) -> Result<(), StoreError> {
     if work.queue == QUEUE && !work.subject.is_empty() {

@@ -1,9 +1,9 @@
-//! Exports that come again and again: each covers the calls that began since the one before.
+//! Recurring exports. Each covers the calls that started since the previous one.
 
-use super::order::ExportOrder;
-use super::tell;
+use super::notify;
+use super::order::ExportRequest;
 use crate::auth::{Granted, ScopeKind};
-use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::cron::Cron;
@@ -12,70 +12,69 @@ use yunling_domain::time::parse_zone;
 use yunling_domain::{IdKind, Micros};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::cdrs::CdrFilter;
-use yunling_store::export_schedules::{self, Schedule, platform_side};
+use yunling_store::export_schedules::{self, ExportSchedule, platform_side};
 use yunling_store::exports::NewExport;
 use yunling_store::{Lane, StoreError, TimeRange};
 
-/// The operation, as idempotency keys are stored for it.
+/// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "createCdrExportSchedule";
-/// Schedules of one account.
+/// Limit per account.
 pub const MAX_SCHEDULES: u64 = 50;
-/// Schedules that one look takes.
-const TURN: u64 = 200;
-/// So long after the end of what it covers an export begins: a call's stamps follow its own clock.
-const SETTLE_MS: i64 = 60_000;
+const MAX_PER_POLL: u64 = 200;
+/// The delay between the end of a period and its export, because a call's timestamps follow its own
+/// clock.
+const START_DELAY_MS: i64 = 60_000;
 
-/// A schedule as it is wanted.
 #[derive(Debug, Clone)]
-pub struct ScheduleOrder {
-    /// When: five fields.
+pub struct ExportScheduleRequest {
+    /// A five-field cron expression.
     pub cron: String,
-    /// In this zone; absent: the account's.
+    /// The time zone. Defaults to the account's.
     pub zone: Option<String>,
-    /// What is exported each time; the time of its records is the schedule's.
-    pub export: ExportOrder,
+    /// The export to run. The schedule overrides its time range.
+    pub export: ExportRequest,
 }
 
-/// Stores a schedule. Its first export covers what begins from now on.
+/// Stores a schedule. Its first export covers the calls that start from now on.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for what is no recurring time, or none that ever comes, or no zone;
-/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING` where callbacks are wanted by a caller who may send none;
-/// `NO_CDR_URL` for an application that can't be told; those of the `Idempotency-Key`.
+/// `BAD_PARAMETER` for an invalid zone, or a cron expression that is invalid or never fires;
+/// `TOO_MANY_EXPORTS`; `SCOPE_MISSING` if the caller may not request callbacks; `NO_CDR_URL` if the
+/// application cannot receive them; `Idempotency-Key` errors.
 pub async fn add<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
-    wanted: ScheduleOrder,
+    wanted: ExportScheduleRequest,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Schedule>, AppError> {
-    let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
-    let added = match repeatable.earlier().await? {
+) -> Result<IdempotentOutcome<ExportSchedule>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    let added = match repeatable.find_replay().await? {
         Some(earlier) => earlier,
         None => store(app, caller, wanted, repeatable).await?,
     };
-    // As it is now, the first time and any other.
+    // A replay also returns the current state.
     let mut schedules = list(app, caller).await?.into_iter();
     let outcome = schedules.find(|schedule| schedule.id == added.outcome);
-    let outcome = outcome.ok_or_else(|| unknown(&added.outcome))?;
-    Ok(Once { outcome, replayed: added.replayed })
+    let outcome = outcome.ok_or_else(|| schedule_not_found(&added.outcome))?;
+    Ok(IdempotentOutcome { outcome, replayed: added.replayed })
 }
 
-/// Gives its identifier.
+/// Stores the schedule and returns its ID.
 async fn store<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
-    wanted: ScheduleOrder,
-    repeatable: Repeatable,
-) -> Result<Once<String>, AppError> {
+    wanted: ExportScheduleRequest,
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<String>, AppError> {
     let account = caller.account().clone();
     let order = wanted.export;
-    tell::check(app, caller, &order)?;
-    let own_zone =
+    notify::validate(app, caller, &order)?;
+    let account_zone =
         app.directory().account(&account).map_or(app.settings().zone.0, |account| account.zone);
     let zone = match &wanted.zone {
         Some(name) => parse_zone(name)
             .map_err(|error| AppError::field(BAD_PARAMETER, "zone", error.to_string()))?,
-        None => own_zone,
+        None => account_zone,
     };
     let bad_cron = |detail: String| AppError::field(BAD_PARAMETER, "cron", detail);
     let parsed = wanted.cron.parse::<Cron>();
@@ -89,36 +88,36 @@ async fn store<S: ScopeKind>(
             format!("the account has reached its limit of {MAX_SCHEDULES} export schedules");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail));
     }
-    let sight = order.sight(caller);
-    let schedule = Schedule {
+    let visibility = order.visibility(caller);
+    let schedule = ExportSchedule {
         id: app.ids().mint(IdKind::Export),
         account: account.clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         cron: cron.to_string(),
         zone: zone.name().to_owned(),
         format: order.format,
         filter: CdrFilter {
-            masked_numbers: !sight.numbers,
+            masked_numbers: !visibility.numbers,
             started: TimeRange::default(),
             ..order.filter
         },
-        sees_numbers: sight.numbers,
-        sees_recordings: sight.recordings,
+        sees_numbers: visibility.numbers,
+        sees_recordings: visibility.recordings,
         created_at: now,
         covered_to: now,
         next_at,
-        tells: order.tells,
+        notify_application: order.notify_application,
     };
     let entry = AuditEntry {
         at: now,
         account,
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "cdr_export_schedule.create".to_owned(),
         object: format!("cdr_export_schedule/{}", schedule.id),
         detail: json!({
             "cron": schedule.cron, "zone": schedule.zone, "filter": schedule.filter,
             "format": schedule.format.public_name(),
-            "notifyApplication": schedule.tells.as_ref().map(ToString::to_string),
+            "notifyApplication": schedule.notify_application.as_ref().map(ToString::to_string),
         }),
     };
     repeatable
@@ -131,15 +130,18 @@ async fn store<S: ScopeKind>(
         .await
 }
 
-/// The account's schedules, newest first.
+/// Lists the account's schedules, newest first.
 ///
 /// # Errors
-/// Those of the database.
-pub async fn list<S: ScopeKind>(app: &App, caller: &Granted<S>) -> Result<Vec<Schedule>, AppError> {
+/// Database errors.
+pub async fn list<S: ScopeKind>(
+    app: &App,
+    caller: &Granted<S>,
+) -> Result<Vec<ExportSchedule>, AppError> {
     Ok(export_schedules::list(app.store().reader(), caller.account()).await?)
 }
 
-/// Deletes a schedule; the exports that came from it stay.
+/// Deletes a schedule, but not its exports.
 ///
 /// # Errors
 /// `NOT_FOUND`.
@@ -151,7 +153,7 @@ pub async fn delete<S: ScopeKind>(
     let entry = AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "cdr_export_schedule.delete".to_owned(),
         object: format!("cdr_export_schedule/{id}"),
         detail: json!({}),
@@ -170,30 +172,30 @@ pub async fn delete<S: ScopeKind>(
             })
         })
         .await?;
-    is_deleted.then_some(()).ok_or_else(|| unknown(id))
+    is_deleted.then_some(()).ok_or_else(|| schedule_not_found(id))
 }
 
-fn unknown(id: &str) -> AppError {
+fn schedule_not_found(id: &str) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("export schedule {id} not found"))
 }
 
-/// Orders the exports of schedules that are due. One that was due several times while nobody looked
-/// is ordered once, for all of that time. Gives how many.
+/// Orders an export for each due schedule, and returns their count. A schedule that missed several
+/// periods gets one export for all of them.
 ///
 /// # Errors
 /// The database cannot be read or written.
 pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
     let now = app.clock().now();
     let mut fired = 0;
-    for schedule in platform_side::due(app.store().reader(), now, TURN).await? {
-        let Some((covered_to, next_at)) = next_after(&schedule, now) else {
+    for schedule in platform_side::due(app.store().reader(), now, MAX_PER_POLL).await? {
+        let Some((covered_to, next_at)) = due_period(&schedule, now) else {
             tracing::error!(schedule = schedule.id, "invalid stored export schedule");
             continue;
         };
         let export = NewExport {
             id: app.ids().mint(IdKind::Export),
             account: schedule.account.clone(),
-            who: schedule.who.clone(),
+            actor: schedule.actor.clone(),
             format: schedule.format,
             filter: CdrFilter {
                 started: TimeRange { from: Some(schedule.covered_to), to: Some(covered_to) },
@@ -202,33 +204,33 @@ pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
             sees_numbers: schedule.sees_numbers,
             sees_recordings: schedule.sees_recordings,
             schedule: Some(schedule.id.clone()),
-            tells: schedule.tells.clone(),
+            notify_application: schedule.notify_application.clone(),
             created_at: now,
-            due_at: covered_to.plus_ms(SETTLE_MS),
+            due_at: covered_to.plus_ms(START_DELAY_MS),
         };
-        let is_first = app
+        let was_fired = app
             .store()
             .writer()
-            .write_patiently(Lane::Bulk, move |tx| {
+            .write_with_backpressure(Lane::Bulk, move |tx| {
                 Box::pin(async move {
                     platform_side::fire(tx, &schedule, &export, covered_to, next_at).await
                 })
             })
             .await?;
-        fired += u64::from(is_first);
+        fired += u64::from(was_fired);
     }
     Ok(fired)
 }
 
-/// Up to when the export covers, and when the next one is due.
-fn next_after(schedule: &Schedule, now: Micros) -> Option<(Micros, Micros)> {
+/// Returns the end of the period to export, and the next due time.
+fn due_period(schedule: &ExportSchedule, now: Micros) -> Option<(Micros, Micros)> {
     let zone = parse_zone(&schedule.zone).ok()?;
     let cron: Cron = schedule.cron.parse().ok()?;
     let mut covered_to = schedule.next_at;
-    // Years of minutes would be long to walk through: the last week is, the rest is leapt over.
-    let near = now.plus_ms(-7 * 24 * 3_600 * 1_000);
-    if covered_to < near {
-        covered_to = cron.next_after(zone, near).filter(|at| *at <= now).unwrap_or(covered_to);
+    // Steps through only the last week, because years of minutes would take too long.
+    let week_ago = now.plus_ms(-7 * 24 * 3_600 * 1_000);
+    if covered_to < week_ago {
+        covered_to = cron.next_after(zone, week_ago).filter(|at| *at <= now).unwrap_or(covered_to);
     }
     loop {
         let next = cron.next_after(zone, covered_to)?;

@@ -1,5 +1,5 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::turn::{take, write_one};
+use super::worker::{claim, write_one};
 use super::*;
 use crate::auth::{Granted, Principal, ReadCalls, ResendDeliveries, Scope, Scopes};
 use crate::cdrs;
@@ -18,26 +18,32 @@ use yunling_store::deliveries::{self, Delivery, DeliveryFilter};
 use yunling_store::exports::{Export, ExportFormat, ExportState};
 use yunling_store::{PageRequest, RequestKind, TimeRange};
 
-mod kept;
+mod callbacks;
 mod nodes;
-mod told;
+mod retention;
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
-/// When the first of the calls began: the clock's beginning, less a day.
-const FIRST: i64 = 1_795_500_000_000_000 - DAY_MS * 1_000;
+/// One day before the test clock's start.
+const FIRST_CALL_AT: i64 = 1_795_500_000_000_000 - DAY_MS * 1_000;
 const CALLS: usize = 25;
 
-/// A page of two records, a checkpoint and a turn for each.
-const SMALL: Pace = Pace { records: 2, scanned_rows: 5, checkpoint: Duration::ZERO, pages: 1 };
+/// Two records per page, with a checkpoint and a new slice after each page.
+const SMALL_PACE: ExportPace = ExportPace {
+    page_records: 2,
+    scanned_rows: 5,
+    checkpoint_interval: Duration::ZERO,
+    pages_per_slice: 1,
+};
 
-/// 25 calls, a second apart: clicks of two legs and notices in turn. One click's callee is masked.
+/// Creates 25 calls a second apart, alternating two-leg click-to-calls and notices. One
+/// click-to-call's callee is masked.
 async fn world() -> World {
     let world = World::open().await;
-    let told = TENANT.replace(
+    let with_cdr_url = TENANT.replace(
         "        name: demo\n",
         "        name: demo\n        cdr_url: \"http://127.0.0.1:9000/again\"\n",
     );
-    world.apply(&told).await.unwrap();
+    world.apply(&with_cdr_url).await.unwrap();
     for sql in [
         "INSERT INTO request (id, account, application, kind, state, spec, to_raw, userdata, urls, \
          api_version, created_at) VALUES ('RQ1', 'abcdefghijklmnopqrstuvwxyz012345', \
@@ -69,16 +75,16 @@ const LEGS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, 
         1795413605000000 + (n - 1100) * 1000000, 1795413620000000 + (n - 1100) * 1000000, 15, \
         0, 'completed', leg, CASE WHEN n % 2 = 1 THEN 4 ELSE NULL END FROM calls";
 
-async fn order_of(world: &World, format: ExportFormat) -> Export {
+async fn order_export(world: &World, format: ExportFormat) -> Export {
     let caller = world.caller::<ReadCalls>();
-    order(&world.app, &caller, ExportOrder::new(format, CdrFilter::default()), None)
+    order(&world.app, &caller, ExportRequest::new(format, CdrFilter::default()), None)
         .await
         .unwrap()
         .outcome
 }
 
-async fn now_of(world: &World, export: &Export) -> Export {
-    get(&world.app, &world.caller::<ReadCalls>(), &export.ordered.id).await.unwrap()
+async fn reload(world: &World, export: &Export) -> Export {
+    get(&world.app, &world.caller::<ReadCalls>(), &export.request.id).await.unwrap()
 }
 
 async fn bytes_of(world: &World, export: &Export) -> Vec<u8> {
@@ -86,11 +92,11 @@ async fn bytes_of(world: &World, export: &Export) -> Vec<u8> {
     let mut bytes = Vec::new();
     download.bytes.read_to_end(&mut bytes).await.unwrap();
     assert_eq!(bytes.len() as u64, download.length());
-    assert_eq!(bytes.len() as u64, export.progress.octets);
+    assert_eq!(bytes.len() as u64, export.progress.bytes);
     bytes
 }
 
-fn reader(scopes: &[Scope]) -> Granted<ReadCalls> {
+fn caller_with(scopes: &[Scope]) -> Granted<ReadCalls> {
     let principal = Principal {
         account: AccountId::new(ACCOUNT),
         credential: "1".into(),
@@ -99,18 +105,18 @@ fn reader(scopes: &[Scope]) -> Granted<ReadCalls> {
     principal.grant().unwrap()
 }
 
-async fn pushed(world: &World) -> Vec<Delivery> {
+async fn all_deliveries(world: &World) -> Vec<Delivery> {
     let page = PageRequest { after: None, limit: 500 };
     let (reader, account) = (world.app.store().reader(), AccountId::new(ACCOUNT));
     let filter = DeliveryFilter::default();
     deliveries::list(reader, &account, &filter, &page).await.unwrap().rows
 }
 
-/// The conversations of callbacks `{"cdrs":[…]}`, in their order.
+/// Returns the conversation IDs in `{"cdrs":[…]}` callbacks, in order.
 fn conversations(callbacks: &[Delivery]) -> Vec<String> {
     let mut found = Vec::new();
     for callback in callbacks {
-        let body: Value = serde_json::from_str(&callback.caused.body).unwrap();
+        let body: Value = serde_json::from_str(&callback.event.body).unwrap();
         for record in body["cdrs"].as_array().unwrap() {
             found.push(record["conversationSid"].as_str().unwrap().to_owned());
         }
@@ -119,46 +125,50 @@ fn conversations(callbacks: &[Delivery]) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_file_is_the_same_whoever_went_on_with_it() {
+async fn a_resumed_export_produces_the_same_file() {
     for format in [ExportFormat::Csv, ExportFormat::Lines, ExportFormat::Workbook] {
         let world = world().await;
-        let at_once = order_of(&world, format).await;
-        // Pieces of the same size, for each is deflated for itself.
-        let pace = Pace { records: SMALL.records, ..Pace::default() };
+        let single_slice = order_export(&world, format).await;
+        // Uses the same page size, because each page is deflated separately.
+        let pace = ExportPace { page_records: SMALL_PACE.page_records, ..ExportPace::default() };
         write_due(&world.app, &pace).await.unwrap();
-        let at_once = now_of(&world, &at_once).await;
-        assert_eq!((at_once.state, at_once.progress.records), (ExportState::Ready, CALLS as u64));
-        let whole = bytes_of(&world, &at_once).await;
+        let single_slice = reload(&world, &single_slice).await;
+        assert_eq!(
+            (single_slice.state, single_slice.progress.records),
+            (ExportState::Ready, CALLS as u64)
+        );
+        let whole = bytes_of(&world, &single_slice).await;
 
-        let in_turns = order_of(&world, format).await;
-        let path = file::path(&world.app, &in_turns);
-        let mut turns = 0;
-        while now_of(&world, &in_turns).await.state != ExportState::Ready {
-            // A crash: more was written than is known of, and nobody gave the export back.
-            if turns % 3 == 1 {
+        let sliced = order_export(&world, format).await;
+        let path = file::path(&world.app, &sliced);
+        let mut slices = 0;
+        while reload(&world, &sliced).await.state != ExportState::Ready {
+            // Simulates a crash: the file is longer than its checkpoint, and the lease was not
+            // released.
+            if slices % 3 == 1 {
                 let mut bytes = std::fs::read(&path).unwrap();
                 bytes.extend_from_slice(b"half a pag");
                 std::fs::write(&path, bytes).unwrap();
-                take(&world.app).await.unwrap().unwrap();
+                claim(&world.app).await.unwrap().unwrap();
             }
-            assert!(write_one(&world.app, &SMALL).await.unwrap());
-            turns += 1;
+            assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
+            slices += 1;
         }
-        let in_turns = now_of(&world, &in_turns).await;
-        assert!(turns > 10, "{turns}");
-        assert_eq!(in_turns.progress.records, CALLS as u64);
-        assert_eq!(bytes_of(&world, &in_turns).await, whole, "{format:?}");
+        let sliced = reload(&world, &sliced).await;
+        assert!(slices > 10, "{slices}");
+        assert_eq!(sliced.progress.records, CALLS as u64);
+        assert_eq!(bytes_of(&world, &sliced).await, whole, "{format:?}");
     }
 }
 
 /// RESOLUTIONS, CDR push, re-push, batch push, query: the same CDR object everywhere.
 #[tokio::test]
-async fn an_export_a_list_and_a_look_up_have_the_same_records() {
+async fn export_list_and_get_return_the_same_records() {
     let world = world().await;
     let caller = world.caller::<ReadCalls>();
-    let export = order_of(&world, ExportFormat::Lines).await;
-    write_due(&world.app, &Pace::default()).await.unwrap();
-    let text = String::from_utf8(bytes_of(&world, &now_of(&world, &export).await).await).unwrap();
+    let export = order_export(&world, ExportFormat::Lines).await;
+    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    let text = String::from_utf8(bytes_of(&world, &reload(&world, &export).await).await).unwrap();
     let page = PageRequest { after: None, limit: 500 };
     let any = CdrFilter::default();
     let listed = cdrs::search(&world.app, &caller, &any, &page, None).await.unwrap();
@@ -177,42 +187,43 @@ async fn an_export_a_list_and_a_look_up_have_the_same_records() {
     let legs: Vec<_> = click.cdrs.iter().map(|leg| (&*leg.call_seq, &*leg.call_sid)).collect();
     assert_eq!(legs, [("1", "CA1103-1"), ("0", "CA1103-0")], "newest first");
     for id in ["CV9", "", "CA1103"] {
-        let refusal = cdrs::get(&world.app, &caller, id).await.unwrap_err();
-        assert_eq!(refusal.code, NOT_FOUND, "{id}");
+        let error = cdrs::get(&world.app, &caller, id).await.unwrap_err();
+        assert_eq!(error.code, NOT_FOUND, "{id}");
     }
-    let refusal = cdrs::search(&world.app, &caller, &any, &page, Some(50_001)).await.unwrap_err();
-    assert_eq!(refusal.code, BAD_PARAMETER);
+    let error = cdrs::search(&world.app, &caller, &any, &page, Some(50_001)).await.unwrap_err();
+    assert_eq!(error.code, BAD_PARAMETER);
 }
 
 #[tokio::test]
-async fn what_its_caller_may_not_see_is_not_in_the_file() {
+async fn the_file_omits_what_the_caller_may_not_see() {
     let world = world().await;
     let masked = "138****1103";
     for (scopes, sees) in
         [(&[Scope::ReadCalls][..], false), (&[Scope::ReadCalls, Scope::ReadNumbers], true)]
     {
-        let caller = reader(scopes);
+        let caller = caller_with(scopes);
         let to =
             |number: &str| CdrFilter { to_number: Some(number.to_owned()), ..CdrFilter::default() };
         for (filter, finds) in [
             (CdrFilter::default(), true),
-            // The caller's number is open; the callee's is not to be found by guessing it.
+            // The caller's number is visible, but the callee's must not be discoverable by
+            // searching.
             (to("+8613800101103"), true),
             (to("+8613800111103"), sees),
         ] {
             let export =
-                order(&world.app, &caller, ExportOrder::new(ExportFormat::Lines, filter), None)
+                order(&world.app, &caller, ExportRequest::new(ExportFormat::Lines, filter), None)
                     .await;
             let export = export.unwrap().outcome;
-            write_due(&world.app, &Pace::default()).await.unwrap();
-            let export = now_of(&world, &export).await;
-            let (id, least) = (&export.ordered.id, reader(&[Scope::ReadCalls]));
+            write_due(&world.app, &ExportPace::default()).await.unwrap();
+            let export = reload(&world, &export).await;
+            let (id, restricted) = (&export.request.id, caller_with(&[Scope::ReadCalls]));
             assert!(link_for(&world.app, &caller, &export).is_some());
-            assert_eq!(link_for(&world.app, &least, &export).is_some(), !sees);
-            of_account(&world.app, &caller, id, None).await.unwrap();
-            let got = of_account(&world.app, &least, id, None).await.map(|_| ());
+            assert_eq!(link_for(&world.app, &restricted, &export).is_some(), !sees);
+            open_for_caller(&world.app, &caller, id, None).await.unwrap();
+            let got = open_for_caller(&world.app, &restricted, id, None).await.map(|_| ());
             let expected = if sees { Err(SCOPE_MISSING) } else { Ok(()) };
-            assert_eq!(got.map_err(|refusal| refusal.code), expected);
+            assert_eq!(got.map_err(|error| error.code), expected);
             let text = bytes_of(&world, &export).await;
             let text = String::from_utf8(text).unwrap();
             let line = text.lines().find(|line| line.contains("\"CV1103\""));
@@ -224,29 +235,29 @@ async fn what_its_caller_may_not_see_is_not_in_the_file() {
 }
 
 #[tokio::test]
-async fn a_finished_file_is_had_by_its_link_until_its_time_is_over() {
+async fn a_link_serves_the_file_until_it_expires() {
     let world = world().await;
-    let export = order_of(&world, ExportFormat::Csv).await;
-    let refusal = open(&world.app, &export, None).await.unwrap_err();
-    assert_eq!(refusal.code, EXPORT_NOT_READY);
-    write_due(&world.app, &Pace::default()).await.unwrap();
-    let export = now_of(&world, &export).await;
-    let link = url::Url::parse(&link::fresh(&world.app, &export)).unwrap();
+    let export = order_export(&world, ExportFormat::Csv).await;
+    let error = open(&world.app, &export, None).await.unwrap_err();
+    assert_eq!(error.code, EXPORT_NOT_READY);
+    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    let export = reload(&world, &export).await;
+    let link = url::Url::parse(&link::signed_url(&world.app, &export)).unwrap();
     let name = link.path().strip_prefix("/export/").unwrap().to_owned();
-    assert_eq!(name, format!("{}.csv", export.ordered.id));
+    assert_eq!(name, format!("{}.csv", export.request.id));
     let pair = |key: &str| link.query_pairs().find(|(k, _)| k == key).unwrap().1.into_owned();
     let (expires, signature) = (pair("expires"), pair("signature"));
     let checked = |name: &str, expires: &str| {
         let checked = check_link(&world.app, name, Some(expires), Some(&signature));
-        checked.map(str::to_owned).map_err(|refusal| refusal.code)
+        checked.map(str::to_owned).map_err(|error| error.code)
     };
-    assert_eq!(checked(&name, &expires), Ok(export.ordered.id.clone()));
+    assert_eq!(checked(&name, &expires), Ok(export.request.id.clone()));
     assert_eq!(checked(&name, "99999999999"), Err(LINK_INVALID));
     assert_eq!(checked(&name.replace(".csv", ".xlsx"), &expires), Err(LINK_INVALID));
-    // A key of its own: a recording's link to the same path would not be the same.
+    // Export links have their own key, so a recording link to the same path differs.
     let other = crate::secrets::signed_link::query(&world.app, "recording links", &name, 86_400);
     assert!(!other.contains(&signature));
-    let found = by_link(&world.app, &export.ordered.id, &name).await.unwrap();
+    let found = find_by_link(&world.app, &export.request.id, &name).await.unwrap();
     assert_eq!(found, export);
 
     let mut part = open(&world.app, &export, Some("bytes=3-17")).await.unwrap();
@@ -258,82 +269,86 @@ async fn a_finished_file_is_had_by_its_link_until_its_time_is_over() {
     assert_eq!(checked(&name, &expires), Err(LINK_EXPIRED));
     assert_eq!(expire(&world.app).await.unwrap(), 0);
     world.clock.advance_ms(6 * DAY_MS);
-    let refusal = open(&world.app, &export, None).await.unwrap_err();
-    assert_eq!(refusal.code, EXPORT_DELETED, "though nobody has deleted it yet");
+    let error = open(&world.app, &export, None).await.unwrap_err();
+    assert_eq!(error.code, EXPORT_DELETED, "though nobody has deleted it yet");
     assert_eq!(expire(&world.app).await.unwrap(), 1);
     assert!(!file::path(&world.app, &export).exists());
-    let export = now_of(&world, &export).await;
+    let export = reload(&world, &export).await;
     assert_eq!(export.state, ExportState::Expired);
-    let refusal = open(&world.app, &export, None).await.unwrap_err();
-    assert_eq!(refusal.code, EXPORT_DELETED);
+    let error = open(&world.app, &export, None).await.unwrap_err();
+    assert_eq!(error.code, EXPORT_DELETED);
 }
 
 #[tokio::test]
-async fn what_nobody_wants_is_written_no_further() {
+async fn a_cancelled_export_stops() {
     let world = world().await;
     let caller = world.caller::<ReadCalls>();
-    let export = order_of(&world, ExportFormat::Csv).await;
+    let export = order_export(&world, ExportFormat::Csv).await;
     let path = file::path(&world.app, &export);
-    assert!(write_one(&world.app, &SMALL).await.unwrap());
+    assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert!(path.exists());
-    let cancelled = cancel(&world.app, &caller, &export.ordered.id).await.unwrap();
+    let cancelled = cancel(&world.app, &caller, &export.request.id).await.unwrap();
     assert_eq!(cancelled.state, ExportState::Cancelled);
-    assert_eq!(cancel(&world.app, &caller, &export.ordered.id).await.unwrap(), cancelled);
-    assert!(!write_one(&world.app, &SMALL).await.unwrap());
+    assert_eq!(cancel(&world.app, &caller, &export.request.id).await.unwrap(), cancelled);
+    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap());
     assert_eq!(expire(&world.app).await.unwrap(), 1);
     assert!(!path.exists());
 
-    // The same in the midst of a turn: its writer finds out.
-    let export = order_of(&world, ExportFormat::Csv).await;
-    let (taken, mut holder) = take(&world.app).await.unwrap().unwrap();
-    cancel(&world.app, &caller, &export.ordered.id).await.unwrap();
-    let end = file::turn(&world.app, &taken, &mut holder, &SMALL).await.unwrap();
-    assert_eq!(end, turn::TurnEnd::Lost);
+    // If it is cancelled during a slice, the worker notices.
+    let export = order_export(&world, ExportFormat::Csv).await;
+    let (taken, mut holder) = claim(&world.app).await.unwrap().unwrap();
+    cancel(&world.app, &caller, &export.request.id).await.unwrap();
+    let end = file::write_slice(&world.app, &taken, &mut holder, &SMALL_PACE).await.unwrap();
+    assert_eq!(end, worker::SliceOutcome::LeaseLost);
     assert!(!file::path(&world.app, &export).exists());
 
-    let refusal = cancel(&world.app, &caller, "EX0").await.unwrap_err();
-    assert_eq!(refusal.code, NOT_FOUND);
+    let error = cancel(&world.app, &caller, "EX0").await.unwrap_err();
+    assert_eq!(error.code, NOT_FOUND);
     for _ in 0..50 {
-        order_of(&world, ExportFormat::Csv).await;
+        order_export(&world, ExportFormat::Csv).await;
     }
-    let refusal =
-        order(&world.app, &caller, ExportOrder::new(ExportFormat::Csv, CdrFilter::default()), None)
-            .await
-            .unwrap_err();
-    assert_eq!((refusal.code, refusal.retry_after_s), (TOO_MANY_EXPORTS, Some(60)));
+    let error = order(
+        &world.app,
+        &caller,
+        ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
+        None,
+    )
+    .await
+    .unwrap_err();
+    assert_eq!((error.code, error.retry_after_s), (TOO_MANY_EXPORTS, Some(60)));
 }
 
 #[tokio::test]
 async fn a_range_is_pushed_exactly_once_and_waits_for_its_receiver() {
     let world = world().await;
     let caller = world.caller::<ResendDeliveries>();
-    let wanted = ExportOrder::new(ExportFormat::Push, CdrFilter::default());
+    let wanted = ExportRequest::new(ExportFormat::Push, CdrFilter::default());
     let order = order(&world.app, &caller, wanted, None);
     let export = order.await.unwrap().outcome;
-    let one_each = Pace { records: 1, ..SMALL };
+    let one_each = ExportPace { page_records: 1, ..SMALL_PACE };
     for _ in 0..20 {
         assert!(write_one(&world.app, &one_each).await.unwrap());
     }
-    // A crash: nobody gave it back.
-    take(&world.app).await.unwrap().unwrap();
+    // Simulates a crash: the lease is not released.
+    claim(&world.app).await.unwrap().unwrap();
     assert!(write_one(&world.app, &one_each).await.unwrap());
     assert!(write_one(&world.app, &one_each).await.unwrap());
-    assert_eq!(pushed(&world).await.len(), 21, "so many may wait to be delivered");
+    assert_eq!(all_deliveries(&world).await.len(), 21, "so many may wait to be delivered");
     assert!(!write_one(&world.app, &one_each).await.unwrap(), "it waits for its receiver");
     world.execute("UPDATE delivery SET state = 1, delivered_at = 0").await;
     world.clock.advance_ms(5_000);
     write_due(&world.app, &one_each).await.unwrap();
-    assert_eq!(now_of(&world, &export).await.state, ExportState::Ready);
-    let mut callbacks = pushed(&world).await;
+    assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
+    let mut callbacks = all_deliveries(&world).await;
     assert_eq!(callbacks.len(), CALLS);
-    assert!(callbacks.iter().all(|one| one.caused.url == "http://127.0.0.1:9000/again"));
-    callbacks.sort_by_key(|one| {
-        let (_, n) = one.caused.id.rsplit_once('_').unwrap();
+    assert!(callbacks.iter().all(|delivery| delivery.event.url == "http://127.0.0.1:9000/again"));
+    callbacks.sort_by_key(|delivery| {
+        let (_, n) = delivery.event.id.rsplit_once('_').unwrap();
         n.parse::<u32>().unwrap()
     });
     let expected: Vec<String> = (1100..1125).rev().map(|n| format!("CV{n}")).collect();
     assert_eq!(conversations(&callbacks), expected);
-    let text: String = callbacks.iter().map(|one| one.caused.body.as_str()).collect();
+    let text: String = callbacks.iter().map(|delivery| delivery.event.body.as_str()).collect();
     assert!(text.contains("138****1103"), "callbacks mask what is masked");
 }
 
@@ -343,52 +358,52 @@ async fn records_are_pushed_one_by_one_and_together() {
     let caller = world.caller::<ResendDeliveries>();
     let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect::<Vec<_>>();
     let named = ids(&["CV1101", "CA1102-0", "CA1101-1"]);
-    let callbacks = cdrs::push::these(&world.app, &caller, &named, None).await.unwrap().outcome;
+    let callbacks = cdrs::push::push_many(&world.app, &caller, &named, None).await.unwrap().outcome;
     assert_eq!(callbacks.len(), 1);
-    let sent = pushed(&world).await;
+    let sent = all_deliveries(&world).await;
     assert_eq!(conversations(&sent), ["CV1101", "CV1102"], "each once");
-    assert_eq!((&sent[0].caused.id, &*sent[0].caused.kind), (&callbacks[0], "cdr.batch"));
+    assert_eq!((&sent[0].event.id, &*sent[0].event.kind), (&callbacks[0], "cdr.batch"));
     let many: Vec<String> = (0..501).map(|n| format!("CV{n}")).collect();
-    for (wrong, code) in [
+    for (invalid, code) in [
         (ids(&["CV1101", "CV9"]), NOT_FOUND),
         (many, BAD_PARAMETER),
         (Vec::new(), yunling_domain::error_code::MISSING_PARAMETER),
     ] {
-        let refusal = cdrs::push::these(&world.app, &caller, &wrong, None).await.unwrap_err();
-        assert_eq!(refusal.code, code);
+        let error = cdrs::push::push_many(&world.app, &caller, &invalid, None).await.unwrap_err();
+        assert_eq!(error.code, code);
     }
-    assert_eq!(pushed(&world).await.len(), 1, "nothing of what was refused");
+    assert_eq!(all_deliveries(&world).await.len(), 1, "nothing of what was refused");
 
-    // Never sent before: a callback of its own. Sent before: the very same again.
-    let alone = cdrs::push::one(&world.app, &caller, "CA1104-0").await.unwrap();
+    // A record that was never sent gets a new callback; otherwise the original is resent.
+    let alone = cdrs::push::push_one(&world.app, &caller, "CA1104-0").await.unwrap();
     world.execute("UPDATE delivery SET state = 1, delivered_at = 0").await;
     world.execute("UPDATE delivery SET id = 'msg_CA1106-0' WHERE body LIKE '%\"CV1104\"%'").await;
     assert!(alone[0].starts_with("msg_EX"), "{alone:?}");
-    let again = cdrs::push::one(&world.app, &caller, "CV1106").await.unwrap();
+    let again = cdrs::push::push_one(&world.app, &caller, "CV1106").await.unwrap();
     assert_eq!(again, ["msg_CA1106-0"]);
-    let waiting: Vec<_> = pushed(&world)
+    let waiting: Vec<_> = all_deliveries(&world)
         .await
         .into_iter()
-        .filter(|one| one.state == deliveries::DeliveryState::Pending)
-        .map(|one| one.caused.id)
+        .filter(|delivery| delivery.state == deliveries::DeliveryState::Pending)
+        .map(|delivery| delivery.event.id)
         .collect();
     assert_eq!(waiting, again, "no second one was made");
 
-    // Without an address there is nowhere to push to.
+    // Without a URL, nothing can be pushed.
     world.apply(TENANT).await.unwrap();
-    let refusal =
-        cdrs::push::these(&world.app, &caller, &ids(&["CV1101"]), None).await.unwrap_err();
-    assert_eq!(refusal.code, NO_CDR_URL);
+    let error =
+        cdrs::push::push_many(&world.app, &caller, &ids(&["CV1101"]), None).await.unwrap_err();
+    assert_eq!(error.code, NO_CDR_URL);
 }
 
 #[tokio::test]
 async fn schedules_cover_every_call_once() {
     let world = world().await;
     let caller = world.caller::<ReadCalls>();
-    let wanted = |cron: &str, zone: Option<&str>| ScheduleOrder {
+    let wanted = |cron: &str, zone: Option<&str>| ExportScheduleRequest {
         cron: cron.to_owned(),
         zone: zone.map(str::to_owned),
-        export: ExportOrder::new(
+        export: ExportRequest::new(
             ExportFormat::Csv,
             CdrFilter { kind: Some(RequestKind::Click), ..CdrFilter::default() },
         ),
@@ -398,30 +413,29 @@ async fn schedules_cover_every_call_once() {
         ("0 0 30 2 *", None, "cron"),
         ("0 2 * * *", Some("Mars/Olympus"), "zone"),
     ] {
-        let refusal =
-            add_schedule(&world.app, &caller, wanted(cron, zone), None).await.unwrap_err();
-        assert_eq!(refusal.field.as_deref(), Some(field), "{cron}");
+        let error = add_schedule(&world.app, &caller, wanted(cron, zone), None).await.unwrap_err();
+        assert_eq!(error.field.as_deref(), Some(field), "{cron}");
     }
     // It is 14:00 in Shanghai.
     let schedule = add_schedule(&world.app, &caller, wanted("0 15 * * *", None), None).await;
     let schedule = schedule.unwrap().outcome;
-    let begun = schedule.created_at;
-    assert_eq!(schedule.next_at, begun.plus_ms(3_600_000));
+    let created_at = schedule.created_at;
+    assert_eq!(schedule.next_at, created_at.plus_ms(3_600_000));
     assert_eq!(fire_due(&world.app).await.unwrap(), 0);
-    // The node was away for two days: one export covers them.
+    // The node was down for two days, and one export covers them.
     world.clock.advance_ms(2 * DAY_MS + 3_600_000);
     assert_eq!(fire_due(&world.app).await.unwrap(), 1);
     assert_eq!(fire_due(&world.app).await.unwrap(), 0);
     let page = PageRequest { after: None, limit: 10 };
     let export = list(&world.app, &caller, &page).await.unwrap().rows.remove(0);
-    let end = begun.plus_ms(2 * DAY_MS + 3_600_000);
-    assert_eq!(export.ordered.filter.started, TimeRange { from: Some(begun), to: Some(end) });
-    assert_eq!(export.ordered.schedule.as_deref(), Some(&*schedule.id));
+    let end = created_at.plus_ms(2 * DAY_MS + 3_600_000);
+    assert_eq!(export.request.filter.started, TimeRange { from: Some(created_at), to: Some(end) });
+    assert_eq!(export.request.schedule.as_deref(), Some(&*schedule.id));
     let moved = list_schedules(&world.app, &caller).await.unwrap();
     assert_eq!((moved[0].covered_to, moved[0].next_at), (end, end.plus_ms(DAY_MS)));
 
-    // A call that began in its time is still under way: it has no record yet. Its first trunk kept
-    // silent, and it was dialled over the next one two seconds behind that time.
+    // A call from the period is still active, so it has no record yet. Its first trunk did not
+    // respond, and it was redialled on the next one two seconds after the period ended.
     world
         .execute(
             "INSERT INTO attempt (call_id, conversation_id, request_id, account, application, lane, \
@@ -431,21 +445,21 @@ async fn schedules_cover_every_call_once() {
         )
         .await;
     world.clock.advance_ms(60_000);
-    assert!(write_one(&world.app, &SMALL).await.unwrap());
-    assert_eq!(now_of(&world, &export).await.state, ExportState::Running);
-    assert!(!write_one(&world.app, &SMALL).await.unwrap(), "it looks again in half a minute");
+    assert!(write_one(&world.app, &SMALL_PACE).await.unwrap());
+    assert_eq!(reload(&world, &export).await.state, ExportState::Running);
+    assert!(!write_one(&world.app, &SMALL_PACE).await.unwrap(), "it looks again in half a minute");
     world.execute("UPDATE attempt SET state = 4").await;
     world.clock.advance_ms(30_000);
-    write_due(&world.app, &Pace::default()).await.unwrap();
-    assert_eq!(now_of(&world, &export).await.state, ExportState::Ready);
+    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    assert_eq!(reload(&world, &export).await.state, ExportState::Ready);
 
     delete_schedule(&world.app, &caller, &schedule.id).await.unwrap();
-    let refusal = delete_schedule(&world.app, &caller, &schedule.id).await.unwrap_err();
-    assert_eq!(refusal.code, NOT_FOUND);
+    let error = delete_schedule(&world.app, &caller, &schedule.id).await.unwrap_err();
+    assert_eq!(error.code, NOT_FOUND);
 }
 
 #[tokio::test]
-async fn records_are_kept_as_long_as_their_account_says() {
+async fn records_expire_after_the_accounts_retention() {
     let world = world().await;
     let count = async || {
         let page = PageRequest { after: None, limit: 500 };
@@ -454,11 +468,12 @@ async fn records_are_kept_as_long_as_their_account_says() {
         cdrs::search(&world.app, &caller, &any, &page, None).await.unwrap().records.len()
     };
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0, "no time is set: for ever");
-    let kept = TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
-    world.apply(&kept).await.unwrap();
+    let with_retention =
+        TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
+    world.apply(&with_retention).await.unwrap();
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);
-    // Two days after the first five began, and half a second.
-    let now = Micros(FIRST).plus_ms(2 * DAY_MS + 4_500);
+    // Two days and half a second after the fifth call started.
+    let now = Micros(FIRST_CALL_AT).plus_ms(2 * DAY_MS + 4_500);
     world.clock.advance_ms(now.ms_since(world.app.clock().now()));
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 7, "five of one leg or two");
     assert_eq!(count().await, CALLS - 5);
@@ -469,7 +484,7 @@ async fn records_are_kept_as_long_as_their_account_says() {
 }
 
 #[tokio::test]
-async fn records_of_a_deleted_account_go_in_the_end() {
+async fn records_of_a_deleted_account_eventually_expire() {
     let world = world().await;
     world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
     assert_eq!(cdrs::expire(&world.app).await.unwrap(), 0);

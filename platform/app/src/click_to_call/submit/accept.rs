@@ -1,42 +1,42 @@
-//! Taking what was accepted: the caller's line first, then the rows. The line is given back where
-//! nothing was stored.
+//! Stores an accepted request: reserves the caller's line, then writes the rows. The line is
+//! released if nothing is stored.
 
-use super::validate::Checked;
+use super::validate::CheckedClick;
 use super::{Accepted, Envelope, ROUTE, gate};
 use crate::callbacks;
 use crate::config::directory::{Account, Application};
-use crate::requests::click_spec::{ClickSpec, Side};
+use crate::requests::click_spec::{ClickSpec, PartySpec};
 use crate::{App, AppError, requests};
 use yunling_domain::{CallId, ConversationId, IdKind, Micros, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::clicks::Click;
+use yunling_store::conversation_starts::ConversationStart;
 use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
-/// A click that is not dialled within this time is not dialled at all: whoever clicked has gone.
-const WAITS_MS: i64 = 10_000;
+/// A call that is not dialled within this time is dropped, because the user will have left.
+const DIAL_DEADLINE_MS: i64 = 10_000;
 
-/// What the gate let through.
-pub(super) struct Passed {
-    pub(super) caller: Side,
-    pub(super) callee: Side,
+/// The parties that the gate allowed.
+pub(super) struct AllowedParties {
+    pub(super) caller: PartySpec,
+    pub(super) callee: PartySpec,
     pub(super) rule: &'static str,
 }
 
-/// Gives the caller's line back unless the click was stored.
-struct Line<'a> {
+/// Releases the caller's line on drop, unless the request was stored.
+struct LineGuard<'a> {
     app: &'a App,
     conversation: &'a ConversationId,
-    is_taken_over: bool,
+    is_stored: bool,
 }
 
-impl Drop for Line<'_> {
+impl Drop for LineGuard<'_> {
     fn drop(&mut self) {
-        if !self.is_taken_over
-            && let Some(talks) = self.app.conversations()
+        if !self.is_stored
+            && let Some(conversations) = self.app.conversations()
         {
-            talks.release(self.conversation);
+            conversations.release(self.conversation);
         }
     }
 }
@@ -45,8 +45,8 @@ pub(super) async fn store(
     app: &App,
     account: &Account,
     application: &Application,
-    checked: Checked,
-    passed: Passed,
+    checked: CheckedClick,
+    allowed: AllowedParties,
     envelope: Envelope,
     now: Micros,
 ) -> Result<Accepted, AppError> {
@@ -55,20 +55,22 @@ pub(super) async fn store(
         request: RequestId::new(app.ids().mint(IdKind::Request)),
         replayed: false,
     };
-    // In a process that makes no calls the limit is asked for when another one claims the row.
-    if let Some(talks) = app.conversations() {
-        let turns = gate::Turns::begin(app);
-        let (conversation, side) = (&accepted.conversation, &passed.caller);
-        while let Err(busy) = talks.reserve(&account.id, &application.id, conversation, side) {
-            if !turns.next(&busy).await {
-                return Err(gate::busy(busy));
+    // If this process makes no calls, the process that claims the row checks the limit.
+    if let Some(conversations) = app.conversations() {
+        let pacing = gate::PacingWait::new(app);
+        let (conversation, side) = (&accepted.conversation, &allowed.caller);
+        while let Err(busy) =
+            conversations.reserve(&account.id, &application.id, conversation, side)
+        {
+            if !pacing.wait(&busy).await {
+                return Err(gate::busy_error(busy));
             }
         }
     }
-    let mut line = Line { app, conversation: &accepted.conversation, is_taken_over: false };
+    let mut line = LineGuard { app, conversation: &accepted.conversation, is_stored: false };
     let subject = envelope.page.as_ref().map(|page| page.subject.clone());
     let caller_call = CallId::new(app.ids().mint(IdKind::Call));
-    let click = Click {
+    let start = ConversationStart {
         conversation: accepted.conversation.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
@@ -84,19 +86,19 @@ pub(super) async fn store(
         request_id: accepted.request.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        lane: AttemptLane::Talk,
-        to_number: passed.caller.number.clone(),
-        to_shown: passed.caller.shown.clone(),
-        from_number: Some(passed.caller.line.clone()),
+        lane: AttemptLane::Interactive,
+        to_number: allowed.caller.number.clone(),
+        to_shown: allowed.caller.shown.clone(),
+        from_number: Some(allowed.caller.line.clone()),
         due_at: now,
-        deadline_at: now.plus_ms(WAITS_MS),
-        rule: Some(passed.rule.to_owned()),
+        deadline_at: now.plus_ms(DIAL_DEADLINE_MS),
+        rule: Some(allowed.rule.to_owned()),
         created_at: now,
         info: None,
     };
     let spec = ClickSpec {
-        caller: passed.caller,
-        callee: passed.callee,
+        caller: allowed.caller,
+        callee: allowed.callee,
         voices: checked.voices,
         ringback: checked.ringback,
         record: checked.record,
@@ -122,16 +124,18 @@ pub(super) async fn store(
         api_version: envelope.api_version,
         created_at: now,
     };
-    let stored = requests::store_call::Stored {
+    let stored = requests::store_call::CallRows {
         request,
         attempt,
-        click: Some(click),
+        conversation_start: Some(start),
         traceparent: envelope.traceparent,
-        answer: envelope.idempotency.map(|given| given.answered_by(&account.id, ROUTE, &accepted)),
+        idempotent_response: envelope
+            .idempotency
+            .map(|given| given.with_response(&account.id, ROUTE, &accepted)),
     };
     match requests::store_call::<Accepted>(app, stored).await? {
         None => {
-            line.is_taken_over = true;
+            line.is_stored = true;
             drop(line);
             Ok(accepted)
         }

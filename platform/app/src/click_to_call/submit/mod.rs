@@ -1,5 +1,5 @@
-//! click2call: takes a request to connect two phones. The answer never waits for SIP: what is
-//! accepted is a row, a line for the caller is taken, and the dispatcher is woken.
+//! click2call: accepts a request to connect two phones. It reserves a line for the caller, stores a
+//! row and wakes the dispatcher. The response never waits for SIP.
 
 mod accept;
 pub(crate) mod gate;
@@ -8,7 +8,7 @@ pub(crate) mod validate;
 
 pub use request::{Action, ClickRequest};
 
-use crate::auth::{Dial, Granted, Page};
+use crate::auth::{Dial, Granted, PageGrant};
 use crate::compliance::caller_id_pools;
 use crate::requests::idempotency;
 use crate::requests::idempotency::Idempotency;
@@ -17,40 +17,38 @@ use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
 
-/// The operation that idempotency keys of this use case are for.
+/// The route that scopes this use case's idempotency keys.
 const ROUTE: &str = "ctc/Conversations";
 
-/// What is known of a request besides its fields.
+/// Request metadata from outside the body.
 #[derive(Debug, Clone, Default)]
 pub struct Envelope {
-    /// The SoftVersion of the path; empty where there was none.
+    /// The path's SoftVersion; empty if absent.
     pub api_version: String,
     /// The `Idempotency-Key` with its request.
     pub idempotency: Option<Idempotency>,
-    /// What makes the call a part of the caller's trace ([`crate::trace_context`]).
+    /// Links the call to the client's trace ([`crate::trace_context`]).
     pub traceparent: Option<String>,
-    /// What a browser token allows; absent for other credentials.
-    pub page: Option<Page>,
+    /// The browser token's restrictions; `None` for other credentials.
+    pub page: Option<PageGrant>,
 }
 
-/// The request was taken.
+/// The response to an accepted request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Accepted {
     /// `conversationSid`
     pub conversation: ConversationId,
-    /// The request behind it.
     pub request: RequestId,
-    /// Whether this is the answer to an earlier request with the same `Idempotency-Key`.
+    /// Whether this replays the response to an earlier request with the same `Idempotency-Key`.
     #[serde(skip)]
     pub replayed: bool,
 }
 
-/// Takes a click2call: checks its fields, asks the gate for both parties, takes a line for the
-/// caller, and stores request and attempt in one transaction.
+/// Accepts a click2call: validates it, applies the gate to both parties, reserves a line for the
+/// caller, and stores the request and attempt in one transaction.
 ///
 /// # Errors
-/// [`AppError`] with the code of what is wrong or in the way. What was refused causes no call and no
-/// callback.
+/// [`AppError`] with the reason for the refusal. A refused request causes no call and no callback.
 pub async fn submit(
     app: &App,
     caller: &Granted<Dial>,
@@ -64,8 +62,8 @@ pub async fn submit(
         Ok(_) => {
             metrics::counter!("yunling_requests_accepted_total", "kind" => "click").increment(1);
         }
-        Err(refusal) => {
-            metrics::counter!("yunling_requests_refused_total", "kind" => "click", "code" => refusal.code.name)
+        Err(error) => {
+            metrics::counter!("yunling_requests_refused_total", "kind" => "click", "code" => error.code.name)
                 .increment(1);
         }
     }
@@ -81,11 +79,11 @@ async fn decide_and_store(
 ) -> Result<Accepted, AppError> {
     if let Some(idempotency) = &envelope.idempotency
         && let Some(earlier) =
-            idempotency::earlier_answer(app, caller.account(), ROUTE, idempotency).await?
+            idempotency::find_response(app, caller.account(), ROUTE, idempotency).await?
     {
         return Ok(Accepted { replayed: true, ..earlier });
     }
-    app.takes_requests()?;
+    app.ensure_accepting_requests()?;
     let directory = app.directory();
     let found = directory.account(caller.account()).and_then(|account| {
         let application = account.applications.get(application)?;
@@ -93,7 +91,7 @@ async fn decide_and_store(
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::click(request, (account, application), caller, envelope.page.as_ref())?;
-    // A call to an agent's phone runs where the agent is, so that the ACD knows of it.
+    // A call to an agent's phone runs on the agent's node, so that the ACD knows of it.
     let parties = [&checked.caller, &checked.callee];
     match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {
         Some(agent) => app.forward_to_centre(&account.id, Some(agent.as_str())).await?,
@@ -103,8 +101,8 @@ async fn decide_and_store(
     let now = app.clock().now();
     let pool = ("callerCliPool", checked.caller_pool.as_deref());
     let pooled =
-        caller_id_pools::requested(app, account, application, pool, &checked.caller).await?;
-    let (caller_side, rule) = gate::ask(
+        caller_id_pools::choose_requested(app, account, application, pool, &checked.caller).await?;
+    let (caller_side, rule) = gate::check_party(
         app,
         application,
         ("caller", &checked.caller),
@@ -113,19 +111,19 @@ async fn decide_and_store(
     )?;
     let pool = ("calleeCliPool", checked.callee_pool.as_deref());
     let pooled =
-        caller_id_pools::requested(app, account, application, pool, &checked.callee).await?;
-    let (callee_side, _) = gate::ask(
+        caller_id_pools::choose_requested(app, account, application, pool, &checked.callee).await?;
+    let (callee_side, _) = gate::check_party(
         app,
         application,
         ("callee", &checked.callee),
         ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
         now,
     )?;
-    let passed = accept::Passed { caller: caller_side, callee: callee_side, rule };
+    let allowed = accept::AllowedParties { caller: caller_side, callee: callee_side, rule };
     let accepted =
-        Box::pin(accept::store(app, account, application, checked, passed, envelope, now)).await?;
+        Box::pin(accept::store(app, account, application, checked, allowed, envelope, now)).await?;
     if !accepted.replayed {
-        app.poke().dispatcher();
+        app.wake().dispatcher();
     }
     Ok(accepted)
 }

@@ -1,11 +1,11 @@
-//! The fields of click-to-call's requests, from JSON or from a form: both are read alike.
+//! Parses click-to-call request fields from JSON or a form.
 
 use crate::AppError;
-use crate::requests::fields::{FieldText, bad, json_fields, missing};
+use crate::requests::fields::{FieldText, bad_field, json_fields, missing_field};
 use serde_json::{Map, Value};
 use yunling_domain::error_code::{BAD_PARAMETER, MALFORMED_JSON};
 
-/// What a request asks for: the discriminator `action`.
+/// The request's `action` field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
     /// `click2call`
@@ -19,7 +19,7 @@ pub enum Action {
 impl Action {
     const ALL: [Self; 3] = [Self::Click2Call, Self::CancelCall, Self::AddCall];
 
-    /// As the document writes it.
+    /// Returns the name used in the API specification.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Click2Call => "click2call",
@@ -29,7 +29,7 @@ impl Action {
     }
 }
 
-/// The fields of click2call and addCall as they came; what an action does not have stays absent.
+/// The raw fields of click2call and addCall. Fields that an action does not have stay absent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ClickRequest {
     action: FieldText,
@@ -47,7 +47,7 @@ pub struct ClickRequest {
     pub callee_cli_pool: FieldText,
     /// `greetVoice`
     pub greet_voice: FieldText,
-    /// `ringbackMode`, also `ringback_mode`, as the document's own remarks spell it.
+    /// `ringbackMode`, or `ringback_mode` as the specification's remarks spell it.
     pub ringback_mode: FieldText,
     /// `ringbackVoice`
     pub ringback_voice: FieldText,
@@ -69,17 +69,17 @@ pub struct ClickRequest {
     pub max_duration: FieldText,
     /// `lastMinVoice`
     pub last_min_voice: FieldText,
-    /// `timeout`, of addCall.
+    /// `timeout` (addCall only).
     pub timeout: FieldText,
     /// Additive `maskedCallee`.
     pub masked_callee: FieldText,
 }
 
 impl ClickRequest {
-    /// Reads a body: JSON whatever the Content-Type says, or a form.
+    /// Parses a form, or JSON regardless of the Content-Type.
     ///
     /// # Errors
-    /// `MALFORMED_JSON`: it is neither, or not UTF-8.
+    /// `MALFORMED_JSON` if the body is neither, or is not UTF-8.
     pub fn from_body(content_type: Option<&str>, body: &[u8]) -> Result<Self, AppError> {
         let first = body.iter().find(|byte| !byte.is_ascii_whitespace());
         let is_form =
@@ -89,7 +89,7 @@ impl ClickRequest {
     }
 
     fn from_fields(fields: &Map<String, Value>) -> Self {
-        let field = |name: &str| FieldText::of(fields.get(name));
+        let field = |name: &str| FieldText::from_json(fields.get(name));
         let ringback_mode = match field("ringbackMode") {
             FieldText::Absent => field("ringback_mode"),
             given => given,
@@ -119,38 +119,38 @@ impl ClickRequest {
         }
     }
 
-    /// What it asks for, matched without case (RESOLUTIONS, action), among those that the path
-    /// takes.
+    /// Returns the action, matched case-insensitively (RESOLUTIONS, action) against those that the
+    /// path allows.
     ///
     /// # Errors
-    /// `MISSING_PARAMETER`, `BAD_PARAMETER` for `action`.
-    pub fn action(&self, taken: &[Action]) -> Result<Action, AppError> {
+    /// `MISSING_PARAMETER` or `BAD_PARAMETER` for `action`.
+    pub fn action(&self, allowed: &[Action]) -> Result<Action, AppError> {
         let expected = || {
-            let names: Vec<_> = taken.iter().map(|action| action.as_str()).collect();
-            bad("action", format!("expected {} here", names.join(" or ")))
+            let names: Vec<_> = allowed.iter().map(|action| action.as_str()).collect();
+            bad_field("action", format!("expected {} here", names.join(" or ")))
         };
         match &self.action {
-            FieldText::Absent => Err(missing("action")),
+            FieldText::Absent => Err(missing_field("action")),
             FieldText::NotText => Err(expected()),
             FieldText::Text(text) => Action::ALL
                 .into_iter()
                 .find(|action| action.as_str().eq_ignore_ascii_case(text.trim()))
-                .filter(|action| taken.contains(action))
+                .filter(|action| allowed.contains(action))
                 .ok_or_else(expected),
         }
     }
 }
 
 fn is_form(content_type: &str) -> bool {
-    let essence = content_type.split(';').next().unwrap_or_default().trim();
-    essence.eq_ignore_ascii_case("application/x-www-form-urlencoded")
+    let media_type = content_type.split(';').next().unwrap_or_default().trim();
+    media_type.eq_ignore_ascii_case("application/x-www-form-urlencoded")
 }
 
-/// The first of several fields of one name counts.
+/// If a field is repeated, the first value wins.
 fn form_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
     let mut fields = Map::new();
     for (name, value) in url::form_urlencoded::parse(body) {
-        // The decoder puts U+FFFD where bytes are no UTF-8.
+        // The decoder replaces invalid UTF-8 with U+FFFD.
         if value.contains('\u{FFFD}') || name.contains('\u{FFFD}') {
             return Err(AppError::new(MALFORMED_JSON).with_detail("the form is not UTF-8"));
         }
@@ -171,7 +171,7 @@ mod tests {
     const FORM: Option<&str> = Some("application/x-www-form-urlencoded; charset=utf-8");
 
     #[test]
-    fn json_and_forms_are_read_alike() {
+    fn json_and_forms_parse_the_same() {
         let json = br#" {"action":"CLICK2CALL","caller":13800100001,"callee":"010-80001001",
                          "ringback_mode":1,"record":true,"userData":""}"#;
         let form = b"action=click2Call&caller=13800100001&callee=010-80001001&ringbackMode=1&record=true&userData=&caller=1";
@@ -191,35 +191,38 @@ mod tests {
     }
 
     #[test]
-    fn what_is_neither_is_refused() {
-        for (kind, body, said) in [
+    fn rejects_a_body_that_is_neither_json_nor_a_form() {
+        for (kind, body, expected) in [
             (None, &b"action=click2call"[..], "line 1"),
             (FORM, b"[]", "JSON object"),
             (FORM, b"a=%ff", "UTF-8"),
             (None, b"", "EOF"),
         ] {
-            let refusal = ClickRequest::from_body(kind, body).unwrap_err();
-            assert_eq!(refusal.code, MALFORMED_JSON, "{body:?}");
-            assert!(refusal.detail.contains(said), "{body:?}: {refusal}");
+            let error = ClickRequest::from_body(kind, body).unwrap_err();
+            assert_eq!(error.code, MALFORMED_JSON, "{body:?}");
+            assert!(error.detail.contains(expected), "{body:?}: {error}");
         }
-        let refusal = ClickRequest::from_body(FORM, b"a=%00").unwrap_err();
-        assert_eq!(refusal.code, BAD_PARAMETER);
+        let error = ClickRequest::from_body(FORM, b"a=%00").unwrap_err();
+        assert_eq!(error.code, BAD_PARAMETER);
     }
 
     #[test]
-    fn actions_belong_to_their_paths() {
-        let of = |action: &str| {
+    fn action_must_be_allowed_on_the_path() {
+        let request_with = |action: &str| {
             let body = format!("{{\"action\":{action}}}");
             ClickRequest::from_body(None, body.as_bytes()).unwrap()
         };
-        let there = [Action::CancelCall, Action::AddCall];
-        assert_eq!(of("\"cancelcall\"").action(&there), Ok(Action::CancelCall));
-        assert_eq!(of("\" addCall \"").action(&there), Ok(Action::AddCall));
+        let allowed = [Action::CancelCall, Action::AddCall];
+        assert_eq!(request_with("\"cancelcall\"").action(&allowed), Ok(Action::CancelCall));
+        assert_eq!(request_with("\" addCall \"").action(&allowed), Ok(Action::AddCall));
         for action in ["\"click2call\"", "\"hangup\"", "{}", "1"] {
-            let refusal = of(action).action(&there).unwrap_err();
-            assert_eq!(refusal.field.as_deref(), Some("action"), "{action}");
-            assert!(refusal.detail.contains("cancelCall or addCall"), "{refusal}");
+            let error = request_with(action).action(&allowed).unwrap_err();
+            assert_eq!(error.field.as_deref(), Some("action"), "{action}");
+            assert!(error.detail.contains("cancelCall or addCall"), "{error}");
         }
-        assert_eq!(of("null").action(&there).unwrap_err().code.name, "missing_parameter");
+        assert_eq!(
+            request_with("null").action(&allowed).unwrap_err().code.name,
+            "missing_parameter"
+        );
     }
 }

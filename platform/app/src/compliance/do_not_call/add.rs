@@ -1,35 +1,35 @@
-//! Puts a number on the account's do-not-call list.
+//! Adds a number to the account's do-not-call list.
 
-use super::{note, stored};
+use super::{clean_note, parse_number};
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::do_not_call::{self, Listed};
+use yunling_store::do_not_call::{self, DoNotCallEntry};
 use yunling_store::{Lane, StoreError};
 
-/// Puts a number on the list; one that is there stays as it is. From the answer on nothing of the
-/// account dials it any more but what the callee asks for. Gives whether it is new.
+/// Adds a number and returns whether it is new. An existing entry is unchanged. Once this returns,
+/// the account dials the number only for calls that the callee requests.
 ///
 /// # Errors
 /// `BAD_NUMBER`.
-pub async fn run(
+pub async fn add_number(
     app: &App,
     caller: &Granted<SendNotices>,
     number: &str,
     text: &str,
 ) -> Result<bool, AppError> {
     let now = app.clock().now();
-    let number = stored("number", number)?;
-    let listed = Listed {
+    let number = parse_number("number", number)?;
+    let listed = DoNotCallEntry {
         number: number.clone(),
-        note: note(text),
-        added_by: caller.who().to_owned(),
+        note: clean_note(text),
+        added_by: caller.actor().to_owned(),
         added_at: now,
     };
     let entry = AuditEntry {
         at: now,
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "do_not_call.add".to_owned(),
         object: format!("do_not_call/{number}"),
         detail: serde_json::json!({ "note": listed.note }),
@@ -48,6 +48,6 @@ pub async fn run(
             })
         })
         .await?;
-    app.poke().dispatcher();
+    app.wake().dispatcher();
     Ok(added > 0)
 }

@@ -1,22 +1,22 @@
-//! The account's do-not-call list.
+//! Reads the account's do-not-call list.
 
-use super::stored;
+use super::parse_number;
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
-use yunling_store::do_not_call::{self, Listed};
+use yunling_store::do_not_call::{self, DoNotCallEntry};
 use yunling_store::{Page, PageRequest};
 
-/// One page of the list, newest first; with `number` only that one, if it is there.
+/// Returns one page of the list, newest first, optionally filtered to one `number`.
 ///
 /// # Errors
-/// `BAD_NUMBER`; `BAD_PARAMETER` for a cursor that is none of ours.
-pub async fn run(
+/// `BAD_NUMBER`; `BAD_PARAMETER` for an invalid cursor.
+pub async fn list_numbers(
     app: &App,
     caller: &Granted<ReadCalls>,
     number: Option<&str>,
     page: &PageRequest,
-) -> Result<Page<Listed>, AppError> {
-    let number = number.map(|text| stored("number", text)).transpose()?;
+) -> Result<Page<DoNotCallEntry>, AppError> {
+    let number = number.map(|text| parse_number("number", text)).transpose()?;
     let reader = app.store().reader();
     Ok(do_not_call::list(reader, caller.account(), number.as_deref(), page).await?)
 }

@@ -1,4 +1,4 @@
-//! An account's do-not-call list: its notices, batches and campaigns call nobody on it.
+//! An account's do-not-call list. Its notices, batches and campaigns skip listed numbers.
 
 pub mod add;
 pub mod list;
@@ -6,22 +6,21 @@ pub mod remove;
 pub mod upload;
 
 use crate::AppError;
-use crate::requests::fields::number;
+use crate::requests::fields::parse_dialable_number;
 
-/// The longest note, characters.
-const NOTE_CHARS: usize = 200;
+const MAX_NOTE_CHARS: usize = 200;
 
-/// A number as the list holds it.
+/// Parses a number into its stored form.
 ///
 /// # Errors
 /// `BAD_NUMBER`.
-fn stored(field: &str, text: &str) -> Result<String, AppError> {
-    Ok(number(field, text)?.stored())
+fn parse_number(field: &str, text: &str) -> Result<String, AppError> {
+    Ok(parse_dialable_number(field, text)?.stored())
 }
 
-/// The beginning of a note.
-fn note(text: &str) -> String {
-    text.trim().chars().filter(|c| *c != '\0').take(NOTE_CHARS).collect()
+/// Trims and truncates a note, and removes NUL characters.
+fn clean_note(text: &str) -> String {
+    text.trim().chars().filter(|c| *c != '\0').take(MAX_NOTE_CHARS).collect()
 }
 
 #[cfg(test)]

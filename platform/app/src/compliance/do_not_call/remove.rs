@@ -1,22 +1,26 @@
-//! Takes a number off the account's do-not-call list.
+//! Removes a number from the account's do-not-call list.
 
-use super::stored;
+use super::parse_number;
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, StoreError, do_not_call};
 
-/// Takes a number off the list. Numbers of campaigns that were closed for it stay closed.
+/// Removes a number. Campaign rows that were closed because it was listed stay closed.
 ///
 /// # Errors
-/// `BAD_NUMBER`; `NOT_FOUND` where it was not there.
-pub async fn run(app: &App, caller: &Granted<SendNotices>, number: &str) -> Result<(), AppError> {
-    let number = stored("number", number)?;
+/// `BAD_NUMBER`; `NOT_FOUND` if the number is not listed.
+pub async fn remove_number(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    number: &str,
+) -> Result<(), AppError> {
+    let number = parse_number("number", number)?;
     let entry = AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
-        who: caller.who().to_owned(),
+        actor: caller.actor().to_owned(),
         action: "do_not_call.remove".to_owned(),
         object: format!("do_not_call/{number}"),
         detail: serde_json::json!({}),

@@ -8,50 +8,51 @@ use yunling_store::PageRequest;
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 
 #[tokio::test]
-async fn numbers_go_onto_the_list_and_off_again_in_any_spelling() {
+async fn adds_and_removes_numbers_in_any_format() {
     let world = World::open().await;
-    let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
     let app = &world.app;
-    assert!(add::run(app, &changing, "138 0010 0001", " asked us by mail ").await.unwrap());
-    assert!(!add::run(app, &changing, "+8613800100001", "again").await.unwrap());
-    let found = list::run(app, &reading, Some("013800100001"), &PAGE).await.unwrap().rows;
+    assert!(add::add_number(app, &editor, "138 0010 0001", " asked us by mail ").await.unwrap());
+    assert!(!add::add_number(app, &editor, "+8613800100001", "again").await.unwrap());
+    let found = list::list_numbers(app, &reader, Some("013800100001"), &PAGE).await.unwrap().rows;
     assert_eq!(found.len(), 1);
     assert_eq!(
         (found[0].number.as_str(), found[0].note.as_str()),
         ("+8613800100001", "asked us by mail")
     );
-    remove::run(app, &changing, "0086 13800100001").await.unwrap();
-    let again = remove::run(app, &changing, "13800100001").await.unwrap_err();
+    remove::remove_number(app, &editor, "0086 13800100001").await.unwrap();
+    let again = remove::remove_number(app, &editor, "13800100001").await.unwrap_err();
     assert_eq!(again.code, NOT_FOUND);
-    let none = add::run(app, &changing, "x", "").await.unwrap_err();
-    assert_eq!((none.code, none.field.as_deref()), (BAD_NUMBER, Some("number")));
+    let invalid = add::add_number(app, &editor, "x", "").await.unwrap_err();
+    assert_eq!((invalid.code, invalid.field.as_deref()), (BAD_NUMBER, Some("number")));
 }
 
 #[tokio::test]
-async fn a_file_is_taken_line_by_line() {
+async fn upload_accepts_or_rejects_each_line() {
     let world = World::open().await;
-    let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
     let app = &world.app;
-    add::run(app, &changing, "13800100001", "").await.unwrap();
+    add::add_number(app, &editor, "13800100001", "").await.unwrap();
     let mut file =
         String::from("number,note\n13800100001,x\n13800100002,\"by mail, twice\"\nabc\n");
     for n in 0..1_200 {
         file.push_str(&format!("139{n:08}\n"));
     }
     file.push_str("13900000000\n");
-    let uploaded = upload::run(app, &changing, file.into_bytes().into()).await.unwrap();
+    let uploaded = upload::upload_numbers(app, &editor, file.into_bytes().into()).await.unwrap();
     assert_eq!((uploaded.added, uploaded.known, uploaded.rejected), (1_201, 1, 2));
     assert_eq!(uploaded.reasons.iter().map(|(line, _)| *line).collect::<Vec<_>>(), [1, 4]);
-    let found = list::run(app, &reading, Some("13800100002"), &PAGE).await.unwrap().rows;
+    let found = list::list_numbers(app, &reader, Some("13800100002"), &PAGE).await.unwrap().rows;
     assert_eq!(found[0].note, "by mail, twice");
-    let refusal = upload::run(app, &changing, vec![0xff, 0xff, 0xff].into()).await.unwrap_err();
-    assert_eq!(refusal.field.as_deref(), Some("body"));
+    let error =
+        upload::upload_numbers(app, &editor, vec![0xff, 0xff, 0xff].into()).await.unwrap_err();
+    assert_eq!(error.field.as_deref(), Some("body"));
 }
 
 #[tokio::test]
 async fn every_number_of_an_untidy_file_is_listed() {
     let world = World::open().await;
-    let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
     let cases = [
         ("cr-line-ends.csv", 3),
         ("direction-marks.csv", 3),
@@ -68,18 +69,19 @@ async fn every_number_of_an_untidy_file_is_listed() {
     for (name, numbers) in cases {
         let path = format!("{}/fixtures/dnc-{name}", env!("CARGO_MANIFEST_DIR"));
         let file = std::fs::read(path).unwrap();
-        let uploaded = upload::run(&world.app, &changing, file.into()).await.unwrap();
+        let uploaded = upload::upload_numbers(&world.app, &editor, file.into()).await.unwrap();
         assert_eq!(uploaded.added, numbers, "{name}: {uploaded:?}");
         assert!(
-            uploaded.reasons.iter().all(|(_, why)| why == "header row"),
+            uploaded.reasons.iter().all(|(_, reason)| reason == "header row"),
             "{name}: {uploaded:?}"
         );
     }
     let page = PageRequest { limit: 100, ..PAGE };
-    let listed = list::run(&world.app, &reading, None, &page).await.unwrap().rows;
-    assert_eq!(listed.iter().filter(|one| one.number.starts_with("+861380100")).count(), 39);
+    let listed = list::list_numbers(&world.app, &reader, None, &page).await.unwrap().rows;
+    assert_eq!(listed.iter().filter(|entry| entry.number.starts_with("+861380100")).count(), 39);
 
     let one_line: String = (0..1_000).map(|n| format!("139{:08},", n / 2)).collect();
-    let uploaded = upload::run(&world.app, &changing, one_line.into_bytes().into()).await.unwrap();
+    let uploaded =
+        upload::upload_numbers(&world.app, &editor, one_line.into_bytes().into()).await.unwrap();
     assert_eq!((uploaded.added, uploaded.duplicates, uploaded.rejected), (500, 500, 0));
 }

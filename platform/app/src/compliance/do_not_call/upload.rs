@@ -1,99 +1,100 @@
 //! Adds the numbers of a CSV, text or .xlsx file to the account's do-not-call list.
 
-use super::note;
+use super::clean_note;
 use crate::auth::{Granted, SendNotices};
-use crate::requests::list_text::{ListFile, PREVIEW_REASONS, PREVIEW_ROWS, Preview};
+use crate::requests::list_text::{ImportPreview, ListFile, PREVIEW_REASONS, PREVIEW_ROWS};
 use crate::{App, AppError, background};
 use std::collections::HashSet;
 use yunling_domain::csv;
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 use yunling_domain::{Micros, Number, numbers};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::do_not_call::{self, Listed};
+use yunling_store::do_not_call::{self, DoNotCallEntry};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 /// How many rejected rows are reported individually.
 const MAX_REASONS: usize = 10_000;
 
-/// What came of a file.
+/// The result of an upload.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Uploaded {
-    /// Numbers that are on the list now and were not before.
+pub struct UploadReport {
+    /// Newly listed numbers.
     pub added: u64,
-    /// Numbers that were there.
+    /// Numbers that were already listed.
     pub known: u64,
     /// Numbers that the file repeats.
     pub duplicates: u64,
-    /// Rows that were not listed, or only in part.
+    /// Rows that were rejected in whole or in part.
     pub rejected: u64,
-    /// The first of them: line and reason.
+    /// The line number and reason of the first rejected rows.
     pub reasons: Vec<(u32, String)>,
-    /// The columns of its header, if it has one.
+    /// The columns of the file's header, if it has one.
     pub columns: Vec<csv::Column>,
 }
 
-/// Takes the file in. Numbers are on the list some hundreds at a time; a file that was not taken to
-/// its end may be sent again.
+/// Imports the file, committing a few hundred numbers at a time. An interrupted upload can safely
+/// be repeated.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a file that is empty or no text; a fault of the database's.
-pub async fn run(
+/// `BAD_PARAMETER` if the file is empty or not text; a database error.
+pub async fn upload_numbers(
     app: &App,
     caller: &Granted<SendNotices>,
     file: ListFile,
-) -> Result<Uploaded, AppError> {
-    let (now, who) = (app.clock().now(), caller.who().to_owned());
-    let (listed, mut uploaded) = read_in_background(file, who.clone(), now).await?;
+) -> Result<UploadReport, AppError> {
+    let (now, actor) = (app.clock().now(), caller.actor().to_owned());
+    let (listed, mut report) = read_in_background(file, actor.clone(), now).await?;
     let writer = app.store().writer();
-    for turn in listed.chunks(BULK_ROWS) {
-        let (account, turn) = (caller.account().clone(), turn.to_vec());
-        let count = turn.len() as u64;
+    for chunk in listed.chunks(BULK_ROWS) {
+        let (account, chunk) = (caller.account().clone(), chunk.to_vec());
+        let count = chunk.len() as u64;
         let added = writer
-            .write_patiently(Lane::Bulk, move |tx| {
-                Box::pin(async move { do_not_call::add(tx, &account, &turn, now).await })
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { do_not_call::add(tx, &account, &chunk, now).await })
             })
             .await?;
-        uploaded.added += added;
-        uploaded.known += count - added;
+        report.added += added;
+        report.known += count - added;
     }
     let entry = AuditEntry {
         at: now,
         account: caller.account().clone(),
-        who,
+        actor,
         action: "do_not_call.upload".to_owned(),
         object: "do_not_call".to_owned(),
-        detail: serde_json::json!({ "added": uploaded.added, "rejected": uploaded.rejected }),
+        detail: serde_json::json!({ "added": report.added, "rejected": report.rejected }),
     };
     writer
-        .write_patiently(Lane::Live, move |tx| {
+        .write_with_backpressure(Lane::Live, move |tx| {
             Box::pin(async move { audit::append(tx, &entry).await })
         })
         .await
         .map_err(|error: StoreError| AppError::from(error))?;
-    app.poke().dispatcher();
-    Ok(uploaded)
+    app.wake().dispatcher();
+    Ok(report)
 }
 
-/// What [`run`] would make of the file. Nothing is stored.
+/// Previews the result of [`upload_numbers`] without storing anything.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for a file that is empty or no text.
+/// `BAD_PARAMETER` if the file is empty or not text.
 pub async fn preview(
     app: &App,
     caller: &Granted<SendNotices>,
     file: ListFile,
-) -> Result<Preview, AppError> {
-    let (listed, mut uploaded) =
-        read_in_background(file, caller.who().to_owned(), app.clock().now()).await?;
-    uploaded.reasons.truncate(PREVIEW_REASONS);
-    let row = |one: &Listed| (numbers::echo(&one.number), vec![one.note.clone()]);
-    Ok(Preview {
-        columns: uploaded.columns,
+) -> Result<ImportPreview, AppError> {
+    let (listed, mut report) =
+        read_in_background(file, caller.actor().to_owned(), app.clock().now()).await?;
+    report.reasons.truncate(PREVIEW_REASONS);
+    let row =
+        |entry: &DoNotCallEntry| (numbers::display_entry(&entry.number), vec![entry.note.clone()]);
+    Ok(ImportPreview {
+        columns: report.columns,
         rows: listed.iter().take(PREVIEW_ROWS).map(row).collect(),
         numbers: listed.len() as u64,
-        duplicates: uploaded.duplicates,
-        rejected: uploaded.rejected,
-        reasons: uploaded.reasons,
+        duplicates: report.duplicates,
+        rejected: report.rejected,
+        reasons: report.reasons,
     })
 }
 
@@ -101,41 +102,45 @@ async fn read_in_background(
     file: ListFile,
     added_by: String,
     now: Micros,
-) -> Result<(Vec<Listed>, Uploaded), AppError> {
+) -> Result<(Vec<DoNotCallEntry>, UploadReport), AppError> {
     if file.bytes.is_empty() {
         let expected = "the file is empty: expected a number on each line";
         return Err(AppError::field(BAD_PARAMETER, "body", expected));
     }
-    let reading = background::run(move || read(&file, &added_by, now));
-    reading.await.unwrap_or_else(|error| {
+    let task = background::run(move || read(&file, &added_by, now));
+    task.await.unwrap_or_else(|error| {
         tracing::error!(%error, "failed to read a do-not-call list");
         Err(AppError::new(INTERNAL))
     })
 }
 
-fn read(file: &ListFile, added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), AppError> {
+fn read(
+    file: &ListFile,
+    added_by: &str,
+    now: Micros,
+) -> Result<(Vec<DoNotCallEntry>, UploadReport), AppError> {
     let text = file.text()?;
-    let (mut listed, mut uploaded) = (Vec::new(), Uploaded::default());
+    let (mut listed, mut report) = (Vec::new(), UploadReport::default());
     let mut seen = HashSet::new();
     for row in csv::do_not_call::rows(&text) {
-        let note = note(&row.note);
+        let note = clean_note(&row.note);
         for number in row.numbers.iter().map(Number::stored) {
             if seen.insert(number.clone()) {
                 let (note, added_by) = (note.clone(), added_by.to_owned());
-                listed.push(Listed { number, note, added_by, added_at: now });
+                listed.push(DoNotCallEntry { number, note, added_by, added_at: now });
             } else {
-                uploaded.duplicates += 1;
+                report.duplicates += 1;
             }
         }
         if !row.columns.is_empty() {
-            uploaded.columns = row.columns;
+            report.columns = row.columns;
         }
         if let Some(problem) = row.problem {
-            uploaded.rejected += 1;
-            if uploaded.reasons.len() < MAX_REASONS {
-                uploaded.reasons.push((row.line, problem));
+            report.rejected += 1;
+            if report.reasons.len() < MAX_REASONS {
+                report.reasons.push((row.line, problem));
             }
         }
     }
-    Ok((listed, uploaded))
+    Ok((listed, report))
 }

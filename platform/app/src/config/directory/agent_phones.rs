@@ -1,10 +1,10 @@
-//! Whose plain telephone a number is (RESOLUTIONS, click-to-dial from a CRM page: an agent who is
-//! "offline on duty" is reached on its bound number).
+//! Maps PSTN numbers to agents (RESOLUTIONS, click-to-dial from a CRM page: an agent who is
+//! "offline on duty" is reached on the bound number).
 
 use crate::config::documents::{AgentDoc, AgentNumber};
 use std::collections::HashMap;
 
-/// The agents of one account by their `pstn_number`, as numbers are stored.
+/// An account's agents, keyed by `pstn_number` in stored form.
 #[derive(Debug, Default)]
 pub struct AgentPhones(HashMap<String, Vec<AgentNumber>>);
 
@@ -15,8 +15,8 @@ impl AgentPhones {
         }
     }
 
-    /// The agent who answers at a stored number. Nobody where several share it: a guess would put one's
-    /// calls into another's records.
+    /// Returns the agent at a stored number. Returns `None` if several agents share it, because a
+    /// guess could attribute calls to the wrong agent.
     pub fn agent_at(&self, number: &str) -> Option<&AgentNumber> {
         match self.0.get(number)?.as_slice() {
             [only] => Some(only),

@@ -1,6 +1,6 @@
-//! From stored documents to the snapshot. A document that cannot be read (written by a newer
-//! release, damaged, sealed under a lost key) is left out and told in the log: one tenant's fault
-//! never stops the others.
+//! Builds the snapshot from stored documents. An unreadable document (from a newer release,
+//! damaged, or sealed under a lost key) is logged and skipped, so that one tenant's fault never
+//! stops the others.
 
 use super::{
     Account, AgentPhones, Application, Credential, Directory, MediaRef, RegisterAs, Trunk,
@@ -11,84 +11,85 @@ use crate::config::documents::{
     IdentityName, Limits, MediaDoc, MessageTemplateDoc, PronunciationDoc, ReliableName,
     ResourceKind, Role, RouteDoc, SecretName, SrtpName, TrunkDoc, UserDoc,
 };
-use crate::config::stored::{StoredDoc, StoredSecret, seal_place};
-use crate::secrets::{Keyring, Plain, TokenHash, WebhookSecret};
+use crate::config::stored::{StoredDoc, StoredSecret, seal_context};
+use crate::secrets::{Keyring, PlainSecret, TokenHash, WebhookSecret};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use yunling_domain::calendar::Calendar;
-use yunling_domain::campaign::{Caps, ContentTemplate, Lines};
+use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
 use yunling_domain::centre::Routing;
 use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
-use yunling_store::trunk_states::Draining;
+use yunling_store::trunk_states::DrainingTrunk;
 
-/// How often a trunk is asked for a sign of life, where it does not say.
-const USUAL_PROBE_S: u32 = 30;
-/// How long a registration shall hold, where the trunk does not say.
-const USUAL_EXPIRES_S: u32 = 3_600;
+/// The default interval between a trunk's keep-alive probes.
+const DEFAULT_PROBE_S: u32 = 30;
+/// The default registration lifetime.
+const DEFAULT_EXPIRES_S: u32 = 3_600;
 
-/// What the snapshot is made of, besides the documents.
-pub(crate) struct Ingredients<'a> {
+/// The inputs of a snapshot, other than the documents.
+pub(crate) struct BuildInputs<'a> {
     /// The stored configuration's version.
     pub(crate) version: i64,
-    /// The trunks that are being drained; of those that are not configured here too.
-    pub(crate) draining: Vec<Draining>,
+    /// The trunks that are being drained, including any that are not configured here.
+    pub(crate) draining: Vec<DrainingTrunk>,
     /// The credentials that are not revoked.
     pub(crate) credentials: Vec<(TokenHash, Credential)>,
     pub(crate) keyring: &'a Keyring,
-    /// For accounts that name none.
+    /// The default for accounts.
     pub(crate) zone: chrono_tz::Tz,
-    /// For accounts that name none.
+    /// The default for accounts.
     pub(crate) queue_max_len: u32,
-    /// For accounts that name none.
+    /// The default for accounts.
     pub(crate) speech_chars_per_min: u32,
     pub(crate) calendar: &'a Arc<Calendar>,
     pub(crate) revisions: super::centre::Revisions,
 }
 
-pub(crate) fn build(docs: &[StoredDoc], ingredients: Ingredients<'_>) -> Directory {
-    let mut directory = Directory { version: ingredients.version, ..Directory::default() };
-    directory.credentials = ingredients.credentials.iter().cloned().collect();
-    for stored in of_kind(docs, ResourceKind::Trunk) {
-        if let Some(trunk) = trunk(stored, ingredients.keyring) {
+pub(crate) fn build(docs: &[StoredDoc], inputs: BuildInputs<'_>) -> Directory {
+    let mut directory = Directory { version: inputs.version, ..Directory::default() };
+    directory.credentials = inputs.credentials.iter().cloned().collect();
+    for stored in docs_of_kind(docs, ResourceKind::Trunk) {
+        if let Some(trunk) = trunk(stored, inputs.keyring) {
             directory.trunks.insert(Arc::clone(&trunk.name), Arc::new(trunk));
         }
     }
-    let drained = ingredients.draining.iter().filter_map(|draining| {
+    let drained = inputs.draining.iter().filter_map(|draining| {
         let (name, _) = directory.trunks.get_key_value(draining.trunk.as_str())?;
         Some((Arc::clone(name), draining.clone()))
     });
     directory.draining = drained.collect();
     directory.routes = routes(docs);
-    let mut children = Children::of(docs);
-    let accounts = of_kind(docs, ResourceKind::Account);
+    let mut children = Children::from_docs(docs);
+    let accounts = docs_of_kind(docs, ResourceKind::Account);
     let mut accounts: Vec<(&StoredDoc, AccountDoc)> =
-        accounts.filter_map(|stored| Some((stored, read(stored)?))).collect();
-    // Whoever is above others comes before them; there is one level.
+        accounts.filter_map(|stored| Some((stored, parse_doc(stored)?))).collect();
+    // Build parents before their sub-accounts. There is only one level.
     accounts.sort_by_key(|(_, doc)| doc.parent.is_some());
     for (stored, doc) in accounts {
         let id = AccountId::new(stored.account.as_str());
-        let own = account(&id, &doc, &mut children, &directory.trunks, &ingredients);
-        let above = own.parent.as_ref().and_then(|parent| directory.accounts.get(parent));
-        let account = match above {
-            Some(above) => own.below(above),
+        let own = account(&id, &doc, &mut children, &directory.trunks, &inputs);
+        let parent = own.parent.as_ref().and_then(|parent| directory.accounts.get(parent));
+        let account = match parent {
+            Some(parent) => own.with_parent_limits(parent),
             None => own,
         };
         directory.accounts.insert(id, Arc::new(account));
     }
-    super::centre::add(&mut directory, docs, &ingredients.revisions, ingredients.keyring);
-    for user in of_kind(docs, ResourceKind::User).filter_map(user) {
+    super::centre::add(&mut directory, docs, &inputs.revisions, inputs.keyring);
+    for user in docs_of_kind(docs, ResourceKind::User).filter_map(user) {
         directory.users.entry(Arc::clone(&user.email)).or_default().push(Arc::new(user));
     }
     directory
 }
 
-/// An operator of an account, and a user of none who is no operator, can only come of a damaged row.
+/// Returns `None` for an operator with an account or a non-operator without one. Only a damaged row
+/// can be either.
 fn user(stored: &StoredDoc) -> Option<User> {
-    let doc: UserDoc = read(stored)?;
+    let doc: UserDoc = parse_doc(stored)?;
     let password = match stored.secrets.get(&SecretName::Password) {
         Some(StoredSecret::Password { hash, .. }) => Some(hash.clone()),
         _ => None,
@@ -104,18 +105,18 @@ fn user(stored: &StoredDoc) -> Option<User> {
 }
 
 fn routes(docs: &[StoredDoc]) -> RouteTable {
-    let routes = of_kind(docs, ResourceKind::Route).filter_map(read::<RouteDoc>);
+    let routes = docs_of_kind(docs, ResourceKind::Route).filter_map(parse_doc::<RouteDoc>);
     RouteTable::new(
         routes
             .map(|route| (route.prefix.0, route.trunks.iter().map(ToString::to_string).collect())),
     )
 }
 
-fn of_kind(docs: &[StoredDoc], kind: ResourceKind) -> impl Iterator<Item = &StoredDoc> {
+fn docs_of_kind(docs: &[StoredDoc], kind: ResourceKind) -> impl Iterator<Item = &StoredDoc> {
     docs.iter().filter(move |stored| stored.kind == kind)
 }
 
-fn read<T: DeserializeOwned>(stored: &StoredDoc) -> Option<T> {
+fn parse_doc<T: DeserializeOwned>(stored: &StoredDoc) -> Option<T> {
     match serde_json::from_value(Value::Object(stored.fields.clone())) {
         Ok(doc) => Some(doc),
         Err(error) => {
@@ -128,12 +129,12 @@ fn read<T: DeserializeOwned>(stored: &StoredDoc) -> Option<T> {
     }
 }
 
-/// Every account's documents, each account's in one place.
+/// The child documents of each account, grouped by account.
 #[derive(Default)]
 struct Children<'a> {
     applications: HashMap<&'a str, Vec<(&'a StoredDoc, ApplicationDoc)>>,
     caller_ids: HashMap<&'a str, Vec<CallerIdDoc>>,
-    caller_id_pools: HashMap<&'a str, BTreeMap<String, Lines>>,
+    caller_id_pools: HashMap<&'a str, BTreeMap<String, CallerIdRules>>,
     pronunciations: HashMap<&'a str, Pronunciations>,
     message_templates: HashMap<&'a str, BTreeMap<String, ContentTemplate>>,
     agent_phones: HashMap<&'a str, AgentPhones>,
@@ -142,38 +143,38 @@ struct Children<'a> {
 }
 
 impl<'a> Children<'a> {
-    fn of(docs: &'a [StoredDoc]) -> Self {
+    fn from_docs(docs: &'a [StoredDoc]) -> Self {
         let mut children = Self::default();
         for stored in docs {
             let account = stored.account.as_str();
             match stored.kind {
                 ResourceKind::Application => {
-                    let doc = read(stored).map(|doc| (stored, doc));
+                    let doc = parse_doc(stored).map(|doc| (stored, doc));
                     children.applications.entry(account).or_default().extend(doc);
                 }
                 ResourceKind::CallerId => children
                     .caller_ids
                     .entry(account)
                     .or_default()
-                    .extend(read::<CallerIdDoc>(stored)),
+                    .extend(parse_doc::<CallerIdDoc>(stored)),
                 ResourceKind::CallerIdPool => {
-                    let pool = read::<CallerIdPoolDoc>(stored);
+                    let pool = parse_doc::<CallerIdPoolDoc>(stored);
                     let pool = pool.map(|pool| (stored.key.clone(), pool.lines()));
                     children.caller_id_pools.entry(account).or_default().extend(pool);
                 }
                 ResourceKind::Pronunciation => {
-                    if let Some(doc) = read::<PronunciationDoc>(stored) {
+                    if let Some(doc) = parse_doc::<PronunciationDoc>(stored) {
                         let list = children.pronunciations.entry(account).or_default();
                         list.add(doc.text.as_str(), doc.say_as.as_str());
                     }
                 }
                 ResourceKind::MessageTemplate => {
-                    let template = read::<MessageTemplateDoc>(stored);
-                    let template = template.map(|doc| (stored.key.clone(), doc.item()));
+                    let template = parse_doc::<MessageTemplateDoc>(stored);
+                    let template = template.map(|doc| (stored.key.clone(), doc.to_content()));
                     children.message_templates.entry(account).or_default().extend(template);
                 }
                 ResourceKind::Agent => {
-                    if let Some(agent) = read(stored) {
+                    if let Some(agent) = parse_doc(stored) {
                         children.agent_phones.entry(account).or_default().add(agent);
                     }
                 }
@@ -181,7 +182,7 @@ impl<'a> Children<'a> {
                     let Some((appid, _)) = stored.key.split_once('/') else {
                         continue;
                     };
-                    let doc = read::<MediaDoc>(stored).map(|doc| {
+                    let doc = parse_doc::<MediaDoc>(stored).map(|doc| {
                         let sha256 = doc.stored_name().into();
                         (doc.name.as_str().to_owned(), MediaRef { sha256 })
                     });
@@ -199,8 +200,8 @@ impl<'a> Children<'a> {
         }
         for lines in children.caller_ids.values_mut() {
             lines.sort_by(|a, b| {
-                let place = |line: &CallerIdDoc| line.position.unwrap_or(u32::MAX);
-                (place(a), a.number.0.0.national()).cmp(&(place(b), b.number.0.0.national()))
+                let position = |line: &CallerIdDoc| line.position.unwrap_or(u32::MAX);
+                (position(a), a.number.0.0.national()).cmp(&(position(b), b.number.0.0.national()))
             });
         }
         children
@@ -212,7 +213,7 @@ fn account(
     doc: &AccountDoc,
     children: &mut Children<'_>,
     trunks: &BTreeMap<Arc<str>, Arc<Trunk>>,
-    ingredients: &Ingredients<'_>,
+    inputs: &BuildInputs<'_>,
 ) -> Account {
     let limits = doc.limits.clone().unwrap_or_default();
     let lines = children.caller_ids.remove(id.as_str()).unwrap_or_default();
@@ -222,35 +223,31 @@ fn account(
             .media
             .remove(&(stored.account.as_str(), stored.key.as_str()))
             .unwrap_or_default();
-        let read =
-            self::application(stored, &application, &lines, trunks, media, ingredients.keyring);
-        (read.id.clone(), Arc::new(read))
+        let built = self::application(stored, &application, &lines, trunks, media, inputs.keyring);
+        (built.id.clone(), Arc::new(built))
     });
     Account {
         id: id.clone(),
         name: doc.name.as_ref().map_or_else(|| id.to_string(), ToString::to_string),
-        zone: doc.zone.map_or(ingredients.zone, |zone| zone.0),
+        zone: doc.zone.map_or(inputs.zone, |zone| zone.0),
         suspended: doc.status == Some(AccountStatus::Suspended),
         parent: doc.parent.as_ref().map(|parent| AccountId::new(parent.as_str())),
-        queue_max_len: limits.queue_max_len.map_or(ingredients.queue_max_len, |limit| limit.get()),
+        queue_max_len: limits.queue_max_len.map_or(inputs.queue_max_len, |limit| limit.get()),
         limits: admission_limits(&limits),
         callee_caps: Caps {
-            a_day: limits.calls_per_callee_a_day.map(|most| most.get()),
-            a_week: limits.calls_per_callee_a_week.map(|most| most.get()),
+            a_day: limits.calls_per_callee_a_day.map(|cap| cap.get()),
+            a_week: limits.calls_per_callee_a_week.map(|cap| cap.get()),
         },
         cdr_keep_days: doc.cdr_keep_days.map(|days| days.get()),
         caller_id_pools: children.caller_id_pools.remove(id.as_str()).unwrap_or_default(),
         speech_chars_per_min: limits
             .speech_chars_per_min
-            .map_or(ingredients.speech_chars_per_min, |limit| limit.get()),
+            .map_or(inputs.speech_chars_per_min, |limit| limit.get()),
         pronunciations: children.pronunciations.remove(id.as_str()).unwrap_or_default(),
         message_templates: children.message_templates.remove(id.as_str()).unwrap_or_default(),
         agent_phones: children.agent_phones.remove(id.as_str()).unwrap_or_default(),
         applications: applications.collect(),
-        routing: Arc::new(Routing {
-            calendar: Arc::clone(ingredients.calendar),
-            ..Routing::default()
-        }),
+        routing: Arc::new(Routing { calendar: Arc::clone(inputs.calendar), ..Routing::default() }),
         agent_secrets: HashMap::new(),
     }
 }
@@ -298,7 +295,7 @@ fn application(
     }
 }
 
-/// A trunk that is disabled or gone carries nothing.
+/// Omits trunks that are disabled or deleted.
 fn caller_id(
     line: &CallerIdDoc,
     appid: &str,
@@ -321,8 +318,8 @@ fn caller_id(
 }
 
 fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
-    let doc: TrunkDoc = read(stored)?;
-    let password = opened(stored, SecretName::Password, keyring).into_iter().next();
+    let doc: TrunkDoc = parse_doc(stored)?;
+    let password = unseal_secrets(stored, SecretName::Password, keyring).into_iter().next();
     let login = doc.username.as_ref().zip(password);
     let register = register_as(&doc);
     Some(Trunk {
@@ -344,7 +341,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
             .map(|(username, password)| TrunkLogin { username: username.to_string(), password }),
         enabled: doc.enabled.unwrap_or(true),
         register,
-        probe_s: Some(doc.probe_s.map_or(USUAL_PROBE_S, |probe| probe.get())).filter(|s| *s > 0),
+        probe_s: Some(doc.probe_s.map_or(DEFAULT_PROBE_S, |probe| probe.get())).filter(|s| *s > 0),
         tls: doc.tls,
         accept_from: doc.accept_from.iter().flatten().map(|range| range.0).collect(),
         domain: doc.domain.as_ref().map(ToString::to_string),
@@ -364,27 +361,31 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
 fn register_as(doc: &TrunkDoc) -> Option<RegisterAs> {
     let named = doc.register_user.as_ref().map(ToString::to_string);
     let user = named.or_else(|| doc.username.as_ref().map(ToString::to_string));
-    let expires_s = doc.register_expires_s.map_or(USUAL_EXPIRES_S, |expires| expires.get());
+    let expires_s = doc.register_expires_s.map_or(DEFAULT_EXPIRES_S, |expires| expires.get());
     doc.register.unwrap_or(false).then_some(())?;
     Some(RegisterAs { user: user?, expires_s })
 }
 
 fn webhook_secrets(stored: &StoredDoc, keyring: &Keyring) -> Vec<WebhookSecret> {
-    let opened = opened(stored, SecretName::WebhookSecret, keyring);
-    opened.iter().filter_map(|secret| secret.expose().parse().ok()).collect()
+    let secrets = unseal_secrets(stored, SecretName::WebhookSecret, keyring);
+    secrets.iter().filter_map(|secret| secret.expose().parse().ok()).collect()
 }
 
-/// The sealed secrets of a document that can be opened, the newest first.
-pub(super) fn opened(stored: &StoredDoc, name: SecretName, keyring: &Keyring) -> Vec<Plain> {
+/// Unseals a document's secrets, newest first, skipping any that fail.
+pub(super) fn unseal_secrets(
+    stored: &StoredDoc,
+    name: SecretName,
+    keyring: &Keyring,
+) -> Vec<PlainSecret> {
     let Some(StoredSecret::Sealed { active }) = stored.secrets.get(&name) else {
         return Vec::new();
     };
-    let place = seal_place(stored.kind, &stored.account, &stored.key, name);
+    let context = seal_context(stored.kind, &stored.account, &stored.key, name);
     active
         .iter()
-        .filter_map(|one| {
+        .filter_map(|secret| {
             keyring
-                .unseal(&place, &one.sealed)
+                .unseal(&context, &secret.sealed)
                 .inspect_err(|error| {
                     tracing::error!(
                         kind = %stored.kind, account = %stored.account, key = %stored.key, %error,

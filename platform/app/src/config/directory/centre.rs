@@ -10,10 +10,10 @@ use yunling_domain::centre::{Destination, Flow, Name, Routing};
 use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
 use super::Directory;
-use super::build::opened;
+use super::build::unseal_secrets;
 use crate::config::documents::{Fields, ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
-use crate::secrets::{Fingerprint, Keyring, PasswordHash, Plain};
+use crate::secrets::{Fingerprint, Keyring, PasswordHash, PlainSecret};
 
 /// The version and time of each stored document's last change, by kind, account and key.
 pub(crate) type Revisions = HashMap<(String, String, String), (i64, Micros)>;
@@ -21,13 +21,12 @@ pub(crate) type Revisions = HashMap<(String, String, String), (i64, Micros)>;
 /// A number that customers call (DID).
 #[derive(Debug, Deserialize)]
 pub struct InboundNumber {
-    /// The number.
     pub number: Number,
-    /// The trunks that may deliver its calls; absent for any.
+    /// The trunks that may deliver its calls; `None` for any.
     pub trunks: Option<Vec<Name>>,
     /// The application that its calls belong to.
     pub application: ApplicationId,
-    /// Absent if the back end steers its calls.
+    /// `None` if the customer's back end routes its calls.
     pub to: Option<Destination>,
     /// For outgoing legs.
     pub caller_id_pool: Option<String>,
@@ -42,11 +41,11 @@ pub struct AgentSecrets {
     /// For PhoneKit.
     pub password: Option<(PasswordHash, Fingerprint)>,
     /// For a SIP phone.
-    pub sip_password: Option<Plain>,
+    pub sip_password: Option<PlainSecret>,
 }
 
 impl Directory {
-    /// An account's routing; empty for an unknown account.
+    /// Returns an account's routing, which is empty for an unknown account.
     pub(crate) fn routing_of(&self, account: &AccountId) -> Arc<Routing> {
         self.account(account).map(|account| Arc::clone(&account.routing)).unwrap_or_default()
     }
@@ -81,7 +80,7 @@ pub(super) fn add(
             .copied()
             .unwrap_or_default()
     };
-    // Of stored duplicates, the oldest serves.
+    // If there are stored duplicates, the oldest wins.
     let mut docs: Vec<_> = docs.iter().map(|doc| (revision(doc), doc)).collect();
     docs.sort_by_key(|((_, at), _)| *at);
     for ((version, _), doc) in docs {
@@ -118,7 +117,8 @@ fn add_one(
                 }
                 _ => None,
             };
-            let sip_password = opened(doc, SecretName::SipPassword, keyring).into_iter().next();
+            let sip_password =
+                unseal_secrets(doc, SecretName::SipPassword, keyring).into_iter().next();
             account.agent_secrets.insert(doc.key.clone(), AgentSecrets { password, sip_password });
         }
         ResourceKind::InboundNumber => {

@@ -2,12 +2,12 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use yunling_store::{Store, StoreError, media_blobs};
 
-/// Audio that is ready to be sent, in both laws of G.711.
+/// Audio ready to send, in both G.711 encodings.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Audio {
     /// A-law samples at 8 kHz.
     pub alaw: Arc<[u8]>,
-    /// µ-law, the same samples.
+    /// The same samples in µ-law.
     pub ulaw: Arc<[u8]>,
 }
 
@@ -18,7 +18,7 @@ impl std::fmt::Debug for Audio {
 }
 
 impl Audio {
-    /// Its length in milliseconds, rounded up.
+    /// Returns the duration, rounded up.
     pub fn duration_ms(&self) -> u32 {
         u32::try_from(self.alaw.len()).unwrap_or(u32::MAX).div_ceil(8)
     }
@@ -28,31 +28,29 @@ impl Audio {
     }
 }
 
-/// The tenants' audio that was played lately, by hash, so that calls share it. Holds a bounded
-/// number of bytes; when full, what was not asked for the longest goes. Audio that a call still
-/// plays stays alive with the call.
+/// An LRU cache of tenants' audio, keyed by hash and bounded in bytes, so that calls share it.
+/// Evicted audio stays alive while a call is playing it.
 pub struct MediaCache {
     capacity_bytes: usize,
-    held: Mutex<Held>,
+    lru: Mutex<Lru>,
 }
 
 #[derive(Default)]
-struct Held {
+struct Lru {
     audio: HashMap<Arc<str>, (Audio, u64)>,
     bytes: usize,
-    /// Rises with every use.
+    /// Incremented on every use.
     tick: u64,
 }
 
 impl MediaCache {
-    /// A cache of so many mebibytes.
     pub fn new(capacity_mib: u32) -> Self {
         let capacity_bytes = (capacity_mib as usize).saturating_mul(1024 * 1024);
-        Self { capacity_bytes, held: Mutex::default() }
+        Self { capacity_bytes, lru: Mutex::default() }
     }
 
-    /// The audio with this hash, from memory or else from the database; `None` where the database
-    /// has none.
+    /// Returns the audio with this hash from the cache or the database, or `None` if neither has
+    /// it.
     ///
     /// # Errors
     /// The database cannot be read.
@@ -61,38 +59,39 @@ impl MediaCache {
         store: &Store,
         sha256: &Arc<str>,
     ) -> Result<Option<Audio>, StoreError> {
-        if let Some(audio) = self.held().get(sha256) {
+        if let Some(audio) = self.lock().get(sha256) {
             return Ok(Some(audio));
         }
         let Some(blob) = media_blobs::get(store.reader(), sha256).await? else {
             return Ok(None);
         };
         let audio = Audio { alaw: blob.alaw.into(), ulaw: blob.ulaw.into() };
-        self.held().put(sha256, audio.clone(), self.capacity_bytes);
+        self.lock().put(sha256, audio.clone(), self.capacity_bytes);
         Ok(Some(audio))
     }
 
-    /// The audio that is in memory under this key.
+    /// Returns cached audio without reading the database.
     pub(crate) fn get(&self, key: &str) -> Option<Audio> {
-        self.held().get(key)
+        self.lock().get(key)
     }
 
-    /// Keeps audio that the database does not have.
+    /// Caches audio that is not in the database.
     pub(crate) fn put(&self, key: &Arc<str>, audio: Audio) {
-        self.held().put(key, audio, self.capacity_bytes);
+        self.lock().put(key, audio, self.capacity_bytes);
     }
 
-    /// A panic while the lock was held leaves at worst a wrong count of bytes, never wrong audio.
-    fn held(&self) -> std::sync::MutexGuard<'_, Held> {
-        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Ignores poisoning: a panic under the lock can leave a wrong byte count, but never wrong
+    /// audio.
+    fn lock(&self) -> std::sync::MutexGuard<'_, Lru> {
+        self.lru.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Held {
+impl Lru {
     fn get(&mut self, sha256: &str) -> Option<Audio> {
         self.tick += 1;
-        let (audio, used) = self.audio.get_mut(sha256)?;
-        *used = self.tick;
+        let (audio, last_used) = self.audio.get_mut(sha256)?;
+        *last_used = self.tick;
         Some(audio.clone())
     }
 
@@ -102,19 +101,19 @@ impl Held {
         }
         self.tick += 1;
         self.bytes += audio.bytes();
-        if let Some((before, _)) = self.audio.insert(Arc::clone(sha256), (audio, self.tick)) {
-            self.bytes -= before.bytes();
+        if let Some((replaced, _)) = self.audio.insert(Arc::clone(sha256), (audio, self.tick)) {
+            self.bytes -= replaced.bytes();
         }
         while self.bytes > capacity_bytes {
             let oldest = self
                 .audio
                 .iter()
-                .min_by_key(|(_, (_, used))| *used)
+                .min_by_key(|(_, (_, last_used))| *last_used)
                 .map(|(sha256, _)| Arc::clone(sha256));
-            let Some((gone, _)) = oldest.and_then(|sha256| self.audio.remove(&sha256)) else {
+            let Some((evicted, _)) = oldest.and_then(|sha256| self.audio.remove(&sha256)) else {
                 break;
             };
-            self.bytes -= gone.bytes();
+            self.bytes -= evicted.bytes();
         }
     }
 }
@@ -124,22 +123,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_longest_unused_goes_when_the_cache_is_full() {
+    fn evicts_least_recently_used_when_full() {
         let audio =
             |samples: usize| Audio { alaw: vec![0; samples].into(), ulaw: vec![0; samples].into() };
         let name = |text: &str| Arc::<str>::from(text);
-        let mut held = Held::default();
-        held.put(&name("a"), audio(4), 20);
-        held.put(&name("b"), audio(4), 20);
-        assert!(held.get("a").is_some());
-        held.put(&name("c"), audio(4), 20);
-        assert!(held.get("b").is_none(), "b was not used since a was");
-        assert!(held.get("a").is_some() && held.get("c").is_some());
-        assert_eq!(held.bytes, 16);
-        held.put(&name("c"), audio(2), 20);
-        assert_eq!(held.bytes, 12, "the same name again does not count twice");
-        held.put(&name("d"), audio(11), 20);
-        assert!(held.get("d").is_none(), "what is larger than the cache is not kept");
-        assert_eq!(held.bytes, 12);
+        let mut lru = Lru::default();
+        lru.put(&name("a"), audio(4), 20);
+        lru.put(&name("b"), audio(4), 20);
+        assert!(lru.get("a").is_some());
+        lru.put(&name("c"), audio(4), 20);
+        assert!(lru.get("b").is_none(), "b was not used since a was");
+        assert!(lru.get("a").is_some() && lru.get("c").is_some());
+        assert_eq!(lru.bytes, 16);
+        lru.put(&name("c"), audio(2), 20);
+        assert_eq!(lru.bytes, 12, "the same name again does not count twice");
+        lru.put(&name("d"), audio(11), 20);
+        assert!(lru.get("d").is_none(), "what is larger than the cache is not kept");
+        assert_eq!(lru.bytes, 12);
     }
 }

@@ -1,5 +1,6 @@
-//! The configuration in force: an immutable snapshot with everything that a call needs, so that
-//! nothing on its way asks the database. A running call keeps the snapshot that it began with.
+//! The configuration in force: an immutable snapshot of everything that a call needs, so that the
+//! call path never queries the database for it. A running call keeps the snapshot that it started
+//! with.
 
 mod agent_phones;
 mod allowed_addresses;
@@ -24,50 +25,48 @@ use std::sync::Arc;
 use yunling_domain::Number;
 use yunling_domain::policy::RouteTable;
 use yunling_domain::{AccountId, ApplicationId};
-use yunling_store::trunk_states::Draining;
+use yunling_store::trunk_states::DrainingTrunk;
 
-/// One snapshot.
+/// A snapshot of the configuration.
 #[derive(Debug, Default)]
 pub struct Directory {
     version: i64,
     accounts: HashMap<AccountId, Arc<Account>>,
     credentials: HashMap<TokenHash, Credential>,
-    /// By address: one person may be a user of several accounts.
+    /// By email address. One person may be a user of several accounts.
     users: HashMap<Arc<str>, Vec<Arc<User>>>,
     trunks: BTreeMap<Arc<str>, Arc<Trunk>>,
-    draining: BTreeMap<Arc<str>, Draining>,
+    draining: BTreeMap<Arc<str>, DrainingTrunk>,
     routes: RouteTable,
     inbound_numbers: HashMap<Number, (AccountId, InboundNumber)>,
     application_owners: HashMap<String, AccountId>,
 }
 
 impl Directory {
-    /// A snapshot with nothing in it, of version -1: older than any that is stored.
+    /// Returns an empty snapshot with version -1, which is older than any stored version.
     pub(crate) fn empty() -> Self {
         Self { version: -1, ..Self::default() }
     }
 
-    /// The stored configuration's version that this snapshot shows.
+    /// The stored configuration version that this snapshot reflects.
     pub fn version(&self) -> i64 {
         self.version
     }
 
-    /// An account.
     pub fn account(&self, id: &AccountId) -> Option<&Arc<Account>> {
         self.accounts.get(id)
     }
 
-    /// The account above a sub-account.
-    pub fn above(&self, id: &AccountId) -> Option<&Arc<Account>> {
+    /// Returns a sub-account's parent.
+    pub fn parent_of(&self, id: &AccountId) -> Option<&Arc<Account>> {
         self.accounts.get(self.accounts.get(id)?.parent.as_ref()?)
     }
 
-    /// Every account, in no order.
+    /// Returns all accounts, in no particular order.
     pub fn accounts(&self) -> impl Iterator<Item = &Arc<Account>> {
         self.accounts.values()
     }
 
-    /// An application of an account.
     pub fn application(
         &self,
         account: &AccountId,
@@ -76,67 +75,66 @@ impl Directory {
         self.accounts.get(account)?.applications.get(id)
     }
 
-    /// The token or API key with this hash.
+    /// Returns the token or API key with this hash.
     pub fn credential(&self, hash: &TokenHash) -> Option<&Credential> {
         self.credentials.get(hash)
     }
 
-    /// The token or API key of this name, whoever's it is.
-    pub(crate) fn credential_named(&self, id: &str) -> Option<&Credential> {
+    /// Returns the token or API key with this ID, from any account.
+    pub(crate) fn credential_by_id(&self, id: &str) -> Option<&Credential> {
         self.credentials.values().find(|credential| &*credential.id == id)
     }
 
-    /// Whether a token or API key of this name is valid and may act in the account: as one of its own,
-    /// or one of the account above it.
+    /// Whether the token or API key with this ID is valid and belongs to the account or its parent.
     pub fn has_credential(&self, account: &AccountId, id: &str) -> bool {
-        self.credential_named(id).is_some_and(|credential| {
-            let of = &credential.account;
-            of == account || self.above(account).is_some_and(|above| above.id == *of)
+        self.credential_by_id(id).is_some_and(|credential| {
+            let owner = &credential.account;
+            owner == account || self.parent_of(account).is_some_and(|parent| parent.id == *owner)
         })
     }
 
-    /// Everybody with this address, one for each account that has them as a user.
+    /// Returns the users with this email address, one per account.
     pub fn users(&self, email: &str) -> &[Arc<User>] {
         self.users.get(email).map_or(&[], Vec::as_slice)
     }
 
-    /// A user of an account; of the platform itself where the account's name is empty.
+    /// Returns a user of an account, or a platform user if the account ID is empty.
     pub fn user(&self, account: &AccountId, email: &str) -> Option<&Arc<User>> {
         self.users(email).iter().find(|user| user.account == *account)
     }
 
-    /// All users of an account, in no particular order.
+    /// Returns all users of an account, in no particular order.
     pub(crate) fn users_in(&self, account: &AccountId) -> Vec<&Arc<User>> {
         self.users.values().flatten().filter(|user| user.account == *account).collect()
     }
 
-    /// A trunk, disabled or not.
+    /// Returns a trunk, even a disabled one.
     pub fn trunk(&self, name: &str) -> Option<&Arc<Trunk>> {
         self.trunks.get(name)
     }
 
-    /// Every trunk, by name, the disabled ones too.
+    /// Returns all trunks in name order, including disabled ones.
     pub fn trunks(&self) -> impl Iterator<Item = &Arc<Trunk>> {
         self.trunks.values()
     }
 
     /// The trunks that are being drained, by name.
-    pub fn draining(&self) -> &BTreeMap<Arc<str>, Draining> {
+    pub fn draining(&self) -> &BTreeMap<Arc<str>, DrainingTrunk> {
         &self.draining
     }
 
-    /// Which trunks carry calls to which numbers.
+    /// The table that maps called numbers to trunks.
     pub fn routes(&self) -> &RouteTable {
         &self.routes
     }
 
-    /// An inbound number and its account.
+    /// Returns an inbound number and its account.
     pub fn inbound_number(&self, number: &Number) -> Option<(&Arc<Account>, &InboundNumber)> {
         let (account, did) = self.inbound_numbers.get(number)?;
         Some((self.accounts.get(account)?, did))
     }
 
-    /// The account that an application sid belongs to.
+    /// Returns the account that owns an application sid.
     pub fn owner_of(&self, application: &str) -> Option<&Arc<Account>> {
         self.accounts.get(self.application_owners.get(application)?)
     }

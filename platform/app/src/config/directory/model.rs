@@ -4,12 +4,12 @@ use crate::config::documents::{
 };
 use crate::config::scope::Scope;
 use crate::config::settings::Cidr;
-use crate::secrets::{PasswordHash, Plain, WebhookSecret};
+use crate::secrets::{PasswordHash, PlainSecret, WebhookSecret};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::sync::Arc;
 use yunling_domain::admission::Limits;
-use yunling_domain::campaign::{Caps, ContentTemplate, Lines};
+use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
 use yunling_domain::policy::CallerIdFacts;
 use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
@@ -17,79 +17,78 @@ use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
 /// A tenant.
 #[derive(Debug)]
 pub struct Account {
-    /// Its AccountSid.
+    /// The AccountSid.
     pub id: AccountId,
-    /// For people; the sid where it has no name.
+    /// The display name; defaults to the sid.
     pub name: String,
-    /// The zone of its stamps.
+    /// The time zone of the account's timestamps.
     pub zone: chrono_tz::Tz,
-    /// Whether every request fails; with an account its sub-accounts are suspended too.
+    /// Whether all requests are refused. Suspending an account also suspends its sub-accounts.
     pub suspended: bool,
-    /// The account of which it is a sub-account.
+    /// The parent, if this is a sub-account.
     pub parent: Option<AccountId>,
-    /// How many calls it may have.
+    /// Limits on concurrent calls and call rate.
     pub limits: Limits,
-    /// How many of its calls may wait for a line.
+    /// The maximum number of calls waiting for a line.
     pub queue_max_len: u32,
-    /// How many calls one callee gets at most without asking for them.
+    /// Limits on unsolicited calls to one callee.
     pub callee_caps: Caps,
-    /// Its pools of caller IDs, by name.
-    pub caller_id_pools: BTreeMap<String, Lines>,
-    /// How many characters a node synthesises for it per minute.
+    /// By name.
+    pub caller_id_pools: BTreeMap<String, CallerIdRules>,
+    /// The text-to-speech limit, per node.
     pub speech_chars_per_min: u32,
-    /// Its text-to-speech substitutions.
+    /// Text-to-speech substitutions.
     pub pronunciations: Pronunciations,
-    /// Its saved texts, by name.
+    /// By name.
     pub message_templates: BTreeMap<String, ContentTemplate>,
-    /// Its agents' plain telephones.
+    /// The agents' PSTN numbers.
     pub agent_phones: AgentPhones,
-    /// How long its call records are kept, days; absent: for ever.
+    /// CDR retention; `None` means for ever.
     pub cdr_keep_days: Option<u32>,
-    /// Its applications.
     pub applications: HashMap<ApplicationId, Arc<Application>>,
-    /// Its flows, queues, agents and schedules.
+    /// Flows, queues, agents and schedules.
     pub routing: Arc<yunling_domain::centre::Routing>,
-    /// Its agents' passwords, by agent number.
+    /// The agents' passwords, by agent number.
     pub agent_secrets: HashMap<String, super::AgentSecrets>,
 }
 
 impl Account {
-    /// The same as a sub-account: what the operator sets for the account above it holds for it too,
-    /// whatever its own document says or leaves out.
-    pub(super) fn below(self, above: &Self) -> Self {
-        let least = |own: Option<u32>, most: Option<u32>| own.into_iter().chain(most).min();
+    /// Applies the parent's suspension and limits to a sub-account, regardless of the sub-account's
+    /// own document.
+    pub(super) fn with_parent_limits(self, parent: &Self) -> Self {
+        let stricter =
+            |own: Option<u32>, inherited: Option<u32>| own.into_iter().chain(inherited).min();
         Self {
-            suspended: self.suspended || above.suspended,
+            suspended: self.suspended || parent.suspended,
             limits: Limits {
-                max_calls: least(self.limits.max_calls, above.limits.max_calls),
-                max_cps: least(self.limits.max_cps, above.limits.max_cps),
+                max_calls: stricter(self.limits.max_calls, parent.limits.max_calls),
+                max_cps: stricter(self.limits.max_cps, parent.limits.max_cps),
             },
-            queue_max_len: self.queue_max_len.min(above.queue_max_len),
-            speech_chars_per_min: self.speech_chars_per_min.min(above.speech_chars_per_min),
-            callee_caps: self.callee_caps.and(above.callee_caps),
+            queue_max_len: self.queue_max_len.min(parent.queue_max_len),
+            speech_chars_per_min: self.speech_chars_per_min.min(parent.speech_chars_per_min),
+            callee_caps: self.callee_caps.stricter(parent.callee_caps),
             ..self
         }
     }
 }
 
-/// An application.
 #[derive(Debug)]
 pub struct Application {
-    /// Its appid.
+    /// The appid.
     pub id: ApplicationId,
-    /// For people; the appid where it has no name.
+    /// The display name; defaults to the appid.
     pub name: String,
-    /// Where result callbacks of notices and captchas go.
+    /// Receives the result callbacks of notices and captchas.
     pub notice_url: Option<Arc<str>>,
-    /// Where status callbacks of click-to-call go by default.
+    /// The default URL for click-to-call status callbacks.
     pub status_url: Option<Arc<str>>,
-    /// Where call records of click-to-call go by default.
+    /// The default URL for click-to-call CDRs.
     pub cdr_url: Option<Arc<str>>,
-    /// Where it is told that a recording can be had.
+    /// Receives a callback when a recording is available.
     pub recording_url: Option<Arc<str>>,
-    /// How long its recordings are kept, days; absent: as the node says.
+    /// Recording retention; `None` uses the node's setting.
     pub recording_keep_days: Option<u32>,
-    /// How long a recording's link holds, seconds; absent: as the node says.
+    /// The lifetime of a recording link; `None` uses the node's setting.
     pub recording_link_s: Option<u32>,
     /// Origins of the web pages that may dial with browser tokens.
     pub origins: BTreeSet<String>,
@@ -99,14 +98,14 @@ pub struct Application {
     pub answerime: bool,
     /// The classes of numbers that it may call.
     pub open_classes: BTreeSet<NumberClass>,
-    /// The account's caller IDs in order, as this application sees them.
+    /// The account's caller IDs in order, with this application's permission to use each.
     pub caller_ids: Vec<CallerIdFacts>,
-    /// What callbacks are signed with: one, or two while rotating, the newest first; none only
-    /// where a secret could not be opened.
+    /// The secrets that sign callbacks, newest first: one, or two during rotation. Empty only if a
+    /// secret could not be unsealed.
     pub webhook_secrets: Vec<WebhookSecret>,
-    /// Its media library, by name.
+    /// The media library, by name.
     pub media: BTreeMap<String, MediaRef>,
-    /// Steers calls to inbound numbers without a destination.
+    /// Routes calls to inbound numbers that have no destination.
     pub inbound_url: Option<Arc<str>>,
     /// Receives agent events.
     pub agent_url: Option<Arc<str>>,
@@ -114,96 +113,89 @@ pub struct Application {
     pub record_agent_calls: bool,
 }
 
-/// A file of a media library.
+/// A file in a media library.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MediaRef {
-    /// Under which its audio is stored.
+    /// The key under which the audio is stored.
     pub sha256: Arc<str>,
 }
 
-/// Somebody who signs in.
+/// A user who can sign in.
 #[derive(Debug)]
 pub struct User {
-    /// Whose user it is; empty for the platform's operators.
+    /// Empty for platform operators.
     pub account: AccountId,
-    /// The name to sign in with.
+    /// The sign-in name.
     pub email: Arc<str>,
-    /// For people.
+    /// The display name.
     pub name: Option<String>,
-    /// What they may do.
     pub role: Role,
-    /// Whether they may not sign in for now.
+    /// Whether sign-in is blocked.
     pub disabled: bool,
-    /// Their password; none where they have not chosen one yet.
+    /// `None` until the user has chosen a password.
     pub password: Option<PasswordHash>,
 }
 
 /// A token or an API key.
 #[derive(Debug, Clone)]
 pub struct Credential {
-    /// Its name in audit rows.
+    /// The name used in audit rows.
     pub id: Arc<str>,
-    /// Whose it is.
     pub account: AccountId,
-    /// What it may do.
     pub kind: CredentialKind,
-    /// From where it may be used.
     pub allowed_addresses: AllowedAddresses,
 }
 
-/// What a credential is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CredentialKind {
-    /// The account's token: everything in the account.
+    /// The account's token, which has full access to the account.
     Token,
-    /// An API key: its scopes.
+    /// An API key, limited to its scopes.
     ApiKey(BTreeSet<Scope>),
 }
 
 /// A carrier peer.
 #[derive(Debug, Clone)]
 pub struct Trunk {
-    /// Its name.
     pub name: Arc<str>,
     /// Host name or address, IPv6 without brackets.
     pub host: String,
-    /// Port; absent: as the host name's SRV records say.
+    /// `None` uses the host's SRV records.
     pub port: Option<u16>,
-    /// How to reach it.
     pub transport: TrunkTransport,
-    /// Whether calls may take it.
+    /// Whether calls may use the trunk.
     pub enabled: bool,
-    /// How many calls it takes.
+    /// Limits on concurrent calls and call rate.
     pub limits: Limits,
-    /// How it wants numbers.
+    /// The format of called numbers.
     pub number_format: NumberFormat,
-    /// The form of the caller ID.
+    /// The format of the caller ID.
     pub caller_format: NumberFormat,
-    /// The area code outside of which mobiles get a 0.
+    /// The local area code. Mobile numbers outside it are dialled with a leading 0.
     pub home_area: Option<String>,
-    /// What to answer its challenges with.
+    /// The credentials for digest challenges.
     pub login: Option<TrunkLogin>,
-    /// As whom we register with it, where we do.
+    /// `None` if the node does not register with the trunk.
     pub register: Option<RegisterAs>,
-    /// How often it is asked for a sign of life, seconds; absent: never.
+    /// The keep-alive probe interval; `None` disables probing.
     pub probe_s: Option<u32>,
-    /// Whose certificates are believed, over TLS; absent: those that the system trusts.
+    /// The certificates to trust over TLS; `None` uses the system's trust store.
     pub tls: Option<TlsDoc>,
-    /// The SIP domain of requests; absent: `host`.
+    /// The SIP domain of requests; `None` uses `host`.
     pub domain: Option<String>,
-    /// The From user; absent: the caller ID.
+    /// The From user; `None` uses the caller ID.
     pub from_user: Option<String>,
     /// Whether URIs carry `;user=phone`.
     pub user_phone: bool,
-    /// Further sources of media.
+    /// Additional accepted media sources.
     pub media_from: Vec<Cidr>,
-    /// Whether media follows a source that changes.
+    /// Whether media re-latches when its source address changes.
     pub relatch: bool,
     /// Whether media is encrypted.
     pub srtp: SrtpName,
-    /// The domain of From; absent: our own address.
+    /// The From domain; `None` uses this node's address.
     pub from_domain: Option<String>,
-    /// Session timers; absent: the usual ones.
+    /// `None` uses the default session timers.
     pub session_timer: Option<SessionTimerDoc>,
     /// Whether provisional responses are acknowledged.
     pub reliable: ReliableName,
@@ -211,38 +203,36 @@ pub struct Trunk {
     pub identity: IdentityName,
     /// Codecs to offer, best first.
     pub codecs: Vec<CodecName>,
-    /// Further sources of inbound calls.
+    /// Additional accepted sources of inbound calls.
     pub accept_from: Vec<Cidr>,
 }
 
 impl Trunk {
-    /// Whether what is known of the other one's life holds for this one: the same place, reached as
+    /// Whether `other`'s health also applies to this trunk, because both reach the same address as
     /// the same user.
-    pub(crate) fn reaches_the_same(&self, other: &Self) -> bool {
-        let place = |trunk: &Self| (trunk.host.clone(), trunk.port, trunk.transport);
-        place(self) == place(other)
+    pub(crate) fn has_same_connection(&self, other: &Self) -> bool {
+        let endpoint = |trunk: &Self| (trunk.host.clone(), trunk.port, trunk.transport);
+        endpoint(self) == endpoint(other)
             && self.register == other.register
             && self.login == other.login
             && self.probe_s.is_some() == other.probe_s.is_some()
     }
 }
 
-/// How we register with a trunk.
+/// A trunk's registration settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RegisterAs {
-    /// The user part of the address that is registered.
+    /// The user part of the registered address.
     pub user: String,
-    /// How long a registration shall hold, seconds.
+    /// The requested registration lifetime.
     pub expires_s: u32,
 }
 
-/// A trunk's digest user.
+/// A trunk's digest credentials.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TrunkLogin {
-    /// The user.
     pub username: String,
-    /// The password.
-    pub password: Plain,
+    pub password: PlainSecret,
 }
 
 impl fmt::Debug for TrunkLogin {

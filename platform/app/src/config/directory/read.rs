@@ -1,6 +1,6 @@
-//! Reading what a snapshot is made of.
+//! Loads a snapshot's inputs from the database.
 
-use super::build::{Ingredients, build};
+use super::build::{BuildInputs, build};
 use super::centre::Revisions;
 use super::{AllowedAddresses, Credential, CredentialKind, Directory};
 use crate::App;
@@ -10,13 +10,12 @@ use crate::secrets::TokenHash;
 use std::collections::BTreeSet;
 use yunling_store::{StoreError, credentials, resources, trunk_states};
 
-/// The version of the stored configuration.
 pub(crate) async fn stored_version(app: &App) -> Result<i64, StoreError> {
     resources::config_version(app.store().reader()).await
 }
 
-/// Every stored resource that this release understands, and the version that they are of (or an
-/// older one: a change in between is then seen as one more).
+/// Returns every stored resource that this release understands, and the configuration version. The
+/// version may be older than the rows, in which case the change is detected again later.
 pub(crate) async fn current_rows(app: &App) -> Result<(i64, Vec<StoredDoc>), StoreError> {
     let (version, docs, _) = rows(app).await?;
     Ok((version, docs))
@@ -44,12 +43,12 @@ async fn rows(app: &App) -> Result<(i64, Vec<StoredDoc>, Revisions), StoreError>
     Ok((version, docs.collect(), revisions))
 }
 
-/// A fresh snapshot.
+/// Builds a fresh snapshot.
 pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
     let (version, docs, revisions) = rows(app).await?;
     let credentials = credentials::platform_side::load_valid(app.store().reader()).await?;
-    let draining = trunk_states::draining(app.store().reader()).await?;
-    let ingredients = Ingredients {
+    let draining = trunk_states::list_draining(app.store().reader()).await?;
+    let inputs = BuildInputs {
         version,
         draining,
         credentials: credentials.iter().filter_map(credential).collect(),
@@ -60,7 +59,7 @@ pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
         speech_chars_per_min: app.settings().speech.chars_per_min,
         calendar: &app.settings().calls.national_calendar,
     };
-    Ok(build(&docs, ingredients))
+    Ok(build(&docs, inputs))
 }
 
 fn credential(row: &credentials::Credential) -> Option<(TokenHash, Credential)> {
@@ -76,12 +75,12 @@ fn credential(row: &credentials::Credential) -> Option<(TokenHash, Credential)> 
         id: row.id.as_str().into(),
         account: row.account.clone(),
         kind,
-        allowed_addresses: AllowedAddresses::of_stored(&row.allowed_addresses),
+        allowed_addresses: AllowedAddresses::from_stored(&row.allowed_addresses),
     };
     Some((TokenHash::new(hash), credential))
 }
 
-/// A scope of a newer release grants nothing here.
+/// Ignores unknown scopes, such as those of a newer release.
 fn scopes(row: &credentials::Credential) -> BTreeSet<Scope> {
     let names = row.scopes.as_array().into_iter().flatten();
     names.filter_map(|name| name.as_str()?.parse().ok()).collect()

@@ -1,11 +1,11 @@
-use super::described::document;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use super::{
     AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc,
     MessageTemplateDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid, UserDoc,
 };
 use crate::config::yaml::{Parsed, Text, Zone};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use std::path::PathBuf;
 
 document! {
@@ -13,8 +13,8 @@ document! {
     pub struct AccountDoc {
         /// The AccountSid.
         pub sid: Parsed<Sid>,
-        /// Whether the account is there already and stays as it is: then only what stands below it here
-        /// is applied.
+        /// Whether the account already exists and is left unchanged. Only the resources listed
+        /// under it are applied.
         #[serde(skip_serializing)]
         pub existing: Option<bool>,
         /// The initial AccountToken, stored hashed. Later changes to this field are ignored.
@@ -42,44 +42,45 @@ document! {
         /// Console users.
         #[serde(default, skip_serializing)]
         pub users: Vec<UserDoc>,
-        /// Its lines, in order: the first that an application may show is the default `from`.
+        /// The account's caller IDs, in order. The first that an application may use is its default
+        /// `from`.
         #[serde(default, skip_serializing)]
         pub caller_ids: Vec<CallerIdDoc>,
         /// Its applications.
         #[serde(default, skip_serializing)]
         pub applications: Vec<ApplicationDoc>,
-        /// Caller IDs that are shown by one rule.
+        /// Groups of caller IDs, each with a selection rule.
         #[serde(default, skip_serializing)]
         pub caller_id_pools: Vec<CallerIdPoolDoc>,
         /// Its text-to-speech substitutions.
         #[serde(default, skip_serializing)]
         pub pronunciations: Vec<PronunciationDoc>,
-        /// Its saved texts.
+        /// Its message templates.
         #[serde(default, skip_serializing)]
         pub message_templates: Vec<MessageTemplateDoc>,
-        /// The numbers under which it can be called.
+        /// Its inbound numbers.
         #[serde(default, skip_serializing)]
         pub inbound_numbers: Vec<InboundNumberDoc>,
         /// Its business hours.
         #[serde(default, skip_serializing)]
         pub schedules: Vec<ScheduleDoc>,
-        /// Where its callers wait.
+        /// Its queues.
         #[serde(default, skip_serializing)]
         pub queues: Vec<QueueDoc>,
-        /// Who talks to them.
+        /// Its agents.
         #[serde(default, skip_serializing)]
         pub agents: Vec<AgentDoc>,
-        /// What they go through first.
+        /// Its IVR flows.
         #[serde(default, skip_serializing)]
         pub flows: Vec<FlowDoc>,
     }
 }
 
 impl AccountDoc {
-    pub(super) fn token(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn token(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "token",
-            in_place: self.token.as_ref(),
+            inline: self.token.as_ref(),
             in_file: self.token_file.as_ref(),
             in_env: self.token_env.as_ref(),
         }
@@ -89,7 +90,7 @@ impl AccountDoc {
 document! {
     /// `status:` of an account.
     pub enum AccountStatus {
-        /// May call.
+        /// The account can make calls.
         Active,
         /// Every request fails with `-1`.
         Suspended,
@@ -117,15 +118,15 @@ document! {
     }
 }
 
-/// An account's token may be this short; ours have 32 characters.
+/// The allowed length of an account token. Generated tokens have 32 characters.
 const TOKEN_CHARS: std::ops::RangeInclusive<usize> = 16..=256;
 
-/// What is wrong with an account token, if anything.
-pub(super) fn unfit_token(token: &Plain) -> Option<String> {
+/// Returns the reason why an account token is invalid, if it is.
+pub(super) fn token_problem(token: &PlainSecret) -> Option<String> {
     let text = token.expose();
-    let fits =
+    let is_valid =
         TOKEN_CHARS.contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_graphic());
-    (!fits).then(|| {
+    (!is_valid).then(|| {
         format!(
             "expected {} to {} printable ASCII characters without spaces",
             TOKEN_CHARS.start(),

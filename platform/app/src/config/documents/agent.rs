@@ -1,6 +1,6 @@
-use super::described::document;
 use super::document::Reference;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use super::{AgentNumber, Document, Email, LineNumber, Name, ResourceKind, Sid, Within};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 use std::collections::BTreeMap;
@@ -32,10 +32,10 @@ document! {
         /// encrypted. Omit it if the agent has no SIP phone.
         #[serde(skip_serializing)]
         pub sip_password: Option<SecretField>,
-        /// A file that holds the SIP telephone's password.
+        /// A file that holds the SIP phone's password.
         #[serde(skip_serializing)]
         pub sip_password_file: Option<PathBuf>,
-        /// The environment variable that holds it.
+        /// The environment variable that holds the SIP phone's password.
         #[serde(skip_serializing)]
         pub sip_password_env: Option<String>,
         /// The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls.
@@ -57,42 +57,42 @@ document! {
 }
 
 document! {
-    /// A telephone of an agent.
+    /// The type of an agent's phone.
     pub enum AgentPhone {
-        /// In the browser, by PhoneKit (`phoneType` 3).
+        /// A browser phone, using PhoneKit (`phoneType` 3).
         Browser,
-        /// A SIP telephone (`phoneType` 1).
+        /// A SIP phone (`phoneType` 1).
         Sip,
-        /// A plain telephone (`phoneType` 2).
+        /// A PSTN phone (`phoneType` 2).
         Pstn,
     }
 }
 
 impl AgentDoc {
-    pub(super) fn password(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn password(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "password",
-            in_place: self.password.as_ref(),
+            inline: self.password.as_ref(),
             in_file: self.password_file.as_ref(),
             in_env: self.password_env.as_ref(),
         }
     }
 
-    pub(super) fn sip_password(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn sip_password(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "sip_password",
-            in_place: self.sip_password.as_ref(),
+            inline: self.sip_password.as_ref(),
             in_file: self.sip_password_file.as_ref(),
             in_env: self.sip_password_env.as_ref(),
         }
     }
 }
 
-/// What is wrong with an agent whose SIP telephone has no password.
+/// The field and message reported for a SIP phone without a password.
 pub(super) const NO_SIP_PASSWORD: (&str, &str) = ("phone", "sip requires a sip_password");
 
 impl AgentDoc {
-    /// Whether his calls go to a SIP telephone that cannot register.
+    /// Whether the agent uses a SIP phone that has no password, and so cannot register.
     pub(super) fn lacks_sip_password(&self, has_sip_password: bool) -> bool {
         self.phone == Some(AgentPhone::Sip) && !has_sip_password
     }
@@ -100,7 +100,7 @@ impl AgentDoc {
 
 impl Document for AgentDoc {
     const KIND: ResourceKind = ResourceKind::Agent;
-    const NAMED_BY: &'static str = "number";
+    const KEY_FIELD: &'static str = "number";
 
     fn name(&self) -> String {
         self.number.to_string()

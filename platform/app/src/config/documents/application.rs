@@ -1,10 +1,10 @@
-use super::described::document;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use super::{CallbackUrl, MediaName, Positive, Sid, WebOrigin};
 use crate::config::yaml::{Parsed, Text};
 use aws_lc_rs::digest::{Context, SHA256};
 use std::path::PathBuf;
-use yunling_assets::Level;
+use yunling_assets::LevelMode;
 use yunling_domain::NumberClass;
 
 document! {
@@ -12,8 +12,8 @@ document! {
     pub struct ApplicationDoc {
         /// The appid.
         pub sid: Parsed<Sid>,
-        /// Whether the application is there already and stays as it is: then only its media library here
-        /// is applied.
+        /// Whether the application already exists and is left unchanged. Only its media library is
+        /// applied.
         #[serde(skip_serializing)]
         pub existing: Option<bool>,
         /// A display name.
@@ -63,10 +63,10 @@ document! {
 }
 
 impl ApplicationDoc {
-    pub(super) fn webhook_secret(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn webhook_secret(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "webhook_secret",
-            in_place: self.webhook_secret.as_ref(),
+            inline: self.webhook_secret.as_ref(),
             in_file: self.webhook_secret_file.as_ref(),
             in_env: self.webhook_secret_env.as_ref(),
         }
@@ -74,13 +74,13 @@ impl ApplicationDoc {
 }
 
 document! {
-    /// A file of the media library, as a document names it.
+    /// A media library file, as listed in a document.
     pub struct MediaFile {
         /// The name used in `contents`.
         pub name: Parsed<MediaName>,
         /// An audio file: WAV, MP3, AAC (M4A), Ogg Vorbis or FLAC.
         pub file: Option<PathBuf>,
-        /// In its place the SHA-256 of a file that is there already, as resources show it.
+        /// Instead of `file`, the SHA-256 of an existing file, as shown in its resource.
         pub sha256: Option<String>,
         /// Whether to normalise loudness. Default: true.
         pub normalise: Option<bool>,
@@ -102,31 +102,31 @@ document! {
     }
 }
 
-/// Whether a text is a SHA-256 as we write it.
+/// Whether the text is a SHA-256 in lower-case hex.
 pub(super) fn is_sha256(text: &str) -> bool {
     text.len() == 64 && text.bytes().all(|c| matches!(c, b'0'..=b'9' | b'a'..=b'f'))
 }
 
 impl MediaDoc {
-    /// How it is taken in.
-    pub(crate) fn level(&self) -> Level {
+    /// Returns the loudness processing to apply on import.
+    pub(crate) fn level(&self) -> LevelMode {
         match self.normalise {
-            Some(false) => Level::AsItIs,
-            Some(true) | None => Level::Normalised,
+            Some(false) => LevelMode::Unchanged,
+            Some(true) | None => LevelMode::Normalised,
         }
     }
 
-    /// Under which name its audio is stored.
+    /// Returns the key under which the audio is stored.
     pub(crate) fn stored_name(&self) -> String {
         stored_name(&self.sha256, self.level())
     }
 }
 
-/// A class of numbers that can be opened; emergency numbers never are.
+/// A number class that an application may be allowed to call. Emergency numbers are excluded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DestinationClass(pub NumberClass);
 
-const OPENABLE: [NumberClass; 6] = [
+const CONFIGURABLE_CLASSES: [NumberClass; 6] = [
     NumberClass::Mobile,
     NumberClass::Landline,
     NumberClass::TollFree400,
@@ -136,9 +136,9 @@ const OPENABLE: [NumberClass; 6] = [
 ];
 
 impl DestinationClass {
-    /// The names of all that can be opened.
-    pub(super) fn names() -> [&'static str; OPENABLE.len()] {
-        OPENABLE.map(NumberClass::name)
+    /// Returns the names of all configurable classes.
+    pub(super) fn names() -> [&'static str; CONFIGURABLE_CLASSES.len()] {
+        CONFIGURABLE_CLASSES.map(NumberClass::name)
     }
 }
 
@@ -146,10 +146,12 @@ impl std::str::FromStr for DestinationClass {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        OPENABLE.into_iter().find(|class| class.name() == text).map(Self).ok_or_else(|| {
-            let names = Self::names().join(", ");
-            format!("expected one of {names}, found {text:?}")
-        })
+        CONFIGURABLE_CLASSES.into_iter().find(|class| class.name() == text).map(Self).ok_or_else(
+            || {
+                let names = Self::names().join(", ");
+                format!("expected one of {names}, found {text:?}")
+            },
+        )
     }
 }
 
@@ -159,11 +161,11 @@ impl std::fmt::Display for DestinationClass {
     }
 }
 
-/// Under which name the audio of a file is stored that was taken in at this level.
-pub(crate) fn stored_name(sha256: &str, level: Level) -> String {
+/// Returns the storage key of a file's audio when it is imported at this level.
+pub(crate) fn stored_name(sha256: &str, level: LevelMode) -> String {
     match level {
-        Level::Normalised => sha256.to_owned(),
-        Level::AsItIs => {
+        LevelMode::Normalised => sha256.to_owned(),
+        LevelMode::Unchanged => {
             let mut context = Context::new(&SHA256);
             context.update(b"as it is ");
             context.update(sha256.as_bytes());

@@ -1,20 +1,20 @@
-//! Documents on their way to another machine: `apply --server` reads files, secrets and media where
-//! it runs and sends the whole as one JSON object to the admin API. Secrets travel in the clear
-//! inside it, as passwords do: over TLS or the local socket only.
+//! The wire form of documents. `apply --server` reads files, secrets and media locally and sends
+//! them to the admin API as one JSON object. Secrets are in plain text, so it is sent only over TLS
+//! or the local socket.
 
 use super::Fields;
-use super::account::unfit_token;
+use super::account::token_problem;
 use super::agent::NO_SIP_PASSWORD;
 use super::application::is_sha256;
 use super::load::{MAX_MEDIA_BYTES, fields, sha256_hex};
-use super::user::unfit_password;
+use super::user::password_problem;
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
     FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
     PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
     Sid, TrunkDoc, UserDoc,
 };
-use crate::secrets::{Plain, WebhookSecret};
+use crate::secrets::{PlainSecret, WebhookSecret};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use serde::de::DeserializeOwned;
@@ -26,7 +26,7 @@ use std::sync::Arc;
 #[serde(deny_unknown_fields)]
 struct WireFile {
     set: String,
-    /// Absent in what an older release sends: then nothing is pruned.
+    /// Older releases omit this field, in which case nothing is pruned.
     #[serde(default)]
     set_given: bool,
     resources: Vec<WireResource>,
@@ -42,25 +42,24 @@ struct WireResource {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     secrets: Vec<(SecretName, String)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    kept: Vec<SecretName>,
+    #[serde(rename = "kept")]
+    unchanged_secrets: Vec<SecretName>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     blob: Option<String>,
     #[serde(default)]
     origin: Origin,
 }
 
-/// What came is no bundle; fault of the client that made it.
+/// An invalid bundle; a client error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{at}: {problem}")]
 pub struct BundleError {
-    /// Which part.
+    /// The invalid part.
     pub at: String,
-    /// What is wrong with it.
     pub problem: String,
 }
 
 impl DocumentFile {
-    /// The form that travels.
     pub fn to_wire(&self) -> Value {
         let resources = self.resources.iter().map(|resource| WireResource {
             kind: resource.kind,
@@ -72,7 +71,7 @@ impl DocumentFile {
                 .iter()
                 .map(|(name, secret)| (*name, secret.expose().to_owned()))
                 .collect(),
-            kept: resource.kept.clone(),
+            unchanged_secrets: resource.unchanged_secrets.clone(),
             blob: resource.blob.as_ref().map(|bytes| BASE64.encode(bytes)),
             origin: resource.origin.clone(),
         });
@@ -84,16 +83,17 @@ impl DocumentFile {
         serde_json::to_value(file).expect("texts, numbers and lists always become JSON")
     }
 
-    /// Reads what travelled, and checks each document again: the sender may be of another release.
+    /// Parses a bundle and validates each document again, because the sender may be another
+    /// release.
     ///
     /// # Errors
-    /// [`BundleError`] for the first part that is wrong.
+    /// [`BundleError`] for the first invalid part.
     pub fn from_wire(wire: Value) -> Result<Self, BundleError> {
-        let whole = |error: serde_json::Error| BundleError {
+        let document_error = |error: serde_json::Error| BundleError {
             at: "document".into(),
             problem: error.to_string(),
         };
-        let file: WireFile = serde_json::from_value(wire).map_err(whole)?;
+        let file: WireFile = serde_json::from_value(wire).map_err(document_error)?;
         check_set(&file)?;
         let resources =
             file.resources.into_iter().map(WireResource::check).collect::<Result<_, _>>()?;
@@ -101,58 +101,59 @@ impl DocumentFile {
     }
 }
 
-/// A chosen set has a name's grammar, a default one is the base name of a file.
+/// An explicit set must be a valid name; a default set must be a file's base name.
 fn check_set(file: &WireFile) -> Result<(), BundleError> {
-    let fits = if file.set_given {
+    let validity = if file.set_given {
         file.set.parse::<Name>().map(drop)
     } else {
         file.set.parse::<MediaName>().map(drop)
     };
-    fits.map_err(|problem| BundleError { at: "set".into(), problem })
+    validity.map_err(|problem| BundleError { at: "set".into(), problem })
 }
 
 impl WireResource {
-    /// The same checks as those of a file.
+    /// Applies the same checks as for a file.
     fn check(self) -> Result<Resource, BundleError> {
         let at = format!("{} {}", self.kind, self.key);
-        let wrong = |problem: String| BundleError { at: at.clone(), problem };
-        let found = identify(self.kind, &self.doc, &|name| {
-            self.kept.contains(&name) || self.secrets.iter().any(|(given, _)| *given == name)
+        let invalid = |problem: String| BundleError { at: at.clone(), problem };
+        let identified = identify(self.kind, &self.doc, &|name| {
+            self.unchanged_secrets.contains(&name)
+                || self.secrets.iter().any(|(given, _)| *given == name)
         })
-        .map_err(wrong)?;
-        if let Some(field) = self.doc.keys().find(|field| !found.doc.contains_key(*field)) {
-            return Err(wrong(format!("doc.{field}: not allowed in a submitted document")));
+        .map_err(invalid)?;
+        if let Some(field) = self.doc.keys().find(|field| !identified.doc.contains_key(*field)) {
+            return Err(invalid(format!("doc.{field}: not allowed in a submitted document")));
         }
         let is_sid = |text: &str| text.parse::<Sid>().is_ok();
-        let account_fits = match self.kind {
+        let is_valid_account = match self.kind {
             ResourceKind::Trunk | ResourceKind::Route => self.account.is_empty(),
             ResourceKind::Account => self.account == self.key,
-            ResourceKind::User if found.is_operator => self.account.is_empty(),
+            ResourceKind::User if identified.is_operator => self.account.is_empty(),
             _ => is_sid(&self.account),
         };
-        if !account_fits {
-            return Err(wrong(format!("account: {:?} does not own this document", self.account)));
+        if !is_valid_account {
+            return Err(invalid(format!("account: {:?} does not own this document", self.account)));
         }
-        let key_fits = match self.kind {
+        let is_valid_key = match self.kind {
             ResourceKind::Media => self
                 .key
                 .split_once('/')
-                .is_some_and(|(appid, name)| is_sid(appid) && name == found.name),
-            _ => self.key == found.name,
+                .is_some_and(|(appid, name)| is_sid(appid) && name == identified.name),
+            _ => self.key == identified.name,
         };
-        if !key_fits {
-            return Err(wrong(format!("key: the document's key is {:?}", found.name)));
+        if !is_valid_key {
+            return Err(invalid(format!("key: the document's key is {:?}", identified.name)));
         }
-        let blob = self.blob.as_deref().map(|text| blob(text, &found.doc)).transpose();
-        let blob = blob.map_err(|problem| wrong(format!("blob: {problem}")))?;
+        let blob = self.blob.as_deref().map(|text| decode_blob(text, &identified.doc)).transpose();
+        let blob = blob.map_err(|problem| invalid(format!("blob: {problem}")))?;
         let mut secrets = Vec::new();
         for (name, secret) in self.secrets {
-            let secret = Plain::new(secret);
+            let secret = PlainSecret::new(secret);
             if secrets.iter().any(|(other, _)| *other == name) {
-                return Err(wrong(format!("{}: duplicate", name.as_str())));
+                return Err(invalid(format!("{}: duplicate", name.as_str())));
             }
-            if let Some(problem) = unfit_secret(self.kind, name, &secret) {
-                return Err(wrong(format!("{}: {problem}", name.as_str())));
+            if let Some(problem) = secret_problem(self.kind, name, &secret) {
+                return Err(invalid(format!("{}: {problem}", name.as_str())));
             }
             secrets.push((name, secret));
         }
@@ -160,100 +161,103 @@ impl WireResource {
             kind: self.kind,
             account: self.account,
             key: self.key,
-            doc: found.doc,
+            doc: identified.doc,
             secrets,
-            kept: self.kept,
+            unchanged_secrets: self.unchanged_secrets,
             blob,
             origin: self.origin,
         })
     }
 }
 
-/// A document, read.
-struct Found {
-    /// By which its kind is named.
+/// A parsed document with its identifying name.
+struct Identified {
+    /// The value of the field that identifies this kind of resource.
     name: String,
-    /// Its fields, as a file of them would be stored.
+    /// The fields in stored form.
     doc: Fields,
-    /// Whether it is a user who runs the platform.
+    /// Whether the document is a platform operator.
     is_operator: bool,
 }
 
 fn identify(
     kind: ResourceKind,
     doc: &Fields,
-    has: &dyn Fn(SecretName) -> bool,
-) -> Result<Found, String> {
+    has_secret: &dyn Fn(SecretName) -> bool,
+) -> Result<Identified, String> {
     fn parsed<T: DeserializeOwned>(doc: &Fields) -> Result<T, String> {
         T::deserialize(Value::Object(doc.clone())).map_err(|error| format!("doc: {error}"))
     }
-    fn plain<D: Document>(doc: &Fields) -> Result<Found, String> {
+    fn identify_as<D: Document>(doc: &Fields) -> Result<Identified, String> {
         let doc: D = parsed(doc)?;
         match doc.problems().first() {
             Some((field, problem)) => Err(format!("{field}: {problem}")),
-            None => Ok(found(doc.name(), &doc)),
+            None => Ok(identified_as(doc.name(), &doc)),
         }
     }
-    fn found(name: impl ToString, doc: &impl Serialize) -> Found {
-        Found { name: name.to_string(), doc: fields(doc), is_operator: false }
+    fn identified_as(name: impl ToString, doc: &impl Serialize) -> Identified {
+        Identified { name: name.to_string(), doc: fields(doc), is_operator: false }
     }
     Ok(match kind {
         ResourceKind::Trunk => {
             let trunk: TrunkDoc = parsed(doc)?;
-            if let Some((field, problem)) = trunk.inconsistency(has(SecretName::Password)) {
+            if let Some((field, problem)) = trunk.inconsistency(has_secret(SecretName::Password)) {
                 return Err(format!("{field}: {problem}"));
             }
-            found(&trunk.name, &trunk)
+            identified_as(&trunk.name, &trunk)
         }
-        ResourceKind::Route => plain::<RouteDoc>(doc)?,
+        ResourceKind::Route => identify_as::<RouteDoc>(doc)?,
         ResourceKind::Account => {
             let account: AccountDoc = parsed(doc)?;
-            found(&account.sid, &account)
+            identified_as(&account.sid, &account)
         }
         ResourceKind::User => {
             let user: UserDoc = parsed(doc)?;
-            Found { is_operator: user.role == Role::Operator, ..found(&user.email, &user) }
+            Identified {
+                is_operator: user.role == Role::Operator,
+                ..identified_as(&user.email, &user)
+            }
         }
         ResourceKind::Application => {
             let application: ApplicationDoc = parsed(doc)?;
-            found(&application.sid, &application)
+            identified_as(&application.sid, &application)
         }
         ResourceKind::CallerId => {
             let line: CallerIdDoc = parsed(doc)?;
-            found(&line.number, &line)
+            identified_as(&line.number, &line)
         }
-        ResourceKind::CallerIdPool => plain::<CallerIdPoolDoc>(doc)?,
-        ResourceKind::Pronunciation => plain::<PronunciationDoc>(doc)?,
-        ResourceKind::MessageTemplate => plain::<MessageTemplateDoc>(doc)?,
-        ResourceKind::Schedule => plain::<ScheduleDoc>(doc)?,
-        ResourceKind::Queue => plain::<QueueDoc>(doc)?,
+        ResourceKind::CallerIdPool => identify_as::<CallerIdPoolDoc>(doc)?,
+        ResourceKind::Pronunciation => identify_as::<PronunciationDoc>(doc)?,
+        ResourceKind::MessageTemplate => identify_as::<MessageTemplateDoc>(doc)?,
+        ResourceKind::Schedule => identify_as::<ScheduleDoc>(doc)?,
+        ResourceKind::Queue => identify_as::<QueueDoc>(doc)?,
         ResourceKind::Agent => {
             let agent: AgentDoc = parsed(doc)?;
-            if agent.lacks_sip_password(has(SecretName::SipPassword)) {
+            if agent.lacks_sip_password(has_secret(SecretName::SipPassword)) {
                 let (field, problem) = NO_SIP_PASSWORD;
                 return Err(format!("{field}: {problem}"));
             }
-            plain::<AgentDoc>(doc)?
+            identify_as::<AgentDoc>(doc)?
         }
-        ResourceKind::Flow => plain::<FlowDoc>(doc)?,
-        ResourceKind::InboundNumber => plain::<InboundNumberDoc>(doc)?,
+        ResourceKind::Flow => identify_as::<FlowDoc>(doc)?,
+        ResourceKind::InboundNumber => identify_as::<InboundNumberDoc>(doc)?,
         ResourceKind::Media => {
             let media: MediaDoc = parsed(doc)?;
             if !is_sha256(&media.sha256) {
                 return Err("doc.sha256: expected 64 hex digits".to_owned());
             }
-            found(&media.name, &media)
+            identified_as(&media.name, &media)
         }
     })
 }
 
-fn unfit_secret(kind: ResourceKind, name: SecretName, secret: &Plain) -> Option<String> {
+fn secret_problem(kind: ResourceKind, name: SecretName, secret: &PlainSecret) -> Option<String> {
     match (kind, name) {
         (ResourceKind::Trunk, SecretName::Password) => None,
-        (ResourceKind::Account, SecretName::Token) => unfit_token(secret),
+        (ResourceKind::Account, SecretName::Token) => token_problem(secret),
         (ResourceKind::User, SecretName::Password)
         | (ResourceKind::Agent, SecretName::Password | SecretName::SipPassword) => {
-            unfit_password(secret)
+            password_problem(secret)
         }
         (ResourceKind::Application, SecretName::WebhookSecret) => {
             secret.expose().parse::<WebhookSecret>().err().map(|error| error.to_string())
@@ -262,7 +266,7 @@ fn unfit_secret(kind: ResourceKind, name: SecretName, secret: &Plain) -> Option<
     }
 }
 
-fn blob(text: &str, doc: &Fields) -> Result<Arc<[u8]>, String> {
+fn decode_blob(text: &str, doc: &Fields) -> Result<Arc<[u8]>, String> {
     let bytes = BASE64.decode(text).map_err(|error| error.to_string())?;
     if bytes.len() as u64 > MAX_MEDIA_BYTES {
         return Err(format!("{} bytes: expected at most {MAX_MEDIA_BYTES}", bytes.len()));
@@ -281,13 +285,13 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn what_travelled_is_checked_as_a_file_is() {
-        let folder = tempfile::tempdir().unwrap();
-        std::fs::write(folder.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
-        let file = read("tenant.yaml", crate::fakes::TENANT, folder.path(), &|_| None).unwrap();
+    fn bundle_is_validated_like_a_file() {
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::write(dir.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
+        let file = read("tenant.yaml", crate::fakes::TENANT, dir.path(), &|_| None).unwrap();
         let wire = file.to_wire();
         assert!(DocumentFile::from_wire(wire.clone()).is_ok());
-        let place = |kind: &str| {
+        let pointer_to = |kind: &str| {
             let resources = wire["resources"].as_array().unwrap();
             let index = resources.iter().position(|resource| resource["kind"] == kind).unwrap();
             format!("/resources/{index}")
@@ -310,16 +314,16 @@ mod tests {
             ("trunk", "/doc/register", json!(true), "register: registration requires"),
             ("trunk", "/account", json!("a"), "account: "),
         ];
-        for (kind, field, value, said) in cases {
+        for (kind, field, value, expected) in cases {
             let mut forged = wire.clone();
-            let at = if kind.is_empty() { String::new() } else { place(kind) };
+            let at = if kind.is_empty() { String::new() } else { pointer_to(kind) };
             let (parent, name) = field.rsplit_once('/').unwrap();
             forged.pointer_mut(&format!("{at}{parent}")).unwrap()[name] = value;
             if kind.is_empty() {
                 forged["set_given"] = json!(true);
             }
             let error = DocumentFile::from_wire(forged).unwrap_err().to_string();
-            assert!(error.contains(said), "{kind}{field}: {error}");
+            assert!(error.contains(expected), "{kind}{field}: {error}");
         }
     }
 }

@@ -1,5 +1,5 @@
-use super::described::document;
 use super::document::Reference;
+use super::schema::document;
 use super::{Name, ResourceKind, Sid};
 use crate::config::yaml::Parsed;
 use std::fmt;
@@ -14,7 +14,7 @@ document! {
         /// The trunks that carry this caller ID, in failover order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub trunks: Vec<Parsed<Name>>,
-        /// Short for a list of one.
+        /// Shorthand for `trunks` with one entry.
         #[serde(skip_serializing)]
         pub trunk: Option<Parsed<Name>>,
         /// The applications allowed to use it. Default: all.
@@ -33,7 +33,8 @@ impl CallerIdDoc {
     }
 }
 
-/// A number that can be shown: any of the grammar but emergency numbers. Prints its national form.
+/// A number usable as a caller ID: any valid number except an emergency number. Displays in
+/// national form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineNumber(pub Number);
 

@@ -1,8 +1,8 @@
-use super::described::document;
-use super::document::{Reference, twice, wrong};
+use super::document::{Reference, field_problem, first_duplicate};
+use super::schema::document;
 use super::{Document, LineNumber, Name, ResourceKind, Within};
 use crate::config::yaml::{FieldPath, Parsed, Text};
-use yunling_domain::campaign::{Lines, RestRule};
+use yunling_domain::campaign::{CallerIdRules, RestRule};
 
 document! {
     /// A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
@@ -38,9 +38,9 @@ document! {
 }
 
 impl CallerIdPoolDoc {
-    /// As campaigns choose among them.
-    pub(crate) fn lines(&self) -> Lines {
-        Lines {
+    /// Converts the pool to the selection rules that campaigns use.
+    pub(crate) fn lines(&self) -> CallerIdRules {
+        CallerIdRules {
             numbers: self.numbers.iter().map(|number| number.0.0.stored()).collect(),
             rotate: self.rotate.unwrap_or(false),
             sticky: self.sticky.unwrap_or(false),
@@ -56,7 +56,7 @@ impl CallerIdPoolDoc {
 
 impl Document for CallerIdPoolDoc {
     const KIND: ResourceKind = ResourceKind::CallerIdPool;
-    const NAMED_BY: &'static str = "name";
+    const KEY_FIELD: &'static str = "name";
 
     fn name(&self) -> String {
         self.name.to_string()
@@ -64,10 +64,13 @@ impl Document for CallerIdPoolDoc {
 
     fn problems(&self) -> Vec<(FieldPath, String)> {
         if self.numbers.is_empty() {
-            return vec![wrong("numbers", "expected at least one caller ID")];
+            return vec![field_problem("numbers", "expected at least one caller ID")];
         }
-        let twice = twice(&self.numbers);
-        twice.map(|one| wrong("numbers", format!("{one} is listed twice"))).into_iter().collect()
+        let duplicate = first_duplicate(&self.numbers);
+        duplicate
+            .map(|number| field_problem("numbers", format!("{number} is listed twice")))
+            .into_iter()
+            .collect()
     }
 
     fn references(&self) -> Vec<Reference> {

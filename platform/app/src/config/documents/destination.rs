@@ -1,5 +1,5 @@
-use super::described::document;
 use super::document::Reference;
+use super::schema::document;
 use super::{AgentNumber, LineNumber, Name, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed};
 
@@ -22,11 +22,12 @@ impl DestinationDoc {
     pub(super) fn problem(&self, at: &FieldPath) -> Option<(FieldPath, String)> {
         let Self { queue, flow, agent, number } = self;
         let given = [queue.is_some(), flow.is_some(), agent.is_some(), number.is_some()];
-        let one = given.into_iter().filter(|given| *given).count() == 1;
-        (!one).then(|| (at.clone(), "expected one of queue, flow, agent and number".to_owned()))
+        let is_exactly_one = given.into_iter().filter(|given| *given).count() == 1;
+        (!is_exactly_one)
+            .then(|| (at.clone(), "expected one of queue, flow, agent and number".to_owned()))
     }
 
-    /// The resource that takes the call next. A number may be one of the account's own.
+    /// Returns the resource that handles the call next. A number may be one of the account's own.
     pub(super) fn hop(&self) -> Option<Reference> {
         let number = self.number.as_ref();
         self.reference().or(number.map(|number| (ResourceKind::InboundNumber, number.to_string())))

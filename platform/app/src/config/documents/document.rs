@@ -1,37 +1,35 @@
 use super::ResourceKind;
-use super::described::Described;
+use super::schema::HasSchema;
 use crate::config::yaml::FieldPath;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Another resource that a document needs to be there: its kind and its key. Trunks are the platform's,
-/// all others of the same account.
+/// The kind and key of a resource that a document depends on. Trunks belong to the platform; all
+/// other kinds belong to the same account.
 pub(crate) type Reference = (ResourceKind, String);
 
-/// A document that is read, checked and stored as its fields are, its secrets apart.
-pub(crate) trait Document: Serialize + DeserializeOwned + Described {
-    /// Of what.
+/// A document that is parsed, validated and stored field for field, except for its secrets.
+pub(crate) trait Document: Serialize + DeserializeOwned + HasSchema {
     const KIND: ResourceKind;
-    /// The field that names it.
-    const NAMED_BY: &'static str;
+    /// The field that identifies the document.
+    const KEY_FIELD: &'static str;
 
-    /// Its name among its account's resources of this kind.
+    /// Returns the name, which is unique among the account's resources of this kind.
     fn name(&self) -> String;
 
-    /// What does not fit together in it: field and problem.
+    /// Returns the document's inconsistencies as field and message.
     fn problems(&self) -> Vec<(FieldPath, String)>;
 
-    /// What it refers to.
+    /// Returns the resources that the document depends on.
     fn references(&self) -> Vec<Reference>;
 }
 
-/// The first item that stands in a list twice.
-pub(super) fn twice<T: PartialEq>(items: &[T]) -> Option<&T> {
-    let mut items_with_place = items.iter().enumerate();
-    items_with_place.find(|(index, item)| items[..*index].contains(item)).map(|(_, item)| item)
+pub(super) fn first_duplicate<T: PartialEq>(items: &[T]) -> Option<&T> {
+    let mut indexed = items.iter().enumerate();
+    indexed.find(|(index, item)| items[..*index].contains(item)).map(|(_, item)| item)
 }
 
-/// A problem of a field that stands at the top.
-pub(super) fn wrong(field: &str, problem: impl Into<String>) -> (FieldPath, String) {
+/// Returns a problem with a top-level field.
+pub(super) fn field_problem(field: &str, problem: impl Into<String>) -> (FieldPath, String) {
     (FieldPath::root().key(field), problem.into())
 }

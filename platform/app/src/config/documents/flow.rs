@@ -1,7 +1,7 @@
-use super::described::document;
 use super::document::Reference;
 use super::flow_paths::{self, Edge};
-use super::queue::PressedKey;
+use super::queue::DtmfKey;
+use super::schema::document;
 use super::{
     CallbackUrl, DestinationDoc, Document, Name, ResourceKind, SayDoc, Sid, StreamUrl, Within, say,
 };
@@ -69,7 +69,7 @@ document! {
         /// The message to play.
         pub say: Vec<SayDoc>,
         /// The step for each key: `0` to `9`, `*` or `#`.
-        pub keys: BTreeMap<Parsed<PressedKey>, Parsed<Name>>,
+        pub keys: BTreeMap<Parsed<DtmfKey>, Parsed<Name>>,
         /// Seconds to wait for a key after the prompt. Default: 5.
         pub wait_s: Option<Within<1, 60>>,
         /// How many times to play the prompt if no valid key is pressed. Default: 2.
@@ -93,7 +93,7 @@ document! {
         /// Maximum number of digits, at which collection ends. Default: 32.
         pub max_digits: Option<Within<1, 32>>,
         /// The key that ends input. Default: `#`.
-        pub end_key: Option<Parsed<PressedKey>>,
+        pub end_key: Option<Parsed<DtmfKey>>,
         /// Seconds to wait for the next digit. Default: 5.
         pub wait_s: Option<Within<1, 60>>,
         /// How many times to prompt. Default: 2.
@@ -215,81 +215,83 @@ document! {
 }
 
 impl StepDoc {
-    /// Where it leads to, by field.
+    /// Returns the step's outgoing edges, by field.
     fn edges(&self) -> Vec<(FieldPath, Edge<'_>)> {
         let mut edges = Vec::new();
         let root = FieldPath::root();
-        // Whoever does nothing goes on by himself, or is held by the step.
-        let mut by_itself = |step: &str, field: &str, to| {
-            edges.push((root.key(step).key(field), Edge::ByItself(to)));
+        // Edges that are followed even if the caller does nothing.
+        let mut automatic = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::Automatic(to)));
         };
         if let Some(PlayStep { next, .. }) = &self.play {
-            by_itself("play", "next", next);
+            automatic("play", "next", next);
         }
         if let Some(MenuStep { otherwise, .. }) = &self.menu {
-            by_itself("menu", "otherwise", otherwise);
+            automatic("menu", "otherwise", otherwise);
         }
         if let Some(CollectStep { otherwise, .. }) = &self.collect {
-            by_itself("collect", "otherwise", otherwise);
+            automatic("collect", "otherwise", otherwise);
         }
         if let Some(HoursStep { open, closed, holiday, .. }) = &self.hours {
-            by_itself("hours", "open", open);
-            by_itself("hours", "closed", closed);
-            holiday.iter().for_each(|holiday| by_itself("hours", "holiday", holiday));
+            automatic("hours", "open", open);
+            automatic("hours", "closed", closed);
+            holiday.iter().for_each(|holiday| automatic("hours", "holiday", holiday));
         }
         if let Some(ChooseStep { cases, otherwise, .. }) = &self.choose {
-            by_itself("choose", "otherwise", otherwise);
-            cases.values().for_each(|to| by_itself("choose", "cases", to));
+            automatic("choose", "otherwise", otherwise);
+            cases.values().for_each(|to| automatic("choose", "cases", to));
         }
         if let Some(AskStep { next, otherwise, .. }) = &self.ask {
-            by_itself("ask", "otherwise", otherwise);
-            next.iter().for_each(|to| by_itself("ask", "next", to));
+            automatic("ask", "otherwise", otherwise);
+            next.iter().for_each(|to| automatic("ask", "next", to));
         }
         if let Some(StreamStep { next, otherwise, listen_only, .. }) = &self.stream {
-            by_itself("stream", "otherwise", otherwise);
-            let at_once = next.iter().filter(|_| *listen_only == Some(true));
-            at_once.for_each(|to| by_itself("stream", "next", to));
+            automatic("stream", "otherwise", otherwise);
+            let immediate = next.iter().filter(|_| *listen_only == Some(true));
+            immediate.for_each(|to| automatic("stream", "next", to));
         }
-        let mut by_somebody = |step: &str, field: &str, to| {
-            edges.push((root.key(step).key(field), Edge::BySomebody(to)));
+        let mut interactive = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::Interactive(to)));
         };
         if let Some(MenuStep { keys, .. }) = &self.menu {
-            keys.values().for_each(|to| by_somebody("menu", "keys", to));
+            keys.values().for_each(|to| interactive("menu", "keys", to));
         }
         if let Some(CollectStep { next, .. }) = &self.collect {
-            by_somebody("collect", "next", next);
+            interactive("collect", "next", next);
         }
         if let Some(StreamStep { next, listen_only: None | Some(false), .. }) = &self.stream {
-            next.iter().for_each(|to| by_somebody("stream", "next", to));
+            next.iter().for_each(|to| interactive("stream", "next", to));
         }
         if let Some(QueueStep { otherwise: Some(to), .. }) = &self.queue {
-            by_somebody("queue", "otherwise", to);
+            interactive("queue", "otherwise", to);
         }
         if let Some(TransferStep { otherwise: Some(to), .. }) = &self.transfer {
-            by_somebody("transfer", "otherwise", to);
+            interactive("transfer", "otherwise", to);
         }
         if let Some(VoicemailStep { next: Some(to), .. }) = &self.voicemail {
-            by_somebody("voicemail", "next", to);
+            interactive("voicemail", "next", to);
         }
         edges
     }
 
-    /// What it says, by field.
-    fn said(&self) -> Vec<(FieldPath, &[SayDoc])> {
+    /// Returns the step's prompts, by field.
+    fn prompts(&self) -> Vec<(FieldPath, &[SayDoc])> {
         let at = |step: &str, field: &str| FieldPath::root().key(step).key(field);
         let menu = self.menu.iter().flat_map(|menu| {
-            let wrong = menu.wrong_key.iter().map(|say| (at("menu", "wrong_key"), say.as_slice()));
-            wrong.chain([(at("menu", "say"), menu.say.as_slice())])
+            let wrong_key =
+                menu.wrong_key.iter().map(|say| (at("menu", "wrong_key"), say.as_slice()));
+            wrong_key.chain([(at("menu", "say"), menu.say.as_slice())])
         });
         let play = self.play.iter().map(|play| (at("play", "say"), play.say.as_slice()));
         let collect = self.collect.iter().map(|step| (at("collect", "say"), step.say.as_slice()));
-        let mail = self.voicemail.iter().map(|step| (at("voicemail", "say"), step.say.as_slice()));
-        let bye = self.hang_up.iter().filter_map(|step| step.say.as_deref());
-        let bye = bye.map(|say| (at("hang_up", "say"), say));
-        play.chain(menu).chain(collect).chain(mail).chain(bye).collect()
+        let voicemail =
+            self.voicemail.iter().map(|step| (at("voicemail", "say"), step.say.as_slice()));
+        let goodbye = self.hang_up.iter().filter_map(|step| step.say.as_deref());
+        let goodbye = goodbye.map(|say| (at("hang_up", "say"), say));
+        play.chain(menu).chain(collect).chain(voicemail).chain(goodbye).collect()
     }
 
-    fn is_one(&self) -> bool {
+    fn has_exactly_one_action(&self) -> bool {
         let Self {
             play,
             menu,
@@ -319,15 +321,15 @@ impl StepDoc {
         given.into_iter().filter(|given| *given).count() == 1
     }
 
-    /// What does not fit together in the step itself.
+    /// Returns the inconsistencies within the step itself.
     fn problems(&self) -> Vec<(FieldPath, String)> {
         let root = FieldPath::root();
         let mut problems = Vec::new();
-        if !self.is_one() {
+        if !self.has_exactly_one_action() {
             let expected = "expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail and hang_up";
             problems.push((root.clone(), expected.to_owned()));
         }
-        problems.extend(self.said().iter().flat_map(|(at, say)| say::problems(at, say)));
+        problems.extend(self.prompts().iter().flat_map(|(at, say)| say::problems(at, say)));
         if self.menu.as_ref().is_some_and(|menu| menu.keys.is_empty()) {
             problems.push((root.key("menu").key("keys"), "expected at least one key".to_owned()));
         }
@@ -368,7 +370,7 @@ impl StepDoc {
             .transfer
             .iter()
             .filter_map(|step| Some((at("transfer", "to"), step.to.reference()?)));
-        let voices = self.said().into_iter().flat_map(|(at, say)| {
+        let voices = self.prompts().into_iter().flat_map(|(at, say)| {
             say::voices(say)
                 .map(move |voice| (at.clone(), (ResourceKind::Media, format!("{library}/{voice}"))))
         });
@@ -377,17 +379,18 @@ impl StepDoc {
 }
 
 impl FlowDoc {
-    /// The queues and transfer targets that a call reaches without waiting or input, by step.
+    /// Returns the queues and transfer targets that a call reaches without waiting or input, by
+    /// step.
     pub(super) fn immediate_hops(&self) -> Vec<(Option<String>, Reference)> {
-        let passing = self.steps.iter().filter(|(_, step)| {
+        let pass_through = self.steps.iter().filter(|(_, step)| {
             step.play.is_some()
                 || step.hours.is_some()
                 || step.choose.is_some()
                 || step.ask.is_some()
                 || step.stream.as_ref().is_some_and(|step| step.listen_only == Some(true))
         });
-        let edges = passing.map(|(name, step)| (name.as_str(), step.edges())).collect();
-        let reached = flow_paths::reached(self.start.as_str(), &edges);
+        let edges = pass_through.map(|(name, step)| (name.as_str(), step.edges())).collect();
+        let reached = flow_paths::reachable(self.start.as_str(), &edges);
         let steps = self.steps.iter().filter(|(name, _)| reached.contains(name.as_str()));
         steps
             .filter_map(|(name, step)| {
@@ -400,7 +403,7 @@ impl FlowDoc {
             .collect()
     }
 
-    /// The resources that it needs, with the fields that name them.
+    /// Returns the resources that the flow depends on, with the fields that name them.
     pub(crate) fn references_by_field(&self) -> Vec<(FieldPath, Reference)> {
         let (root, library) =
             (FieldPath::root(), self.application.as_ref().map_or("", |sid| sid.as_str()));
@@ -410,20 +413,20 @@ impl FlowDoc {
             .map(|sid| (root.key("application"), (ResourceKind::Application, sid.to_string())));
         let steps = self.steps.iter().flat_map(|(name, step)| {
             let at = root.key("steps").key(name.as_str());
-            step.references(library).into_iter().map(move |(field, to)| (at.under(&field), to))
+            step.references(library).into_iter().map(move |(field, to)| (at.join(&field), to))
         });
         steps.chain(application).collect()
     }
 
     fn voices(&self) -> impl Iterator<Item = &str> {
-        let said = self.steps.values().flat_map(StepDoc::said);
-        said.flat_map(|(_, say)| say::voices(say))
+        let prompts = self.steps.values().flat_map(StepDoc::prompts);
+        prompts.flat_map(|(_, say)| say::voices(say))
     }
 }
 
 impl Document for FlowDoc {
     const KIND: ResourceKind = ResourceKind::Flow;
-    const NAMED_BY: &'static str = "name";
+    const KEY_FIELD: &'static str = "name";
 
     fn name(&self) -> String {
         self.name.to_string()
@@ -434,8 +437,9 @@ impl Document for FlowDoc {
         let mut problems = Vec::new();
         for (name, step) in &self.steps {
             let at = steps.key(name.as_str());
-            problems
-                .extend(step.problems().into_iter().map(|(field, said)| (at.under(&field), said)));
+            problems.extend(
+                step.problems().into_iter().map(|(field, problem)| (at.join(&field), problem)),
+            );
         }
         let edges = self.steps.iter().map(|(name, step)| (name.as_str(), step.edges())).collect();
         problems.extend(flow_paths::problems(self.start.as_str(), &edges));

@@ -1,92 +1,93 @@
-//! Where the steps of a flow lead: to steps that are there, to every step, and to an end.
+//! Checks a flow's graph for missing steps, unreachable steps and endless loops.
 
 use super::Name;
 use crate::config::yaml::{FieldPath, Parsed};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A way from a step to another.
+/// A transition between two steps.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Edge<'a> {
-    /// It is gone although the caller does nothing.
-    ByItself(&'a Parsed<Name>),
-    /// Somebody has to do something, or was waited for.
-    BySomebody(&'a Parsed<Name>),
+    /// Followed even if the caller does nothing.
+    Automatic(&'a Parsed<Name>),
+    /// Followed only after input or a wait.
+    Interactive(&'a Parsed<Name>),
 }
 
 impl<'a> Edge<'a> {
-    fn to(self) -> &'a str {
+    fn target(self) -> &'a str {
         match self {
-            Self::ByItself(to) | Self::BySomebody(to) => to.as_str(),
+            Self::Automatic(to) | Self::Interactive(to) => to.as_str(),
         }
     }
 }
 
-/// The ways from each step, with the fields that name them.
+/// Each step's outgoing edges, with the fields that name them.
 pub(super) type Edges<'a> = BTreeMap<&'a str, Vec<(FieldPath, Edge<'a>)>>;
 
-/// What is wrong with the ways of a flow.
 pub(super) fn problems(start: &str, edges: &Edges<'_>) -> Vec<(FieldPath, String)> {
     let steps = FieldPath::root().key("steps");
     if !edges.contains_key(start) {
         let problem = format!("step {start:?} not found");
         return vec![(FieldPath::root().key("start"), problem)];
     }
-    let ways = edges.iter().flat_map(|(step, ways)| ways.iter().map(move |way| (*step, way)));
-    let nowhere = ways.filter(|(_, (_, edge))| !edges.contains_key(edge.to()));
-    let mut problems: Vec<_> = nowhere
+    let outgoing =
+        edges.iter().flat_map(|(step, outgoing)| outgoing.iter().map(move |edge| (*step, edge)));
+    let dangling = outgoing.filter(|(_, (_, edge))| !edges.contains_key(edge.target()));
+    let mut problems: Vec<_> = dangling
         .map(|(step, (field, edge))| {
-            (steps.key(step).under(field), format!("step {:?} not found", edge.to()))
+            (steps.key(step).join(field), format!("step {:?} not found", edge.target()))
         })
         .collect();
-    let reached = reached(start, edges);
+    let reached = reachable(start, edges);
     for step in edges.keys().filter(|step| !reached.contains(*step)) {
         problems.push((steps.key(*step), "this step is unreachable".to_owned()));
     }
-    if let Some(circle) = circle(edges) {
-        let shown = circle.join(" → ");
+    if let Some(cycle) = find_cycle(edges) {
+        let shown = cycle.join(" → ");
         let problem = format!("endless loop if the caller presses no key: {shown}");
-        problems.push((steps.key(circle[0]), problem));
+        problems.push((steps.key(cycle[0]), problem));
     }
     problems
 }
 
-pub(super) fn reached<'a>(start: &'a str, edges: &Edges<'a>) -> BTreeSet<&'a str> {
-    let (mut reached, mut left) = (BTreeSet::new(), vec![start]);
-    while let Some(step) = left.pop() {
+pub(super) fn reachable<'a>(start: &'a str, edges: &Edges<'a>) -> BTreeSet<&'a str> {
+    let (mut reached, mut pending) = (BTreeSet::new(), vec![start]);
+    while let Some(step) = pending.pop() {
         if reached.insert(step) {
-            left.extend(edges.get(step).into_iter().flatten().map(|(_, edge)| edge.to()));
+            pending.extend(edges.get(step).into_iter().flatten().map(|(_, edge)| edge.target()));
         }
     }
     reached
 }
 
-/// Steps that lead to one another without anybody doing anything, the first one at both ends.
-fn circle<'a>(edges: &Edges<'a>) -> Option<Vec<&'a str>> {
-    let by_itself = |step: &str| -> Vec<&'a str> {
-        let ways = edges.get(step).into_iter().flatten();
-        ways.filter_map(|(_, edge)| match edge {
-            Edge::ByItself(to) => Some(to.as_str()),
-            Edge::BySomebody(_) => None,
-        })
-        .collect()
+/// Finds a cycle of automatic edges. The result starts and ends with the same step.
+fn find_cycle<'a>(edges: &Edges<'a>) -> Option<Vec<&'a str>> {
+    let automatic_targets = |step: &str| -> Vec<&'a str> {
+        let outgoing = edges.get(step).into_iter().flatten();
+        outgoing
+            .filter_map(|(_, edge)| match edge {
+                Edge::Automatic(to) => Some(to.as_str()),
+                Edge::Interactive(_) => None,
+            })
+            .collect()
     };
     let mut cleared = BTreeSet::new();
     for first in edges.keys() {
-        // The way from `first` to where we are, each step with what is left to be tried from it. A flow's
-        // steps may be many, so this is no recursion.
-        let mut way = vec![(*first, by_itself(first))];
-        while let Some((step, left)) = way.last_mut() {
-            let Some(next) = left.pop() else {
+        // The path from `first` to the current step, each with its untried edges. Iterative,
+        // because a flow may have many steps.
+        let mut path = vec![(*first, automatic_targets(first))];
+        while let Some((step, pending)) = path.last_mut() {
+            let Some(next) = pending.pop() else {
                 cleared.insert(*step);
-                way.pop();
+                path.pop();
                 continue;
             };
-            if let Some(begin) = way.iter().position(|(step, _)| *step == next) {
-                let round = way[begin..].iter().map(|(step, _)| *step);
-                return Some(round.chain([next]).collect());
+            if let Some(start) = path.iter().position(|(step, _)| *step == next) {
+                let cycle = path[start..].iter().map(|(step, _)| *step);
+                return Some(cycle.chain([next]).collect());
             }
             if !cleared.contains(next) {
-                way.push((next, by_itself(next)));
+                path.push((next, automatic_targets(next)));
             }
         }
     }
@@ -98,8 +99,8 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::super::{Document as _, FlowDoc};
 
-    /// What is told of a flow of these steps, the first of which is `a`.
-    fn told(steps: &str) -> String {
+    /// Returns the problems reported for a flow of these steps that starts at `a`.
+    fn problems_of(steps: &str) -> String {
         let flow = format!("{{ name: f, start: a, steps: {{ {steps} }} }}");
         let flow: FlowDoc = crate::config::yaml::parse("f.yaml", &flow).unwrap().0;
         let problems = flow.problems().into_iter();
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn every_step_is_reached_and_every_way_ends() {
+    fn reports_missing_steps_unreachable_steps_and_loops() {
         let menu = |keys: &str, otherwise: &str| {
             let say = "[{ type: digits, content: \"1\" }]";
             format!("menu: {{ say: {say}, keys: {{ {keys} }}, otherwise: {otherwise} }}")
@@ -154,20 +155,20 @@ mod tests {
             ),
         ];
         for (name, steps, expected) in cases {
-            assert_eq!(told(&steps), expected, "{name}");
+            assert_eq!(problems_of(&steps), expected, "{name}");
         }
     }
 
     #[test]
-    fn long_flows_take_no_long_time() {
-        // Each step leads to two later ones: walking every way would take 2^500 steps.
+    fn long_flows_are_checked_quickly() {
+        // Each step leads to two later ones, so walking every path would take 2^500 steps.
         let steps: Vec<String> = (0..500)
             .map(|n| {
                 let name = if n == 0 { "a".to_owned() } else { format!("s{n}") };
-                let (one, two) = (n + 1, (n + 2).min(500));
-                format!("{name}: {{ hours: {{ schedule: s, open: s{one}, closed: s{two} }} }}")
+                let (open, closed) = (n + 1, (n + 2).min(500));
+                format!("{name}: {{ hours: {{ schedule: s, open: s{open}, closed: s{closed} }} }}")
             })
             .collect();
-        assert_eq!(told(&format!("{}, s500: {{ hang_up: {{}} }}", steps.join(", "))), "");
+        assert_eq!(problems_of(&format!("{}, s500: {{ hang_up: {{}} }}", steps.join(", "))), "");
     }
 }

@@ -1,5 +1,5 @@
-use super::described::document;
 use super::document::Reference;
+use super::schema::document;
 use super::{DestinationDoc, Document, LineNumber, Name, ResourceKind, Sid};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
@@ -26,7 +26,7 @@ document! {
 
 impl Document for InboundNumberDoc {
     const KIND: ResourceKind = ResourceKind::InboundNumber;
-    const NAMED_BY: &'static str = "number";
+    const KEY_FIELD: &'static str = "number";
 
     fn name(&self) -> String {
         self.number.to_string()

@@ -2,9 +2,9 @@
 use super::*;
 use serde_json::json;
 
-fn read_in(folder: &Path, text: &str) -> Result<DocumentFile, FileErrors> {
+fn read_in(dir: &Path, text: &str) -> Result<DocumentFile, FileErrors> {
     let env = |name: &str| (name == "TOKEN").then(|| "fedcba9876543210fedcba9876543210".to_owned());
-    read("conf/tenant.yaml", text, folder, &env)
+    read("conf/tenant.yaml", text, dir, &env)
 }
 
 fn docs(file: &DocumentFile) -> Vec<serde_json::Value> {
@@ -16,18 +16,21 @@ fn docs(file: &DocumentFile) -> Vec<serde_json::Value> {
 }
 
 #[test]
-fn the_contract_is_taken_apart_into_resources() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
-    let file = read_in(folder.path(), crate::fakes::TENANT).unwrap();
+fn splits_a_tenant_file_into_resources() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
+    let file = read_in(dir.path(), crate::fakes::TENANT).unwrap();
     assert_eq!(file.set, "tenant.yaml");
     insta::assert_json_snapshot!(docs(&file));
     let caller_id =
         file.resources.iter().find(|resource| resource.kind == ResourceKind::CallerId).unwrap();
     assert_eq!(caller_id.origin.to_string(), "conf/tenant.yaml:12:9 accounts[0].caller_ids[0]");
-    let travelled = DocumentFile::from_wire(file.to_wire()).unwrap();
-    assert_eq!(docs(&travelled), docs(&file));
-    assert_eq!(travelled.resources.iter().filter(|resource| resource.blob.is_some()).count(), 2);
+    let round_tripped = DocumentFile::from_wire(file.to_wire()).unwrap();
+    assert_eq!(docs(&round_tripped), docs(&file));
+    assert_eq!(
+        round_tripped.resources.iter().filter(|resource| resource.blob.is_some()).count(),
+        2
+    );
     let mut forged = file.to_wire();
     forged["resources"][0]["doc"]["uri"] = json!("nowhere");
     assert!(
@@ -36,11 +39,11 @@ fn the_contract_is_taken_apart_into_resources() {
 }
 
 #[test]
-fn secrets_come_from_beside_the_file_and_from_the_environment() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("token"), "0123456789abcdef0123456789abcdef\n").unwrap();
+fn secrets_are_read_from_files_and_the_environment() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("token"), "0123456789abcdef0123456789abcdef\n").unwrap();
     let text = "set: north\naccounts: [{ sid: a, token_file: token }, { sid: b, token_env: TOKEN }, { sid: c }]\n";
-    let file = read_in(folder.path(), text).unwrap();
+    let file = read_in(dir.path(), text).unwrap();
     assert_eq!(file.set, "north");
     let tokens: Vec<_> = file
         .resources
@@ -54,9 +57,9 @@ fn secrets_come_from_beside_the_file_and_from_the_environment() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_place_field_and_expectation() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("empty"), "\n").unwrap();
+fn errors_name_location_field_and_expectation() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("empty"), "\n").unwrap();
     let texts = [
         "accounts:\n  - sid: a\n    caller_ids:\n      - number: \"0108000100\"\n",
         "accounts:\n  - sid: a\n    caller_ids:\n      - number: 110\n",
@@ -91,23 +94,21 @@ fn what_is_wrong_is_told_with_place_field_and_expectation() {
         "trunks: nothing\n",
         "trunks: [\n",
     ];
-    let folder_name = folder.path().display().to_string();
-    let told: Vec<String> = texts
+    let dir_name = dir.path().display().to_string();
+    let messages: Vec<String> = texts
         .iter()
-        .map(|text| {
-            read_in(folder.path(), text).unwrap_err().to_string().replace(&folder_name, "FOLDER")
-        })
+        .map(|text| read_in(dir.path(), text).unwrap_err().to_string().replace(&dir_name, "FOLDER"))
         .collect();
-    insta::assert_snapshot!(told.join("\n"));
+    insta::assert_snapshot!(messages.join("\n"));
 }
 
-/// A certificate as far as a document looks into it.
+/// The smallest certificate that passes document validation.
 const PEM: &str = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n";
 
 #[test]
-fn everything_that_a_trunk_may_say_is_kept() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("ca.pem"), PEM).unwrap();
+fn all_trunk_fields_are_preserved() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("ca.pem"), PEM).unwrap();
     let text = r#"
 trunks:
   - name: t
@@ -125,7 +126,7 @@ routes:
   - { prefix: 0086139, trunks: [t, pinned] }
   - { prefix: "010", trunks: [t] }
 "#;
-    let file = read_in(folder.path(), &text.replace("FINGERPRINT", &"ab".repeat(32))).unwrap();
+    let file = read_in(dir.path(), &text.replace("FINGERPRINT", &"ab".repeat(32))).unwrap();
     let docs: Vec<_> =
         file.resources.iter().map(|resource| (&*resource.key, &resource.doc)).collect();
     assert_eq!(
@@ -141,15 +142,15 @@ routes:
     assert_eq!(docs[1].1["tls"], json!({ "fingerprint": "ab".repeat(32) }));
     assert_eq!((docs[2].0, &docs[2].1["prefix"]), ("+86139", &json!("+86139")));
     assert_eq!((docs[3].0, &docs[3].1["trunks"]), ("+8610", &json!(["t"])));
-    let travelled = DocumentFile::from_wire(file.to_wire()).unwrap();
-    assert_eq!(self::docs(&travelled), self::docs(&file));
+    let round_tripped = DocumentFile::from_wire(file.to_wire()).unwrap();
+    assert_eq!(self::docs(&round_tripped), self::docs(&file));
 }
 
 #[test]
-fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("no.pem"), "nothing").unwrap();
-    // (fields of a trunk, the field that is at fault, what is said)
+fn reports_invalid_trunks_and_routes() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("no.pem"), "nothing").unwrap();
+    // (trunk fields, invalid field, expected message)
     let trunks = [
         ("register_user: x", "register_user", "requires register: true"),
         ("register_expires_s: 600", "register_expires_s", "requires register: true"),
@@ -170,13 +171,14 @@ fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
         ("session_timer: on", "session_timer", "expected off or"),
         ("reliable: maybe", "reliable", "unknown variant"),
     ];
-    for (fields, field, said) in trunks {
+    for (fields, field, expected) in trunks {
         let text = format!("trunks:\n  - {{ name: t, uri: \"sip:x\", {fields} }}\n");
-        let told = read_in(folder.path(), &text).unwrap_err().to_string();
-        assert!(told.contains(said), "{fields}: {told}");
+        let message = read_in(dir.path(), &text).unwrap_err().to_string();
+        assert!(message.contains(expected), "{fields}: {message}");
         assert!(
-            told.starts_with("conf/tenant.yaml:2:") && told.contains(&format!("trunks[0].{field}")),
-            "{fields}: {told}"
+            message.starts_with("conf/tenant.yaml:2:")
+                && message.contains(&format!("trunks[0].{field}")),
+            "{fields}: {message}"
         );
     }
     let routes = [
@@ -189,22 +191,22 @@ fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
             "already",
         ),
     ];
-    for (route, field, said) in routes {
-        let told = read_in(folder.path(), &format!("routes: [{route}]\n")).unwrap_err().to_string();
-        assert!(told.contains(field) && told.contains(said), "{route}: {told}");
+    for (route, field, expected) in routes {
+        let message = read_in(dir.path(), &format!("routes: [{route}]\n")).unwrap_err().to_string();
+        assert!(message.contains(field) && message.contains(expected), "{route}: {message}");
     }
 }
 
 #[test]
-fn everything_wrong_in_a_file_is_told_at_once() {
+fn reports_all_errors_in_a_file_together() {
     let text = "trunks: [{ name: t, uri: \"sip:x\", password: p }]\naccounts: [{ sid: a, token: x }, { sid: a }]\n";
     let errors = read_in(Path::new("."), text).unwrap_err();
     assert_eq!(errors.iter().count(), 3, "{errors}");
 }
 
 #[test]
-fn a_recording_that_is_there_already_is_named_by_its_hash() {
-    let folder = tempfile::tempdir().unwrap();
+fn existing_media_is_referenced_by_hash() {
+    let dir = tempfile::tempdir().unwrap();
     let hash = format!("sha256: {}", "ab".repeat(32));
     for (application, media, expected) in [
         ("sid: x, existing: true", &*hash, "[x/m]"),
@@ -216,13 +218,14 @@ fn a_recording_that_is_there_already_is_named_by_its_hash() {
         let text = format!(
             "accounts:\n  - sid: a\n    existing: true\n    applications:\n      - {{ {application}, media: [{{ name: m, {media} }}] }}\n"
         );
-        let told = match read_in(folder.path(), &text) {
+        let message = match read_in(dir.path(), &text) {
             Ok(file) => {
-                let keys: Vec<_> = file.resources.iter().map(|one| one.key.as_str()).collect();
+                let keys: Vec<_> =
+                    file.resources.iter().map(|resource| resource.key.as_str()).collect();
                 format!("[{}]", keys.join(","))
             }
             Err(errors) => errors.to_string(),
         };
-        assert!(told.contains(expected), "{text}{told}");
+        assert!(message.contains(expected), "{text}{message}");
     }
 }

@@ -1,5 +1,5 @@
-use super::described::document;
-use super::document::wrong;
+use super::document::field_problem;
+use super::schema::document;
 use super::{Document, Name, Reference, ResourceKind, say};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 use yunling_domain::Lang;
@@ -20,8 +20,8 @@ document! {
 }
 
 impl MessageTemplateDoc {
-    /// The content item that it stands for.
-    pub(crate) fn item(&self) -> ContentTemplate {
+    /// Converts the template to a content item.
+    pub(crate) fn to_content(&self) -> ContentTemplate {
         ContentTemplate {
             kind: "text".to_owned(),
             content: self.text.clone(),
@@ -33,15 +33,15 @@ impl MessageTemplateDoc {
 
 impl Document for MessageTemplateDoc {
     const KIND: ResourceKind = ResourceKind::MessageTemplate;
-    const NAMED_BY: &'static str = "name";
+    const KEY_FIELD: &'static str = "name";
 
     fn name(&self) -> String {
         self.name.to_string()
     }
 
     fn problems(&self) -> Vec<(FieldPath, String)> {
-        let problem = say::first_problem(vec![self.item()]);
-        problem.map(|(_, problem)| wrong("text", problem)).into_iter().collect()
+        let problem = say::first_problem(vec![self.to_content()]);
+        problem.map(|(_, problem)| field_problem("text", problem)).into_iter().collect()
     }
 
     fn references(&self) -> Vec<Reference> {

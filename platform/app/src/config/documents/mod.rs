@@ -1,6 +1,5 @@
-//! Resource documents: what `tenant.yaml` and its like say. One set of types reads the files,
-//! checks them, and gives the form in which each resource is stored: the same document without its
-//! children and without its secrets.
+//! Resource documents, such as `tenant.yaml`. One set of types parses and validates the files and
+//! defines each resource's stored form: the same document without its children and secrets.
 
 mod account;
 mod agent;
@@ -8,16 +7,14 @@ mod application;
 mod bundle;
 mod caller_id;
 mod caller_id_pool;
-pub(crate) mod described;
 mod destination;
 mod document;
 mod flow;
 mod flow_paths;
 mod inbound_number;
-mod initial;
+mod inspect;
 mod load;
 mod message_template;
-mod order;
 mod pronunciation;
 mod queue;
 mod resource;
@@ -25,6 +22,8 @@ mod route;
 mod say;
 mod scalar;
 mod schedule;
+pub(crate) mod schema;
+mod secret_source;
 mod session_timer;
 mod trunk;
 mod trunk_tls;
@@ -37,7 +36,6 @@ pub use application::{ApplicationDoc, DestinationClass, MediaDoc, MediaFile};
 pub use bundle::BundleError;
 pub use caller_id::{CallerIdDoc, LineNumber};
 pub use caller_id_pool::{CallerIdPoolDoc, RestDoc};
-pub use described::{Schemas, schemas};
 pub use destination::DestinationDoc;
 pub(crate) use document::{Document, Reference};
 pub use flow::{
@@ -45,15 +43,12 @@ pub use flow::{
     QueueStep, StepDoc, TransferStep, VoicemailStep,
 };
 pub use inbound_number::InboundNumberDoc;
-pub use initial::SecretField;
+pub(crate) use inspect::{immediate_hops, references, to_ordered_mapping};
 pub(crate) use load::fields;
-pub use load::{DocumentFile, load, load_without_secrets, read, read_sent};
+pub use load::{DocumentFile, load, load_without_secrets, read, read_submitted};
 pub use message_template::MessageTemplateDoc;
-pub(crate) use order::{immediate_hops, in_order, references};
 pub use pronunciation::PronunciationDoc;
-pub use queue::{
-    AnnouncementDoc, CallBackDoc, PressedKey, QueueDoc, QueueStrategy, ServiceLevelDoc,
-};
+pub use queue::{AnnouncementDoc, CallBackDoc, DtmfKey, QueueDoc, QueueStrategy, ServiceLevelDoc};
 pub use resource::{Origin, Resource, ResourceKind, SecretName};
 pub use route::RouteDoc;
 pub use say::SayDoc;
@@ -61,14 +56,15 @@ pub use scalar::{
     AgentNumber, CallbackUrl, Email, MediaName, Name, Positive, Sid, StreamUrl, WebOrigin, Within,
 };
 pub use schedule::{Hours, OpenHours, ScheduleDoc, SpecialDays, Weekday};
+pub use schema::{Schemas, schemas};
+pub use secret_source::SecretField;
 pub use session_timer::{RefresherName, SessionIntervals, SessionTimerDoc};
 pub use trunk::{
     AreaCode, CodecName, IdentityName, RegisterUser, ReliableName, SrtpName, TrunkDoc,
 };
-pub use trunk_tls::{Authorities, CertificateFingerprint, TlsDoc};
+pub use trunk_tls::{CaCertificates, CertificateFingerprint, TlsDoc};
 pub use trunk_uri::{FromDomain, TrunkTransport, TrunkUri};
-pub(crate) use user::unfit_password;
+pub(crate) use user::password_problem;
 pub use user::{Role, UserDoc};
 
-/// A document's fields.
 pub type Fields = serde_json::Map<String, serde_json::Value>;

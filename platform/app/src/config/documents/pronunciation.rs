@@ -1,4 +1,4 @@
-use super::described::document;
+use super::schema::document;
 use super::{Document, Reference, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
@@ -14,7 +14,7 @@ document! {
 
 impl Document for PronunciationDoc {
     const KIND: ResourceKind = ResourceKind::Pronunciation;
-    const NAMED_BY: &'static str = "text";
+    const KEY_FIELD: &'static str = "text";
 
     fn name(&self) -> String {
         self.text.to_string()

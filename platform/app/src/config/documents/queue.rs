@@ -1,5 +1,5 @@
-use super::described::document;
-use super::document::{Reference, wrong};
+use super::document::{Reference, field_problem};
+use super::schema::document;
 use super::{DestinationDoc, Document, MediaName, Name, ResourceKind, SayDoc, Sid, Within, say};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 use std::collections::BTreeMap;
@@ -11,7 +11,8 @@ document! {
         pub name: Parsed<Name>,
         /// A display name.
         pub title: Option<Parsed<Text<128>>>,
-        /// The application whose media library has the audio files. Required if the flow plays any.
+        /// The application whose media library has the audio files. Required if the queue plays
+        /// any.
         pub application: Option<Parsed<Sid>>,
         /// The routing strategy among free agents. Default: longest idle.
         pub strategy: Option<QueueStrategy>,
@@ -64,17 +65,17 @@ document! {
 }
 
 document! {
-    /// Whom a queue asks first among those who are free and know enough.
+    /// How a queue chooses among free agents who have the required skills.
     pub enum QueueStrategy {
-        /// Who has been idle for longest.
+        /// The agent who has been idle longest.
         LongestIdle,
-        /// One after the other.
+        /// Each agent in turn.
         RoundRobin,
-        /// Who has had the fewest calls today.
+        /// The agent with the fewest calls today.
         FewestCalls,
-        /// Who knows best what is asked for.
+        /// The agent with the best match for the required skills.
         BestSkilled,
-        /// All at once; who answers first gets it.
+        /// Rings all agents at once; the first to answer gets the call.
         RingAll,
     }
 }
@@ -100,7 +101,7 @@ document! {
         /// The offer message. It should name the key.
         pub say: Vec<SayDoc>,
         /// The key that accepts the offer: `0` to `9`, `*` or `#`.
-        pub key: Parsed<PressedKey>,
+        pub key: Parsed<DtmfKey>,
     }
 }
 
@@ -114,11 +115,11 @@ document! {
     }
 }
 
-/// A key of a telephone: `0` to `9`, `*` or `#`.
+/// A DTMF key: `0` to `9`, `*` or `#`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct PressedKey(pub char);
+pub struct DtmfKey(pub char);
 
-impl std::str::FromStr for PressedKey {
+impl std::str::FromStr for DtmfKey {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -130,30 +131,32 @@ impl std::str::FromStr for PressedKey {
     }
 }
 
-impl std::fmt::Display for PressedKey {
+impl std::fmt::Display for DtmfKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}", self.0)
     }
 }
 
 impl QueueDoc {
-    /// Everything that is said, with its place.
-    fn said(&self) -> Vec<(FieldPath, &[SayDoc])> {
+    /// Returns all of the queue's prompts, by field.
+    fn prompts(&self) -> Vec<(FieldPath, &[SayDoc])> {
         let root = FieldPath::root();
-        let announcements = self.announcements.iter().flatten().enumerate().map(|(index, one)| {
-            (root.key("announcements").index(index).key("say"), one.say.as_slice())
-        });
+        let announcements =
+            self.announcements.iter().flatten().enumerate().map(|(index, announcement)| {
+                (root.key("announcements").index(index).key("say"), announcement.say.as_slice())
+            });
         let call_back =
             self.call_back.iter().map(|offer| (root.key("call_back").key("say"), &*offer.say));
-        let whole = [("welcome", &self.welcome), ("agent_hears", &self.agent_hears)];
-        let whole =
-            whole.into_iter().filter_map(|(field, say)| Some((root.key(field), say.as_deref()?)));
-        whole.chain(announcements).chain(call_back).collect()
+        let top_level = [("welcome", &self.welcome), ("agent_hears", &self.agent_hears)];
+        let top_level = top_level
+            .into_iter()
+            .filter_map(|(field, say)| Some((root.key(field), say.as_deref()?)));
+        top_level.chain(announcements).chain(call_back).collect()
     }
 
     fn voices(&self) -> impl Iterator<Item = &str> {
-        let said = self.said().into_iter().flat_map(|(_, say)| say::voices(say));
-        said.chain(self.music.iter().map(|music| music.as_str()))
+        let names = self.prompts().into_iter().flat_map(|(_, say)| say::voices(say));
+        names.chain(self.music.iter().map(|music| music.as_str()))
     }
 
     fn destinations(&self) -> impl Iterator<Item = (&'static str, &DestinationDoc)> {
@@ -170,7 +173,7 @@ impl QueueDoc {
 
 impl Document for QueueDoc {
     const KIND: ResourceKind = ResourceKind::Queue;
-    const NAMED_BY: &'static str = "name";
+    const KEY_FIELD: &'static str = "name";
 
     fn name(&self) -> String {
         self.name.to_string()
@@ -178,22 +181,22 @@ impl Document for QueueDoc {
 
     fn problems(&self) -> Vec<(FieldPath, String)> {
         let mut problems: Vec<_> =
-            self.said().iter().flat_map(|(at, say)| say::problems(at, say)).collect();
+            self.prompts().iter().flat_map(|(at, say)| say::problems(at, say)).collect();
         for (field, to) in self.destinations() {
             problems.extend(to.problem(&FieldPath::root().key(field)));
             if to.queue.as_ref() == Some(&self.name) {
-                problems.push(wrong(field, "must not lead back to this queue"));
+                problems.push(field_problem(field, "must not lead back to this queue"));
             }
         }
-        for (needed, is_there, field) in [
+        for (needed, is_set, field) in [
             (self.when_closed.is_some(), self.schedule.is_some(), "schedule"),
             (self.when_full.is_some(), self.max_waiting.is_some(), "max_waiting"),
             (self.when_late.is_some(), self.max_wait_s.is_some(), "max_wait_s"),
             (self.any_skill_after_s.is_some(), self.skills.is_some(), "skills"),
             (self.voices().next().is_some(), self.application.is_some(), "application"),
         ] {
-            if needed && !is_there {
-                problems.push(wrong(field, "is required by another field"));
+            if needed && !is_set {
+                problems.push(field_problem(field, "is required by another field"));
             }
         }
         problems

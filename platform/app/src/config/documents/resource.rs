@@ -1,17 +1,16 @@
 use super::Fields;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
-/// What a resource is. The order is the order in which they are applied: whoever is referred to
-/// comes first.
+/// The kind of a resource. Kinds are applied in declaration order, so referenced kinds come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ResourceKind {
-    /// A carrier peer; the platform's own.
+    /// A carrier peer, owned by the platform.
     Trunk,
-    /// Which trunks carry calls to which numbers; the platform's own. Its key is the prefix.
+    /// A platform-wide mapping from a number prefix to trunks. Its key is the prefix.
     Route,
     /// A tenant.
     Account,
@@ -19,30 +18,28 @@ pub enum ResourceKind {
     User,
     /// An application of a tenant.
     Application,
-    /// A line number of a tenant.
+    /// A tenant's caller ID.
     CallerId,
-    /// Line numbers that are shown by one rule.
+    /// A group of caller IDs with a selection rule.
     CallerIdPool,
-    /// How a word is read in text to speech. Its key is the word.
+    /// A text-to-speech substitution. Its key is the word.
     Pronunciation,
-    /// A saved text.
     MessageTemplate,
     /// Business hours.
     Schedule,
-    /// Where callers wait for agents.
+    /// A contact centre queue.
     Queue,
     /// A contact centre agent.
     Agent,
-    /// What callers go through first.
+    /// An IVR flow.
     Flow,
-    /// A number under which a tenant can be called.
+    /// A tenant's inbound number (DID).
     InboundNumber,
-    /// A file of an application's media library; its key is `appid/name`.
+    /// A file in an application's media library. Its key is `appid/name`.
     Media,
 }
 
 impl ResourceKind {
-    /// Every kind.
     pub const ALL: [Self; 15] = [
         Self::Trunk,
         Self::Route,
@@ -61,7 +58,7 @@ impl ResourceKind {
         Self::Media,
     ];
 
-    /// As stored, and as plans show it.
+    /// Returns the name used in the database and in plans.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Trunk => "trunk",
@@ -82,8 +79,8 @@ impl ResourceKind {
         }
     }
 
-    /// The list in which files have it.
-    pub const fn list(self) -> &'static str {
+    /// Returns the name of this kind's list in a file.
+    pub const fn list_name(self) -> &'static str {
         match self {
             Self::Trunk => "trunks",
             Self::Route => "routes",
@@ -103,7 +100,7 @@ impl ResourceKind {
         }
     }
 
-    /// The kind of a stored row.
+    /// Parses the kind of a stored row.
     pub fn from_stored(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.as_str() == text)
     }
@@ -115,22 +112,22 @@ impl fmt::Display for ResourceKind {
     }
 }
 
-/// Which secret of a resource.
+/// Identifies one of a resource's secrets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SecretName {
     /// A trunk's, a user's or an agent's password.
     Password,
-    /// What an agent's SIP telephone registers with.
+    /// The registration password of an agent's SIP phone.
     SipPassword,
     /// An account's token.
     Token,
-    /// What an application's callbacks are signed with.
+    /// The secret that signs an application's callbacks.
     WebhookSecret,
 }
 
 impl SecretName {
-    /// The field's name.
+    /// Returns the field name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Password => "password",
@@ -141,16 +138,15 @@ impl SecretName {
     }
 }
 
-/// Where a resource was written, for messages about it.
+/// A resource's source location, for messages.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Origin {
-    /// The file.
     pub file: String,
-    /// 1-based; absent where the document did not come from a text.
+    /// 1-based; `None` if the document was not parsed from text.
     pub line: Option<usize>,
     /// 1-based.
     pub column: Option<usize>,
-    /// `accounts[0].caller_ids[0]`
+    /// For example, `accounts[0].caller_ids[0]`.
     pub path: String,
 }
 
@@ -164,24 +160,22 @@ impl fmt::Display for Origin {
     }
 }
 
-/// One resource of a document, checked, apart from its children.
+/// One validated resource from a document, without its children.
 #[derive(Debug, Clone)]
 pub struct Resource {
-    /// What it is.
     pub kind: ResourceKind,
-    /// Whose it is; empty for the platform's own.
+    /// The owning account; empty for platform resources.
     pub account: String,
-    /// Its name among its account's resources of this kind.
+    /// Unique among the account's resources of this kind.
     pub key: String,
-    /// Its fields, without secrets; what was not written is not here.
+    /// The fields that were set, without secrets.
     pub doc: Fields,
-    /// The secrets that the document gives.
-    pub secrets: Vec<(SecretName, Plain)>,
-    /// The secrets that it shows as set: the stored ones stay.
-    pub kept: Vec<SecretName>,
+    /// The secrets supplied by the document.
+    pub secrets: Vec<(SecretName, PlainSecret)>,
+    /// The secrets given in redacted form, whose stored values are retained.
+    pub unchanged_secrets: Vec<SecretName>,
     /// The bytes of a media file.
     pub blob: Option<Arc<[u8]>>,
-    /// Where it was written.
     pub origin: Origin,
 }
 
@@ -189,7 +183,6 @@ pub struct Resource {
 pub(super) type ResourceId = (ResourceKind, String, String);
 
 impl Resource {
-    /// Its identity.
     pub fn id(&self) -> ResourceId {
         (self.kind, self.account.clone(), self.key.clone())
     }

@@ -1,5 +1,5 @@
-use super::described::document;
-use super::document::{Reference, twice, wrong};
+use super::document::{Reference, field_problem, first_duplicate};
+use super::schema::document;
 use super::{Document, Name, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed};
 use yunling_domain::numbers::Prefix;
@@ -17,7 +17,7 @@ document! {
 
 impl Document for RouteDoc {
     const KIND: ResourceKind = ResourceKind::Route;
-    const NAMED_BY: &'static str = "prefix";
+    const KEY_FIELD: &'static str = "prefix";
 
     fn name(&self) -> String {
         self.prefix.to_string()
@@ -25,10 +25,13 @@ impl Document for RouteDoc {
 
     fn problems(&self) -> Vec<(FieldPath, String)> {
         if self.trunks.is_empty() {
-            return vec![wrong("trunks", "expected at least one trunk")];
+            return vec![field_problem("trunks", "expected at least one trunk")];
         }
-        let twice = twice(&self.trunks);
-        twice.map(|name| wrong("trunks", format!("{name} is listed twice"))).into_iter().collect()
+        let duplicate = first_duplicate(&self.trunks);
+        duplicate
+            .map(|name| field_problem("trunks", format!("{name} is listed twice")))
+            .into_iter()
+            .collect()
     }
 
     fn references(&self) -> Vec<Reference> {

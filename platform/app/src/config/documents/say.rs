@@ -1,5 +1,5 @@
 use super::MediaName;
-use super::described::document;
+use super::schema::document;
 use crate::config::yaml::{FieldPath, Parsed};
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, ContentTemplate, FillError};
@@ -22,12 +22,14 @@ document! {
     }
 }
 
-/// What is wrong with what a caller hears.
+/// Validates the items of a prompt.
 pub(super) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String)> {
     if say.len() > MAX_CONTENTS {
         return vec![(at.clone(), format!("expected at most {MAX_CONTENTS}"))];
     }
-    if let Some(index) = say.iter().position(|it| it.fallback.is_some() && it.r#type != "text") {
+    if let Some(index) =
+        say.iter().position(|item| item.fallback.is_some() && item.r#type != "text")
+    {
         return vec![(at.index(index).key("fallback"), "allowed only with type text".to_owned())];
     }
     let contents = say.iter().map(|item| ContentTemplate {
@@ -40,7 +42,7 @@ pub(super) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
     problem.map(|(index, problem)| (at.index(index).key("content"), problem)).into_iter().collect()
 }
 
-/// The index of the first item that cannot be spoken, and why.
+/// Returns the index of the first item that cannot be spoken, and the reason.
 pub(super) fn first_problem(contents: Vec<ContentTemplate>) -> Option<(usize, String)> {
     let contents = CampaignContents {
         keeps_columns: false,
@@ -50,10 +52,10 @@ pub(super) fn first_problem(contents: Vec<ContentTemplate>) -> Option<(usize, St
         repeat_key: None,
         finish_voice: None,
     };
-    contents.places().err().map(FillError::cause)
+    contents.placeholders().err().map(FillError::into_index_and_message)
 }
 
-/// The voice files that are named outright.
+/// Returns the audio files that are named literally, without variables.
 pub(super) fn voices(say: &[SayDoc]) -> impl Iterator<Item = &str> {
     let voices = say.iter().filter(|item| item.r#type == "voice" && !item.content.contains('{'));
     let fallbacks = say.iter().filter_map(|item| item.fallback.as_ref());

@@ -1,4 +1,4 @@
-//! The small grammars of resource documents. Each refusal says what was expected.
+//! The scalar types of resource documents. Each parse error states what was expected.
 
 use std::fmt;
 use std::str::FromStr;
@@ -10,7 +10,6 @@ macro_rules! text_like {
         pub struct $name(String);
 
         impl $name {
-            /// The text.
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -25,29 +24,28 @@ macro_rules! text_like {
 }
 
 text_like! {
-    /// A name that stands in keys, logs and URLs: letters, digits, `.`, `_`, `-`, at most 64.
+    /// A name used in keys, logs and URLs: at most 64 letters, digits, `.`, `_` or `-`.
     Name
-    /// By which colleagues reach an agent, and he signs in (`agentNo`): 2 to 12 digits.
+    /// An agent's sign-in and internal number (`agentNo`): 2 to 12 digits.
     AgentNumber
-    /// An account's or an application's identifier: letters, digits, `_`, `-`, at most 64.
+    /// An account or application ID: at most 64 letters, digits, `_` or `-`.
     Sid
-    /// A media file's name as `contents` gives it: at most 128 characters, no slash, no control
+    /// A media file's name, as used in `contents`: at most 128 characters, with no slash or control
     /// character.
     MediaName
-    /// A user's address, lower case.
+    /// An email address, in lower case.
     Email
-    /// Where callbacks go: an http or https URL without user information.
+    /// An http or https URL without user information.
     CallbackUrl
-    /// Where a media stream connects: a ws or wss URL without user information.
+    /// A ws or wss URL without user information.
     StreamUrl
-    /// The origin of web pages as browsers name it: scheme, host, and the port where it is not the
-    /// usual one (RFC 6454 §6.1).
+    /// A web origin as browsers send it: scheme, host and any non-default port (RFC 6454 §6.1).
     WebOrigin
 }
 
-fn all_of(text: &str, most: usize, allowed: &str) -> bool {
+fn is_identifier(text: &str, max_len: usize, allowed: &str) -> bool {
     !text.is_empty()
-        && text.len() <= most
+        && text.len() <= max_len
         && text
             .bytes()
             .all(|byte| byte.is_ascii_alphanumeric() || allowed.as_bytes().contains(&byte))
@@ -57,7 +55,7 @@ impl FromStr for Name {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        if all_of(text, 64, "._-") {
+        if is_identifier(text, 64, "._-") {
             Ok(Self(text.to_owned()))
         } else {
             Err(format!(
@@ -83,7 +81,7 @@ impl FromStr for Sid {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        if all_of(text, 64, "_-") {
+        if is_identifier(text, 64, "_-") {
             Ok(Self(text.to_owned()))
         } else {
             Err(format!(
@@ -98,10 +96,10 @@ impl FromStr for MediaName {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.trim();
-        let wrong = text.is_empty()
+        let is_invalid = text.is_empty()
             || text.chars().count() > 128
             || text.chars().any(|c| c.is_control() || c == '/' || c == '\\');
-        if wrong {
+        if is_invalid {
             Err(format!(
                 "expected a file name of 1 to 128 characters without slashes, found {text:?}"
             ))
@@ -116,10 +114,10 @@ impl FromStr for Email {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.trim().to_lowercase();
-        let sound = text.len() <= 254
+        let is_valid = text.len() <= 254
             && !text.chars().any(|c| c.is_whitespace() || c.is_control())
             && matches!(text.split_once('@'), Some((user, host)) if !user.is_empty() && !host.is_empty() && !host.contains('@'));
-        if sound {
+        if is_valid {
             Ok(Self(text))
         } else {
             Err(format!("expected an email address, found {text:?}"))
@@ -131,7 +129,7 @@ impl FromStr for CallbackUrl {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        url_of(text, ["http", "https"]).map(Self).ok_or_else(|| {
+        parse_url(text, ["http", "https"]).map(Self).ok_or_else(|| {
             "expected an http:// or https:// URL of at most 2048 characters, without user or password".to_owned()
         })
     }
@@ -141,13 +139,13 @@ impl FromStr for StreamUrl {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        url_of(text, ["ws", "wss"]).map(Self).ok_or_else(|| {
+        parse_url(text, ["ws", "wss"]).map(Self).ok_or_else(|| {
             "expected a ws:// or wss:// URL of at most 2048 characters, without user or password".to_owned()
         })
     }
 }
 
-fn url_of(text: &str, schemes: [&str; 2]) -> Option<String> {
+fn parse_url(text: &str, schemes: [&str; 2]) -> Option<String> {
     let text = text.trim();
     let url = url::Url::parse(text).ok()?;
     let is_valid = schemes.contains(&url.scheme())
@@ -170,10 +168,10 @@ impl FromStr for WebOrigin {
         };
         let url = url::Url::parse(text).map_err(|_| expected())?;
         let origin = url.origin().ascii_serialization();
-        let bare = text.trim_end_matches('/').eq_ignore_ascii_case(&origin);
-        // A port that is the scheme's own is not written by browsers, so it would never match.
-        let sound = matches!(url.scheme(), "http" | "https") && text.len() <= 256 && bare;
-        if sound { Ok(Self(origin)) } else { Err(expected()) }
+        let is_bare = text.trim_end_matches('/').eq_ignore_ascii_case(&origin);
+        // Browsers omit the default port, so an origin that includes it would never match.
+        let is_valid = matches!(url.scheme(), "http" | "https") && text.len() <= 256 && is_bare;
+        if is_valid { Ok(Self(origin)) } else { Err(expected()) }
     }
 }
 
@@ -182,7 +180,6 @@ impl FromStr for WebOrigin {
 pub struct Positive(u32);
 
 impl Positive {
-    /// The number.
     pub const fn get(self) -> u32 {
         self.0
     }
@@ -195,7 +192,7 @@ impl fmt::Display for Positive {
 }
 
 impl<'de> serde::Deserialize<'de> for Positive {
-    fn deserialize<D: serde::Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Number;
         impl serde::de::Visitor<'_> for Number {
             type Value = Positive;
@@ -211,7 +208,7 @@ impl<'de> serde::Deserialize<'de> for Positive {
                 }
             }
         }
-        reader.deserialize_u64(Number)
+        deserializer.deserialize_u64(Number)
     }
 }
 
@@ -224,34 +221,33 @@ impl serde::Serialize for Positive {
 /// A whole number within bounds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[serde(transparent)]
-pub struct Within<const LEAST: u32, const MOST: u32>(u32);
+pub struct Within<const MIN: u32, const MAX: u32>(u32);
 
-impl<const LEAST: u32, const MOST: u32> Within<LEAST, MOST> {
-    /// The number.
+impl<const MIN: u32, const MAX: u32> Within<MIN, MAX> {
     pub const fn get(self) -> u32 {
         self.0
     }
 }
 
-impl<'de, const LEAST: u32, const MOST: u32> serde::Deserialize<'de> for Within<LEAST, MOST> {
-    fn deserialize<D: serde::Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
-        struct Number<const LEAST: u32, const MOST: u32>;
-        impl<const LEAST: u32, const MOST: u32> serde::de::Visitor<'_> for Number<LEAST, MOST> {
-            type Value = Within<LEAST, MOST>;
+impl<'de, const MIN: u32, const MAX: u32> serde::Deserialize<'de> for Within<MIN, MAX> {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Number<const MIN: u32, const MAX: u32>;
+        impl<const MIN: u32, const MAX: u32> serde::de::Visitor<'_> for Number<MIN, MAX> {
+            type Value = Within<MIN, MAX>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                write!(f, "a whole number from {LEAST} to {MOST}")
+                write!(f, "a whole number from {MIN} to {MAX}")
             }
 
             fn visit_u64<E: serde::de::Error>(self, number: u64) -> Result<Self::Value, E> {
                 let found = u32::try_from(number).ok();
                 found
-                    .filter(|number| (LEAST..=MOST).contains(number))
+                    .filter(|number| (MIN..=MAX).contains(number))
                     .map(Within)
                     .ok_or_else(|| E::invalid_value(serde::de::Unexpected::Unsigned(number), &self))
             }
         }
-        reader.deserialize_u64(Number)
+        deserializer.deserialize_u64(Number)
     }
 }
 
@@ -260,7 +256,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_taken_and_what_is_not() {
+    fn accepts_valid_and_rejects_invalid_scalars() {
         let long = "x".repeat(65);
         for name in ["carrier-a", "A.b_c-9", &long[1..]] {
             assert!(name.parse::<Name>().is_ok(), "{name:?}");
@@ -297,8 +293,8 @@ mod tests {
             ("null", None),
             ("file:///x", None),
         ] {
-            let read = text.parse::<WebOrigin>().ok().map(|origin| origin.to_string());
-            assert_eq!(read.as_deref(), origin, "{text}");
+            let parsed = text.parse::<WebOrigin>().ok().map(|origin| origin.to_string());
+            assert_eq!(parsed.as_deref(), origin, "{text}");
         }
         for url in ["", "x.example/cdr", "ftp://x", "http://u:p@x/", "http://u@x/", "http://"] {
             assert!(url.parse::<CallbackUrl>().is_err(), "{url:?}");

@@ -1,5 +1,5 @@
-use super::described::document;
-use super::document::{Reference, twice};
+use super::document::{Reference, first_duplicate};
+use super::schema::document;
 use super::{Document, Name, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed, Text, Zone};
 use chrono::NaiveDate;
@@ -84,7 +84,7 @@ const NOT_LATER: &str = "expected a time later than from";
 
 impl Document for ScheduleDoc {
     const KIND: ResourceKind = ResourceKind::Schedule;
-    const NAMED_BY: &'static str = "name";
+    const KEY_FIELD: &'static str = "name";
 
     fn name(&self) -> String {
         self.name.to_string()
@@ -98,7 +98,7 @@ impl Document for ScheduleDoc {
             if open.to.0 <= open.from.0 {
                 problems.push((at.key("to"), NOT_LATER.to_owned()));
             }
-            if let Some(day) = open.days.as_deref().and_then(twice) {
+            if let Some(day) = open.days.as_deref().and_then(first_duplicate) {
                 problems.push((at.key("days"), format!("{day:?} is listed twice")));
             }
         }

@@ -1,23 +1,21 @@
-use super::described::{Described, Schemas, document};
+use super::schema::{HasSchema, Schemas, document};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// The smallest interval that may be asked for, seconds (RFC 4028 §5).
-const LEAST_S: u32 = 90;
+/// The smallest allowed session interval (RFC 4028 §5).
+const MIN_INTERVAL_S: u32 = 90;
 /// A day.
-const MOST_S: u32 = 86_400;
+const MAX_INTERVAL_S: u32 = 86_400;
 /// Half an hour (RFC 4028 §4).
-const USUAL_S: u32 = 1_800;
+const DEFAULT_INTERVAL_S: u32 = 1_800;
 
-/// A trunk's session timers (RFC 4028). In documents: `off`, or
-/// `{interval_s: 1800, min_s: 90, refresher: us}` of which everything may be left out.
+/// A trunk's session timers (RFC 4028). Written as `off`, or as `{interval_s: 1800, min_s: 90,
+/// refresher: us}` with every field optional.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionTimerDoc {
-    /// Not offered.
     Off,
-    /// Offered.
     Offered(SessionIntervals),
 }
 
@@ -26,10 +24,10 @@ document! {
     #[derive(Copy, PartialEq, Eq)]
     pub struct SessionIntervals {
         /// The session interval, in seconds.
-        #[serde(default = "usual_s")]
+        #[serde(default = "default_interval_s")]
         pub interval_s: u32,
         /// The minimum session interval accepted from the peer, in seconds.
-        #[serde(default = "least_s")]
+        #[serde(default = "default_min_s")]
         pub min_s: u32,
         /// The side that refreshes the session. Default: the peer chooses.
         pub refresher: Option<RefresherName>,
@@ -37,39 +35,41 @@ document! {
 }
 
 document! {
-    /// Who refreshes.
+    /// The side that refreshes the session.
     pub enum RefresherName {
-        /// We do.
+        /// This platform.
         Us,
-        /// The trunk does.
+        /// The carrier.
         Peer,
     }
 }
 
-const fn usual_s() -> u32 {
-    USUAL_S
+const fn default_interval_s() -> u32 {
+    DEFAULT_INTERVAL_S
 }
 
-const fn least_s() -> u32 {
-    LEAST_S
+const fn default_min_s() -> u32 {
+    MIN_INTERVAL_S
 }
 
 impl SessionIntervals {
     fn problem(&self) -> Option<String> {
         let SessionIntervals { interval_s, min_s, .. } = *self;
-        if !(LEAST_S..=MOST_S).contains(&min_s) {
-            return Some(format!("min_s: expected {LEAST_S} to {MOST_S} seconds, found {min_s}"));
-        }
-        if !(min_s..=MOST_S).contains(&interval_s) {
+        if !(MIN_INTERVAL_S..=MAX_INTERVAL_S).contains(&min_s) {
             return Some(format!(
-                "interval_s: expected at least min_s ({min_s}) and at most {MOST_S} seconds, found {interval_s}"
+                "min_s: expected {MIN_INTERVAL_S} to {MAX_INTERVAL_S} seconds, found {min_s}"
+            ));
+        }
+        if !(min_s..=MAX_INTERVAL_S).contains(&interval_s) {
+            return Some(format!(
+                "interval_s: expected at least min_s ({min_s}) and at most {MAX_INTERVAL_S} seconds, found {interval_s}"
             ));
         }
         None
     }
 }
 
-impl Described for SessionTimerDoc {
+impl HasSchema for SessionTimerDoc {
     fn schema(schemas: &mut Schemas) -> serde_json::Value {
         let offered = SessionIntervals::schema(schemas);
         serde_json::json!({ "oneOf": [{ "type": "string", "enum": ["off"] }, offered] })
@@ -85,7 +85,7 @@ impl Serialize for SessionTimerDoc {
     }
 }
 
-// By hand: an untagged enum would not say what is wrong inside the map.
+// Implemented manually, because an untagged enum would not report errors inside the map.
 impl<'de> Deserialize<'de> for SessionTimerDoc {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(TimerVisitor)
@@ -124,11 +124,11 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn what_is_taken_and_what_is_not() {
+    fn accepts_valid_and_rejects_invalid_timers() {
         let offered = |interval_s, min_s, refresher| {
             SessionTimerDoc::Offered(SessionIntervals { interval_s, min_s, refresher })
         };
-        for (written, read) in [
+        for (input, expected) in [
             (json!("off"), SessionTimerDoc::Off),
             (json!({}), offered(1_800, 90, None)),
             (json!({ "interval_s": 600 }), offered(600, 90, None)),
@@ -137,16 +137,16 @@ mod tests {
                 offered(600, 120, Some(RefresherName::Peer)),
             ),
         ] {
-            let timer: SessionTimerDoc = serde_json::from_value(written.clone()).unwrap();
-            assert_eq!(timer, read, "{written}");
-            let again = serde_json::to_value(timer).unwrap();
+            let timer: SessionTimerDoc = serde_json::from_value(input.clone()).unwrap();
+            assert_eq!(timer, expected, "{input}");
+            let serialized = serde_json::to_value(timer).unwrap();
             assert_eq!(
-                serde_json::from_value::<SessionTimerDoc>(again).unwrap(),
-                read,
-                "{written}"
+                serde_json::from_value::<SessionTimerDoc>(serialized).unwrap(),
+                expected,
+                "{input}"
             );
         }
-        for (written, said) in [
+        for (input, expected) in [
             (json!("on"), "expected off or"),
             (json!(90), "expected off or"),
             (json!({ "min_s": 89 }), "min_s: expected 90 to"),
@@ -155,8 +155,8 @@ mod tests {
             (json!({ "refresher": "uac" }), "unknown variant"),
             (json!({ "interval": 90 }), "unknown field"),
         ] {
-            let problem = serde_json::from_value::<SessionTimerDoc>(written.clone()).unwrap_err();
-            assert!(problem.to_string().contains(said), "{written} gave {problem}");
+            let problem = serde_json::from_value::<SessionTimerDoc>(input.clone()).unwrap_err();
+            assert!(problem.to_string().contains(expected), "{input} gave {problem}");
         }
     }
 }

@@ -1,5 +1,5 @@
-use super::described::document;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use super::{
     FromDomain, Name, Positive, SessionTimerDoc, TlsDoc, TrunkTransport, TrunkUri, Within,
 };
@@ -79,16 +79,16 @@ document! {
 }
 
 impl TrunkDoc {
-    pub(super) fn password(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn password(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "password",
-            in_place: self.password.as_ref(),
+            inline: self.password.as_ref(),
             in_file: self.password_file.as_ref(),
             in_env: self.password_env.as_ref(),
         }
     }
 
-    /// What does not fit together, as field and problem.
+    /// Returns the first inconsistency, as field and message.
     pub(super) fn inconsistency(&self, has_password: bool) -> Option<(&'static str, &'static str)> {
         match (&self.username, has_password, self.register) {
             (None, true, _) => Some(("password", "a password requires a username")),
@@ -132,9 +132,9 @@ document! {
     pub enum ReliableName {
         /// Not offered.
         Off,
-        /// Offered: the peer may ask for it.
+        /// Offered; the peer may request it.
         Supported,
-        /// Demanded of the peer.
+        /// Required of the peer.
         Required,
     }
 }
@@ -151,13 +151,11 @@ document! {
     }
 }
 
-/// The user part of a SIP address as carriers give them: letters, digits and `-_.!~*'()&=+$,;?/`
-/// without what would end it (RFC 3261 §25.1).
+/// The user part of a SIP address: letters, digits and `-_.!~*'()&=+$,;?/` (RFC 3261 §25.1).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RegisterUser(String);
 
 impl RegisterUser {
-    /// The text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -186,7 +184,7 @@ impl std::str::FromStr for RegisterUser {
 }
 
 document! {
-    /// A codec of G.711.
+    /// A G.711 codec.
     pub enum CodecName {
         /// A-law.
         Pcma,
@@ -195,12 +193,11 @@ document! {
     }
 }
 
-/// A mainland area code with its 0: `010`, `0571`.
+/// A mainland area code with its leading 0, such as `010` or `0571`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AreaCode(String);
 
 impl AreaCode {
-    /// The digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -217,12 +214,12 @@ impl std::str::FromStr for AreaCode {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let digits = text.bytes().all(|byte| byte.is_ascii_digit());
-        let sound = match text.as_bytes() {
+        let is_valid = match text.as_bytes() {
             [b'0', b'1' | b'2', _] => digits,
             [b'0', b'3'..=b'9', _, _] => digits,
             _ => false,
         };
-        if sound {
+        if is_valid {
             Ok(Self(text.to_owned()))
         } else {
             Err(format!("expected an area code such as 010 or 0571, found {text:?}"))

@@ -1,7 +1,7 @@
-//! Whose certificates a trunk over TLS may show.
+//! The certificates that are trusted for a TLS trunk.
 
-use super::described::document;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use crate::config::yaml::Parsed;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -17,11 +17,12 @@ document! {
     #[derive(Default, PartialEq, Eq)]
     pub struct TlsDoc {
         /// CA certificates in PEM format.
-        pub ca: Option<Parsed<Authorities>>,
-        /// A file that holds them, beside the document; its contents are stored.
+        pub ca: Option<Parsed<CaCertificates>>,
+        /// A file that holds the CA certificates, relative to the document. Its contents are
+        /// stored.
         #[serde(default, skip_serializing)]
         pub ca_file: Option<PathBuf>,
-        /// The environment variable that holds them.
+        /// The environment variable that holds the CA certificates.
         #[serde(default, skip_serializing)]
         pub ca_env: Option<String>,
         /// The SHA-256 fingerprint of the only trusted certificate. Its contents are not checked.
@@ -30,20 +31,20 @@ document! {
 }
 
 impl TlsDoc {
-    /// The authorities as the document gives them; they are no secret, but come by the same ways.
-    pub(super) fn authorities<'a>(&'a self, in_place: Option<&'a SecretField>) -> Initial<'a> {
-        Initial {
+    /// Returns the source of the CA certificates. They are not secret, but are supplied in the same
+    /// ways.
+    pub(super) fn ca_source<'a>(&'a self, inline: Option<&'a SecretField>) -> SecretSource<'a> {
+        SecretSource {
             field: "ca",
-            in_place,
+            inline,
             in_file: self.ca_file.as_ref(),
             in_env: self.ca_env.as_ref(),
         }
     }
 
-    /// What does not fit together.
     pub(super) fn inconsistency(&self) -> Option<&'static str> {
-        let authorities = self.ca.is_some() || self.ca_file.is_some() || self.ca_env.is_some();
-        match (authorities, self.fingerprint.is_some()) {
+        let has_ca = self.ca.is_some() || self.ca_file.is_some() || self.ca_env.is_some();
+        match (has_ca, self.fingerprint.is_some()) {
             (true, true) => Some("expected either ca (ca_file, ca_env) or fingerprint, found both"),
             (false, false) => Some("expected ca, ca_file, ca_env or fingerprint"),
             _ => None,
@@ -51,24 +52,23 @@ impl TlsDoc {
     }
 }
 
-/// At least one certificate, PEM (RFC 7468).
+/// One or more CA certificates in PEM format (RFC 7468).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Authorities(String);
+pub struct CaCertificates(String);
 
-impl Authorities {
-    /// The text.
+impl CaCertificates {
     pub fn as_str(&self) -> &str {
         &self.0
     }
 }
 
-impl fmt::Display for Authorities {
+impl fmt::Display for CaCertificates {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl FromStr for Authorities {
+impl FromStr for CaCertificates {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -119,10 +119,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn authorities_are_checked() {
+    fn ca_certificates_are_validated() {
         let one = format!("{BEGIN}\nMAA=\n{END}\n");
-        assert!(one.parse::<Authorities>().is_ok());
-        assert!(format!("# ours\n{one}{one}").parse::<Authorities>().is_ok());
+        assert!(one.parse::<CaCertificates>().is_ok());
+        assert!(format!("# ours\n{one}{one}").parse::<CaCertificates>().is_ok());
         let cases = [
             ("", "found no"),
             ("-----BEGIN PRIVATE KEY-----", "found no"),
@@ -130,9 +130,9 @@ mod tests {
             (&format!("{one}{BEGIN}\nnot base64\n{END}"), "certificate 2 is not"),
             (&format!("{BEGIN}\nAAAA\n{END}"), "certificate 1 is not"),
         ];
-        for (text, said) in cases {
-            let problem = text.parse::<Authorities>().err().unwrap_or_default();
-            assert!(problem.contains(said), "{text:?} gave {problem:?}");
+        for (text, expected) in cases {
+            let problem = text.parse::<CaCertificates>().err().unwrap_or_default();
+            assert!(problem.contains(expected), "{text:?} gave {problem:?}");
         }
     }
 

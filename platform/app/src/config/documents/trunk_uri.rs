@@ -1,5 +1,5 @@
-//! `sip:host[:port][;transport=udp|tcp|tls]` and `sips:host[:port]`: where a trunk is (RFC 3261
-//! §19.1, the part that a trunk needs).
+//! Trunk URIs: `sip:host[:port][;transport=udp|tcp|tls]` and `sips:host[:port]` (a subset of RFC
+//! 3261 §19.1).
 
 use std::fmt;
 use std::net::{IpAddr, Ipv6Addr};
@@ -8,30 +8,26 @@ use std::str::FromStr;
 /// RFC 1035 §2.3.4.
 const MAX_HOST_CHARS: usize = 253;
 
-/// Where a trunk is.
+/// A trunk's address and transport.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrunkUri {
     /// A host name or an address, IPv6 without its brackets.
     pub host: String,
-    /// 1 to 65535. Absent: the host name's SRV records say where, else the transport's usual port.
+    /// 1 to 65535. `None` uses the host's SRV records, or else the transport's default port.
     pub port: Option<u16>,
-    /// How to reach it; UDP where the URI does not say.
+    /// Defaults to UDP.
     pub transport: TrunkTransport,
 }
 
-/// How a trunk is reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TrunkTransport {
-    /// Datagrams.
     Udp,
-    /// A stream.
     Tcp,
-    /// A stream inside TLS.
     Tls,
 }
 
 impl TrunkTransport {
-    /// As it is written in a URI.
+    /// Returns the name used in a URI.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Udp => "udp",
@@ -40,7 +36,7 @@ impl TrunkTransport {
         }
     }
 
-    fn read(text: &str) -> Option<Self> {
+    fn parse(text: &str) -> Option<Self> {
         [Self::Udp, Self::Tcp, Self::Tls]
             .into_iter()
             .find(|transport| text.eq_ignore_ascii_case(transport.as_str()))
@@ -62,9 +58,9 @@ impl FromStr for TrunkUri {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let expected = |what: &str| {
+        let expected = |found: &str| {
             format!(
-                "expected a URI such as sip:203.0.113.7:5060;transport=udp or sips:carrier.example, found {what} in {text:?}"
+                "expected a URI such as sip:203.0.113.7:5060;transport=udp or sips:carrier.example, found {found} in {text:?}"
             )
         };
         let text = text.trim();
@@ -83,9 +79,9 @@ impl FromStr for TrunkUri {
         for parameter in parts {
             match parameter.split_once('=') {
                 Some((name, value)) if name.eq_ignore_ascii_case("transport") => {
-                    let read = TrunkTransport::read(value)
+                    let parsed = TrunkTransport::parse(value)
                         .ok_or_else(|| expected(&format!("transport {value:?}")))?;
-                    transport = Some(read);
+                    transport = Some(parsed);
                 }
                 _ => return Err(expected(&format!("unknown parameter {parameter:?}"))),
             }
@@ -134,12 +130,12 @@ fn is_host_name(host: &str) -> bool {
         && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-'))
 }
 
-/// The domain that stands behind the @ of From: a host name or an address.
+/// The host part of From: a host name or an IP address.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FromDomain(String);
 
 impl FromDomain {
-    /// As it stands in a URI, IPv6 in brackets.
+    /// Returns the URI form, with IPv6 in brackets.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -172,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn uris_are_read() {
+    fn parses_uris() {
         let cases = [
             ("sip:127.0.0.1:5070;transport=udp", "sip:127.0.0.1:5070;transport=udp"),
             ("sip:carrier.example", "sip:carrier.example;transport=udp"),
@@ -182,18 +178,21 @@ mod tests {
             ("sips:carrier.example", "sip:carrier.example;transport=tls"),
             ("sips:carrier.example:6061;transport=tcp", "sip:carrier.example:6061;transport=tls"),
         ];
-        for (text, whole) in cases {
+        for (text, canonical) in cases {
             assert_eq!(
                 text.parse::<TrunkUri>().map(|uri| uri.to_string()),
-                Ok(whole.to_owned()),
+                Ok(canonical.to_owned()),
                 "{text:?}"
             );
-            assert_eq!(whole.parse::<TrunkUri>().map(|uri| uri.to_string()), Ok(whole.to_owned()));
+            assert_eq!(
+                canonical.parse::<TrunkUri>().map(|uri| uri.to_string()),
+                Ok(canonical.to_owned())
+            );
         }
     }
 
     #[test]
-    fn what_is_no_trunk_is_refused_with_the_reason() {
+    fn rejects_invalid_uris_with_a_reason() {
         let cases = [
             ("127.0.0.1", "no \"sip:\""),
             ("tel:1", "scheme \"tel\""),
@@ -207,15 +206,15 @@ mod tests {
             ("sip:x;lr", "unknown parameter"),
             ("sip:a b", "no host"),
         ];
-        for (text, said) in cases {
+        for (text, expected) in cases {
             let problem = text.parse::<TrunkUri>().err().unwrap_or_default();
-            assert!(problem.contains(said), "{text:?} gave {problem:?}");
+            assert!(problem.contains(expected), "{text:?} gave {problem:?}");
         }
     }
 
     #[test]
     fn from_domains() {
-        for (text, read) in [
+        for (text, parsed) in [
             ("sip.example.com", "sip.example.com"),
             ("203.0.113.7", "203.0.113.7"),
             ("2001:db8::1", "[2001:db8::1]"),
@@ -223,7 +222,7 @@ mod tests {
         ] {
             assert_eq!(
                 text.parse::<FromDomain>().map(|domain| domain.to_string()),
-                Ok(read.into())
+                Ok(parsed.into())
             );
         }
         for text in ["", "a b", "x:5060", "user@x", "x\r\nTo: y", "a>b"] {

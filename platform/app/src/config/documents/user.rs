@@ -1,8 +1,8 @@
 use super::Email;
-use super::described::document;
-use super::initial::{Initial, SecretField};
+use super::schema::document;
+use super::secret_source::{SecretField, SecretSource};
 use crate::config::yaml::{Parsed, Text};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -32,18 +32,18 @@ document! {
 }
 
 impl UserDoc {
-    pub(super) fn password(&self) -> Initial<'_> {
-        Initial {
+    pub(super) fn password(&self) -> SecretSource<'_> {
+        SecretSource {
             field: "password",
-            in_place: self.password.as_ref(),
+            inline: self.password.as_ref(),
             in_file: self.password_file.as_ref(),
             in_env: self.password_env.as_ref(),
         }
     }
 }
 
-/// An entry of `operators:`: a person who runs the platform. They are users of no account, and every
-/// one of them has the role of that name.
+/// An entry of `operators:`. Operators run the platform; they belong to no account and always have
+/// the operator role.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct OperatorDoc {
@@ -56,7 +56,7 @@ pub(super) struct OperatorDoc {
 }
 
 impl OperatorDoc {
-    pub(super) fn user(&self) -> UserDoc {
+    pub(super) fn to_user(&self) -> UserDoc {
         let Self { email, password, password_file, password_env, name, disabled } = self.clone();
         let role = Role::Operator;
         UserDoc { email, password, password_file, password_env, name, role, disabled }
@@ -64,25 +64,25 @@ impl OperatorDoc {
 }
 
 document! {
-    /// `role:` of a user. What each may do: [`Role::scopes`].
+    /// A user's `role:`. See [`Role::scopes`] for the permissions of each.
     pub enum Role {
         /// Runs the platform: belongs to no account and may act in every one.
         Operator,
-        /// Everything in the account, and its sub-accounts.
+        /// Has full access to the account and its sub-accounts.
         Owner,
-        /// Everything in the account but sub-accounts.
+        /// Has full access to the account, but not to its sub-accounts.
         Admin,
-        /// Looks at calls, recordings, callbacks and settings.
+        /// Reads calls, recordings, callbacks and settings.
         Analyst,
-        /// An analyst who makes calls too, and sees every number.
+        /// An analyst who also makes calls and sees unmasked numbers.
         Supervisor,
         /// Makes calls.
         Agent,
     }
 }
 
-/// Passwords between 8 characters and what no person types.
-pub(crate) fn unfit_password(password: &Plain) -> Option<String> {
-    let fits = (8..=256).contains(&password.expose().chars().count());
-    (!fits).then(|| "expected 8 to 256 characters".to_owned())
+/// Returns the reason why a password is invalid, if it is.
+pub(crate) fn password_problem(password: &PlainSecret) -> Option<String> {
+    let is_valid = (8..=256).contains(&password.expose().chars().count());
+    (!is_valid).then(|| "expected 8 to 256 characters".to_owned())
 }

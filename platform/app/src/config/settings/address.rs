@@ -1,4 +1,4 @@
-//! The small address grammars of `yunling.yaml`.
+//! The address types of `yunling.yaml`.
 
 use crate::config::yaml::Parsed;
 use ipnet::IpNet;
@@ -12,8 +12,8 @@ use std::str::FromStr;
 pub struct Cidr(IpNet);
 
 impl Cidr {
-    /// Whether the address lies in the range. An IPv4 address that comes mapped into IPv6
-    /// (`::ffff:a.b.c.d`) is looked at as the IPv4 address that it is.
+    /// Whether the address is in the range. An IPv4-mapped IPv6 address (`::ffff:a.b.c.d`) is
+    /// treated as IPv4.
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.contains(&address.to_canonical())
     }
@@ -54,17 +54,16 @@ impl FromStr for Cidr {
     }
 }
 
-/// Ports from the first to the last, both included.
+/// An inclusive range of ports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PortRange {
-    /// The first; even.
+    /// Always even.
     pub first: u16,
-    /// The last.
     pub last: u16,
 }
 
 impl PortRange {
-    /// How many legs it serves: a pair of ports each.
+    /// Returns the number of port pairs; each leg uses one.
     pub const fn pairs(self) -> u32 {
         ((self.last - self.first) as u32).div_ceil(2)
     }
@@ -95,19 +94,16 @@ impl FromStr for PortRange {
     }
 }
 
-/// A transport that SIP is listened for on.
+/// A SIP listener's transport.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SipTransport {
-    /// Datagrams.
     Udp,
-    /// A stream.
     Tcp,
-    /// A stream inside TLS.
     Tls,
 }
 
 impl SipTransport {
-    /// As it is written in a URI.
+    /// Returns the name used in a URI.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Udp => "udp",
@@ -133,7 +129,6 @@ impl FromStr for SipTransport {
 /// One SIP listener, `udp:127.0.0.1:5060`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SipListen {
-    /// The transport.
     pub transport: SipTransport,
     /// The local address.
     pub address: SocketAddr,
@@ -162,33 +157,35 @@ impl FromStr for SipListen {
     }
 }
 
-/// Reads `127.0.0.1:8080` for a field.
-pub(super) fn socket_address<'de, D: Deserializer<'de>>(reader: D) -> Result<SocketAddr, D::Error> {
-    Parsed::<Address<SocketAddr>>::deserialize(reader).map(|parsed| parsed.0.0)
+/// Deserialises an address such as `127.0.0.1:8080`.
+pub(super) fn socket_address<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<SocketAddr, D::Error> {
+    Parsed::<Address<SocketAddr>>::deserialize(deserializer).map(|parsed| parsed.0.0)
 }
 
-/// Reads a list of `127.0.0.1:8080` for a field that may be absent.
-pub(super) fn some_socket_addresses<'de, D: Deserializer<'de>>(
-    reader: D,
+/// Deserialises an optional list of addresses such as `127.0.0.1:8080`.
+pub(super) fn optional_socket_addresses<'de, D: Deserializer<'de>>(
+    deserializer: D,
 ) -> Result<Option<Vec<SocketAddr>>, D::Error> {
-    let parsed = Option::<Vec<Parsed<Address<SocketAddr>>>>::deserialize(reader)?;
+    let parsed = Option::<Vec<Parsed<Address<SocketAddr>>>>::deserialize(deserializer)?;
     Ok(parsed.map(|list| list.into_iter().map(|parsed| parsed.0.0).collect()))
 }
 
-/// Reads `127.0.0.1` for a field.
-pub(super) fn ip_address<'de, D: Deserializer<'de>>(reader: D) -> Result<IpAddr, D::Error> {
-    Parsed::<Address<IpAddr>>::deserialize(reader).map(|parsed| parsed.0.0)
+/// Deserialises an address such as `127.0.0.1`.
+pub(super) fn ip_address<'de, D: Deserializer<'de>>(deserializer: D) -> Result<IpAddr, D::Error> {
+    Parsed::<Address<IpAddr>>::deserialize(deserializer).map(|parsed| parsed.0.0)
 }
 
-/// The same for a field that may be absent.
-pub(super) fn some_ip_address<'de, D: Deserializer<'de>>(
-    reader: D,
+/// Deserialises an optional address such as `127.0.0.1`.
+pub(super) fn optional_ip_address<'de, D: Deserializer<'de>>(
+    deserializer: D,
 ) -> Result<Option<IpAddr>, D::Error> {
-    Option::<Parsed<Address<IpAddr>>>::deserialize(reader)
+    Option::<Parsed<Address<IpAddr>>>::deserialize(deserializer)
         .map(|parsed| parsed.map(|parsed| parsed.0.0))
 }
 
-/// An address whose refusal says what was expected, which the standard library's does not.
+/// An address whose parse error states what was expected, unlike the standard library's.
 struct Address<T>(T);
 
 impl FromStr for Address<SocketAddr> {
@@ -216,7 +213,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_contain_what_they_say() {
+    fn ranges_contain_their_addresses() {
         let cases = [
             ("127.0.0.0/8", "127.255.0.1", true),
             ("127.0.0.0/8", "128.0.0.1", false),
@@ -239,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_is_refused() {
+    fn rejects_invalid_addresses() {
         for text in ["", "10.0.0.0/33", "fd00::/129", "ten/8", "10.0.0.0/-1"] {
             assert!(text.parse::<Cidr>().is_err(), "{text:?}");
         }

@@ -10,37 +10,37 @@ use yunling_domain::campaign::TimeOfDay;
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Calls {
-    /// How long a callee's phone rings, milliseconds.
+    /// The ring timeout.
     pub ring_ms: u32,
-    /// How long a trunk may show no sign of life before the next one is tried, milliseconds.
+    /// How long to wait for any response from a trunk before trying the next.
     pub no_reply_ms: u32,
-    /// The greatest length of a notice or captcha from its answer, milliseconds.
+    /// The maximum length of a notice or captcha, from its answer.
     pub max_duration_ms: u32,
-    /// How long keys are taken after a play's end, milliseconds.
+    /// How long DTMF keys are accepted after a play ends.
     pub key_window_ms: u32,
-    /// Plays of one notice in all, replays that the listener asked for included.
+    /// The maximum number of plays of one notice, including replays that the callee requests.
     pub max_plays: u8,
-    /// How often a captcha is spelled.
+    /// How many times a captcha is read out.
     pub captcha_times: u8,
     /// How long a call may wait for a free line.
     pub queue_max_wait: QueueMaxWait,
-    /// Calls of one account that may wait for a line; beyond it a request is refused.
+    /// The maximum number of an account's calls waiting for a line. Further requests are refused.
     pub queue_max_len: u32,
-    /// How much of every limit of calls, of accounts and of trunks alike, batches leave to captchas,
-    /// notices and whatever else somebody waits for; percent.
+    /// The share of each account and trunk call limit that batches leave free for captchas, notices
+    /// and other live calls.
     pub live_share_percent: u32,
-    /// Numbers of one batch, duplicates not counted.
+    /// The maximum size of a batch, excluding duplicates.
     pub batch_max_numbers: u32,
-    /// Numbers of all unfinished batches of an account that wait for their turn; beyond it another
-    /// batch is refused.
+    /// The maximum waiting numbers across an account's unfinished batches. Further batches are
+    /// refused.
     pub batch_max_waiting: u32,
     /// The hours in which campaigns may call, in the callee's zone.
     pub campaign_hours: CampaignHours,
-    /// The hours in which batches call, in their account's zone; absent: all day.
+    /// The hours in which batches may call, in the account's zone; `None` means all day.
     pub batch_hours: Option<CampaignHours>,
     /// Public holidays and make-up workdays, for campaigns and schedules that opt in.
     pub national_calendar: Arc<Calendar>,
-    /// How long shutdown waits for calls to end, seconds.
+    /// How long shutdown waits for calls to end.
     pub drain_s: u32,
     /// Whether this node may run accounts' contact centres.
     pub contact_centre: bool,
@@ -72,14 +72,12 @@ impl Default for Calls {
     }
 }
 
-/// `calls.campaign_hours:` — the widest hours that a tenant may give a campaign; and
+/// The value of `calls.campaign_hours:` (the widest hours that a tenant may give a campaign) and of
 /// `calls.batch_hours:`.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct CampaignHours {
-    /// From this time on.
     pub from: TimeOfDay,
-    /// Up to this time.
     pub to: TimeOfDay,
 }
 
@@ -89,13 +87,11 @@ impl Default for CampaignHours {
     }
 }
 
-/// `calls.queue_max_wait:` — beyond it the result is 1 with reason 2.
+/// `calls.queue_max_wait:` — a call that waits longer ends with result 1 and reason 2.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct QueueMaxWait {
-    /// Seconds.
     pub notices_s: u32,
-    /// Seconds.
     pub captchas_s: u32,
 }
 

@@ -1,20 +1,20 @@
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
-/// Where exports grow, in the data folder, where the settings do not say.
-pub(super) const FOLDER: &str = "exports";
+/// The default export directory, under `data_dir`.
+pub(super) const DEFAULT_FOLDER: &str = "exports";
 
-/// `exports:` — where exports of call records go, and for how long. Where recordings go to an object
-/// store, complete exports do too.
+/// `exports:` — storage and retention of CDR exports. If recordings use an object store, completed
+/// exports do too.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Exports {
-    /// Where they grow, and stay where there is no object store. Default: `exports` in the data
-    /// folder. Always there in settings that were read.
+    /// The directory where exports are written, and where they stay if there is no object store.
+    /// Default: `exports` under `data_dir`. Always `Some` after loading.
     pub folder: Option<PathBuf>,
-    /// How long files are kept, days.
+    /// File retention.
     pub keep_days: u32,
-    /// How long a link holds, seconds.
+    /// The lifetime of a download link.
     pub link_s: u32,
 }
 
@@ -25,8 +25,8 @@ impl Default for Exports {
 }
 
 impl Exports {
-    /// Where they grow.
+    /// Returns the directory where exports are written.
     pub fn folder(&self) -> &Path {
-        self.folder.as_deref().unwrap_or(Path::new(FOLDER))
+        self.folder.as_deref().unwrap_or(Path::new(DEFAULT_FOLDER))
     }
 }

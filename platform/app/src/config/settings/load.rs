@@ -1,4 +1,4 @@
-//! Reading `yunling.yaml`: text → settings whose paths are whole and whose numbers are possible.
+//! Loads `yunling.yaml`, resolves its paths and validates its values.
 
 use super::{Mail, OidcProvider, Settings, SipListen, SipTransport, exports, recordings};
 use crate::config::yaml;
@@ -6,67 +6,66 @@ use crate::config::yaml::{FieldPath, FileError, Parsed};
 use std::path::{Path, PathBuf};
 
 impl Settings {
-    /// Reads a file. Relative paths in it start from the file's own folder.
+    /// Loads a settings file. Relative paths are resolved against the file's directory.
     ///
     /// # Errors
-    /// [`FileError`]: the file cannot be read, or something in it is wrong; it says which field.
+    /// [`FileError`] if the file cannot be read or a field is invalid.
     pub fn load(file: &Path) -> Result<Self, FileError> {
         let name = file.display().to_string();
         let text = std::fs::read_to_string(file)
-            .map_err(|error| FileError::whole(&name, format!("cannot be read: {error}")))?;
-        let folder =
-            file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        Self::from_text(&name, &text, folder)
+            .map_err(|error| FileError::for_file(&name, format!("cannot be read: {error}")))?;
+        let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        Self::from_text(&name, &text, dir)
     }
 
-    /// Reads a text that stands for the file `name` in `folder`.
+    /// Parses `text` as the contents of the file `name` in `dir`.
     ///
     /// # Errors
-    /// [`FileError`] with the place and the field.
-    pub fn from_text(name: &str, text: &str, folder: &Path) -> Result<Self, FileError> {
+    /// [`FileError`] with the location and field.
+    pub fn from_text(name: &str, text: &str, dir: &Path) -> Result<Self, FileError> {
         let (mut settings, outline) = yaml::parse::<Self>(name, text)?;
-        settings.data_dir = from_folder(folder, &settings.data_dir);
+        settings.data_dir = resolve_path(dir, &settings.data_dir);
         for file in &mut settings.resources {
-            *file = from_folder(folder, file);
+            *file = resolve_path(dir, file);
         }
-        settings.speech.place(folder);
+        settings.speech.resolve_paths(dir);
         let recordings = settings.recordings.folder.take();
         settings.recordings.folder = Some(match recordings {
-            Some(given) => from_folder(folder, &given),
-            None => settings.data_dir.join(recordings::FOLDER),
+            Some(given) => resolve_path(dir, &given),
+            None => settings.data_dir.join(recordings::DEFAULT_FOLDER),
         });
-        settings.recordings.place(folder);
+        settings.recordings.resolve_paths(dir);
         let given = settings.exports.folder.take();
         settings.exports.folder = Some(match given {
-            Some(given) => from_folder(folder, &given),
-            None => settings.data_dir.join(exports::FOLDER),
+            Some(given) => resolve_path(dir, &given),
+            None => settings.data_dir.join(exports::DEFAULT_FOLDER),
         });
         if let Some(tls) = &mut settings.sip.tls {
             for file in [&mut tls.certificate, &mut tls.key] {
-                *file = from_folder(folder, file);
+                *file = resolve_path(dir, file);
             }
         }
         if let Some(tls) = &mut settings.http.tls {
             for file in [&mut tls.certificate, &mut tls.key] {
-                *file = from_folder(folder, file);
+                *file = resolve_path(dir, file);
             }
         }
         for provider in &mut settings.oidc {
-            provider.place(folder);
+            provider.resolve_paths(dir);
         }
         if let Some(mail) = &mut settings.mail {
-            mail.place(folder);
+            mail.resolve_paths(dir);
         }
-        settings.database.url = database_url(folder, &settings.database.url);
-        match settings.impossible() {
+        settings.database.url = database_url(dir, &settings.database.url);
+        match settings.first_problem() {
             Some((path, problem)) => Err(outline.error_at(&path, problem)),
             None => Ok(settings),
         }
     }
 
-    /// The first field whose value cannot work, and what was expected of it.
-    fn impossible(&self) -> Option<(FieldPath, String)> {
-        let field = |outer: &str, inner: &str| FieldPath::root().key(outer).key(inner);
+    /// Returns the first invalid field and what was expected.
+    fn first_problem(&self) -> Option<(FieldPath, String)> {
+        let field = |section: &str, setting: &str| FieldPath::root().key(section).key(setting);
         if !(self.database.url.starts_with("sqlite:") || self.database.url.starts_with("postgres"))
         {
             return Some((
@@ -86,29 +85,30 @@ impl Settings {
             let problem = "expected at least one name server, or omit the key";
             return Some((field("sip", "dns"), problem.to_owned()));
         }
-        if let Some(problem) = self.telemetry.impossible() {
+        if let Some(problem) = self.telemetry.first_problem() {
             let (key, problem) = problem;
             return Some((field("telemetry", key), problem));
         }
-        if let Some(found) = self.phones.impossible() {
+        if let Some(found) = self.phones.first_problem() {
             return Some(found);
         }
-        if let Some((key, problem)) = self.speech.impossible() {
+        if let Some((key, problem)) = self.speech.first_problem() {
             return Some((field("speech", key), problem));
         }
-        if let Some((key, problem)) = self.recordings.impossible() {
+        if let Some((key, problem)) = self.recordings.first_problem() {
             return Some((field("recordings", key), problem));
         }
-        if let Some((key, problem)) = self.mail.as_ref().and_then(Mail::impossible) {
+        if let Some((key, problem)) = self.mail.as_ref().and_then(Mail::first_problem) {
             return Some((field("mail", key), problem));
         }
         for (index, provider) in self.oidc.iter().enumerate() {
             let at = FieldPath::root().key("oidc").index(index);
-            if let Some((key, problem)) = provider.impossible() {
+            if let Some((key, problem)) = provider.first_problem() {
                 return Some((at.key(key), problem));
             }
-            let is_same = |other: &OidcProvider| other.name.as_str() == provider.name.as_str();
-            if self.oidc[..index].iter().any(is_same) {
+            let has_same_name =
+                |other: &OidcProvider| other.name.as_str() == provider.name.as_str();
+            if self.oidc[..index].iter().any(has_same_name) {
                 return Some((at.key("name"), "another provider has this name".to_owned()));
             }
         }
@@ -134,7 +134,7 @@ impl Settings {
             let problem = format!("expected 1 to 1000000, found {found}");
             return Some((field("sip", "flood").key(key), problem));
         }
-        let numbers: [(&str, &str, u64, u64, u64); 30] = [
+        let ranges: [(&str, &str, u64, u64, u64); 30] = [
             ("rtp", "silence_s", self.rtp.silence_s.into(), 2, 3_600),
             ("callbacks", "max_in_flight", self.callbacks.max_in_flight.into(), 1, 100_000),
             (
@@ -172,20 +172,20 @@ impl Settings {
             ("sip_trace", "sample_percent", self.sip_trace.sample_percent.into(), 0, 100),
             ("sip_trace", "keep_days", self.sip_trace.keep_days.into(), 1, 3_650),
         ];
-        numbers.into_iter().find(|(_, _, value, least, most)| !(least..=most).contains(&value)).map(
-            |(outer, inner, value, least, most)| {
-                (field(outer, inner), format!("expected {least} to {most}, found {value}"))
+        ranges.into_iter().find(|(_, _, value, min, max)| !(min..=max).contains(&value)).map(
+            |(section, setting, value, min, max)| {
+                (field(section, setting), format!("expected {min} to {max}, found {value}"))
             },
         )
     }
 }
 
-fn from_folder(folder: &Path, path: &Path) -> PathBuf {
-    if path.is_absolute() { path.to_owned() } else { folder.join(path) }
+fn resolve_path(dir: &Path, path: &Path) -> PathBuf {
+    if path.is_absolute() { path.to_owned() } else { dir.join(path) }
 }
 
-/// `sqlite://./data/x.db` starts from the file's folder as every other path does.
-fn database_url(folder: &Path, url: &str) -> String {
+/// Resolves a relative SQLite path, as in `sqlite://./data/x.db`, against the file's directory.
+fn database_url(dir: &Path, url: &str) -> String {
     let Some(rest) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) else {
         return url.to_owned();
     };
@@ -196,10 +196,10 @@ fn database_url(folder: &Path, url: &str) -> String {
     if path.is_empty() || path == ":memory:" {
         return url.to_owned();
     }
-    let whole = from_folder(folder, Path::new(path));
+    let resolved = resolve_path(dir, Path::new(path));
     match query {
-        Some(query) => format!("sqlite://{}?{query}", whole.display()),
-        None => format!("sqlite://{}", whole.display()),
+        Some(query) => format!("sqlite://{}?{query}", resolved.display()),
+        None => format!("sqlite://{}", resolved.display()),
     }
 }
 
@@ -208,7 +208,7 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
-    const WHOLE: &str = r#"
+    const SAMPLE: &str = r#"
 node: "10000"
 data_dir: ./data
 database: { url: "sqlite://./data/yunling.db" }
@@ -224,8 +224,8 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
     }
 
     #[test]
-    fn the_contract_is_read_and_paths_start_at_the_file() {
-        let settings = read(WHOLE).unwrap();
+    fn parses_sample_and_resolves_paths_against_the_file() {
+        let settings = read(SAMPLE).unwrap();
         assert_eq!(settings.data_dir, Path::new("/srv/yunling/./data"));
         assert_eq!(settings.database.url, "sqlite:///srv/yunling/./data/yunling.db");
         assert_eq!(
@@ -241,7 +241,7 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
     }
 
     #[test]
-    fn wrong_settings_are_told_with_place_field_and_expectation() {
+    fn errors_name_location_field_and_expectation() {
         let swaps = [
             ("node: \"10000\"", "node: \"123\""),
             ("http: {", "htpp: {"),
@@ -263,21 +263,21 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
             ("callbacks: {", "telemetry: { otlp: \"grpc://c:4317\" }\ncallbacks: {"),
             ("callbacks: {", "telemetry: { sample_ratio: 1.5 }\ncallbacks: {"),
         ];
-        let told: Vec<String> = swaps
+        let messages: Vec<String> = swaps
             .iter()
             .map(|(from, to)| {
-                let text = WHOLE.replace(from, to);
-                assert_ne!(text, WHOLE, "{from:?} is in the sample");
+                let text = SAMPLE.replace(from, to);
+                assert_ne!(text, SAMPLE, "{from:?} is in the sample");
                 format!("{to}\n    {}", read(&text).unwrap_err())
             })
             .collect();
-        insta::assert_snapshot!(told.join("\n"));
+        insta::assert_snapshot!(messages.join("\n"));
     }
 
     #[test]
     fn a_byte_order_mark_is_ignored() {
         let first = include_str!("../../../fixtures/node-bom.yaml");
-        assert_eq!(read(&format!("{first}{WHOLE}")).unwrap().media.max_length_s, 600);
+        assert_eq!(read(&format!("{first}{SAMPLE}")).unwrap().media.max_length_s, 600);
     }
 
     #[test]
@@ -285,14 +285,14 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
         let with = |to: &str, workday: &str| {
             let holidays = format!("holidays: [{{ from: 2026-10-01, to: {to} }}]");
             read(&format!(
-                "{WHOLE}calls:\n  national_calendar:\n    {holidays}\n    workdays: [{workday}]"
+                "{SAMPLE}calls:\n  national_calendar:\n    {holidays}\n    workdays: [{workday}]"
             ))
         };
         let calendar = with("2026-10-07", "2026-10-10").unwrap().calls.national_calendar;
         assert!(calendar.is_holiday("2026-10-07".parse().unwrap()));
         assert!(calendar.is_make_up_day("2026-10-10".parse().unwrap()));
-        let refused = |to, workday| with(to, workday).unwrap_err().path;
-        assert_eq!(refused("2026-09-07", "2026-10-10"), "calls.national_calendar.holidays");
-        assert_eq!(refused("2026-10-07", "2026-10-03"), "calls.national_calendar.workdays");
+        let error_path = |to, workday| with(to, workday).unwrap_err().path;
+        assert_eq!(error_path("2026-09-07", "2026-10-10"), "calls.national_calendar.holidays");
+        assert_eq!(error_path("2026-10-07", "2026-10-03"), "calls.national_calendar.workdays");
     }
 }

@@ -1,21 +1,20 @@
 use crate::config::documents::Email;
 use crate::config::yaml::{Parsed, Text};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-/// `mail:` — who sends invitations and links to set another password.
+/// `mail:` — the server that sends invitations and password reset links.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mail {
-    /// The mail server with our login: `smtps://user:password@smtp.example.com:465`.
-    pub server: Option<Plain>,
-    /// A file that holds the same.
+    /// The server URL with credentials: `smtps://user:password@smtp.example.com:465`.
+    pub server: Option<PlainSecret>,
+    /// A file that holds the server URL.
     pub server_file: Option<PathBuf>,
-    /// The environment variable that holds the same.
+    /// The environment variable that holds the server URL.
     pub server_env: Option<String>,
-    /// From whom mail comes.
     pub from: Parsed<Sender>,
     /// Whether to skip STARTTLS, for an internal relay that takes no login.
     #[serde(default)]
@@ -27,9 +26,8 @@ pub struct Mail {
 /// `Yunling <voice@example.com>`, or the address alone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sender {
-    /// For people.
+    /// The display name.
     pub name: Option<Text<64>>,
-    /// The address.
     pub email: Email,
 }
 
@@ -37,10 +35,10 @@ impl FromStr for Sender {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let whole = text.trim();
-        let (name, email) = match whole.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
+        let trimmed = text.trim();
+        let (name, email) = match trimmed.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
             Some((name, email)) => (name.trim(), email),
-            None => ("", whole),
+            None => ("", trimmed),
         };
         let expected =
             |_| format!("expected a sender such as Yunling <voice@example.com>, found {text:?}");
@@ -53,10 +51,10 @@ impl FromStr for Sender {
 }
 
 impl Mail {
-    /// The mail server with our login.
+    /// Returns the server URL with credentials.
     ///
     /// # Errors
-    /// What the operator has to mend: the file or the variable that is not there or holds something else.
+    /// A message for the operator if the file or variable is missing or invalid.
     pub fn server(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<url::Url, String> {
         let server = self.read_server(env)?;
         match self.plaintext_conflict(&server) {
@@ -77,29 +75,32 @@ impl Mail {
             let text = std::fs::read_to_string(file).map_err(|error| {
                 format!("mail.server_file: {} cannot be read: {error}", file.display())
             })?;
-            return address(&text).map_err(|problem| format!("mail.server_file: {problem}"));
+            return parse_server_url(&text)
+                .map_err(|problem| format!("mail.server_file: {problem}"));
         }
         if let Some(name) = &self.server_env {
             let text = env(name).ok_or_else(|| {
                 format!("mail.server_env: the environment variable {name:?} is not set")
             })?;
-            return address(&text).map_err(|problem| format!("mail.server_env: {problem}"));
+            return parse_server_url(&text)
+                .map_err(|problem| format!("mail.server_env: {problem}"));
         }
-        let text = self.server.as_ref().map_or("", Plain::expose);
-        address(text).map_err(|problem| format!("mail.server: {problem}"))
+        let text = self.server.as_ref().map_or("", PlainSecret::expose);
+        parse_server_url(text).map_err(|problem| format!("mail.server: {problem}"))
     }
 
-    /// Where its files are, for a settings file in that folder.
-    pub(super) fn place(&mut self, folder: &Path) {
+    /// Resolves relative paths against `dir`.
+    pub(super) fn resolve_paths(&mut self, dir: &Path) {
         for file in [&mut self.server_file, &mut self.ca_file].into_iter().flatten() {
-            *file = folder.join(&file);
+            *file = dir.join(&file);
         }
     }
 
-    /// The first key whose value cannot work, and what was expected of it.
-    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
-        let ways = [self.server.is_some(), self.server_file.is_some(), self.server_env.is_some()];
-        if ways.into_iter().filter(|given| *given).count() != 1 {
+    /// Returns the first invalid key and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
+        let sources =
+            [self.server.is_some(), self.server_file.is_some(), self.server_env.is_some()];
+        if sources.into_iter().filter(|given| *given).count() != 1 {
             let expected = "expected one of server, server_file and server_env";
             return Some(("server", expected.to_owned()));
         }
@@ -107,15 +108,15 @@ impl Mail {
             let problem = "ca_file is not allowed with plaintext: true, which turns TLS off";
             return Some(("ca_file", problem.to_owned()));
         }
-        match address(self.server.as_ref()?.expose()) {
+        match parse_server_url(self.server.as_ref()?.expose()) {
             Ok(server) => Some(("plaintext", self.plaintext_conflict(&server)?.to_owned())),
             Err(problem) => Some(("server", problem)),
         }
     }
 }
 
-/// What was found is not told: it may hold a password.
-fn address(text: &str) -> Result<url::Url, String> {
+/// The error omits the input, which may contain a password.
+fn parse_server_url(text: &str) -> Result<url::Url, String> {
     let url = url::Url::parse(text.trim()).ok().filter(|url| {
         matches!(url.scheme(), "smtps" | "smtp")
             && url.host_str().is_some_and(|host| !host.is_empty())
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_is_whole_or_refused_without_its_password() {
+    fn invalid_server_is_rejected_without_revealing_its_password() {
         let from = "from: \"Yunling <Voice@example.com>\"";
         let mail =
             read(&format!("server: \"smtps://us:hush@smtp.example.com:465\", {from}")).unwrap();
@@ -178,7 +179,7 @@ mod tests {
         assert!(mail.server(&|_| None).unwrap_err().contains("\"YL_MAIL\""));
         let found = mail.server(&|_| Some("smtp://localhost:25\n".to_owned()));
         assert_eq!(found.unwrap().port(), Some(25));
-        for (text, said) in [
+        for (text, expected) in [
             (from.to_owned(), "mail.server: expected one of server"),
             (format!("server: \"smtp://x\", server_env: X, {from}"), "expected one of server"),
             (format!("server: \"https://us:hush@x\", {from}"), "mail.server: expected smtps://"),
@@ -186,7 +187,7 @@ mod tests {
             ("server: \"smtp://x\", from: Yunling".to_owned(), "mail.from: expected a sender"),
         ] {
             let error = read(&text).unwrap_err();
-            assert!(error.contains(said) && !error.contains("hush"), "{text} gave {error}");
+            assert!(error.contains(expected) && !error.contains("hush"), "{text} gave {error}");
         }
     }
 }

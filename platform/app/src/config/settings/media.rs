@@ -1,12 +1,11 @@
 use serde::Deserialize;
 
-/// `media:` — what tenants may put into their libraries.
+/// `media:` — limits on tenants' media libraries.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Media {
-    /// The largest file that is taken, mebibytes.
     pub max_upload_mib: u32,
-    /// The longest recording that is taken, seconds.
+    /// The maximum duration of an uploaded file.
     pub max_length_s: u32,
 }
 
@@ -17,7 +16,6 @@ impl Default for Media {
 }
 
 impl Media {
-    /// The largest file that is taken, bytes.
     pub fn max_upload_bytes(&self) -> usize {
         self.max_upload_mib as usize * 1024 * 1024
     }

@@ -1,6 +1,6 @@
-//! A node's settings: `yunling.yaml`. The keys `node`, `data_dir`, `database`, `http`, `sip`, `rtp`,
-//! `callbacks` and `resources` are a contract with outside tools; everything else has a default.
-//! `deploy/yunling.yaml` is the manual of every key.
+//! A node's settings, from `yunling.yaml`. External tools depend on the keys `node`, `data_dir`,
+//! `database`, `http`, `sip`, `rtp`, `callbacks` and `resources`; all others have defaults.
+//! `deploy/yunling.yaml` documents every key.
 
 mod address;
 mod calls;
@@ -25,7 +25,7 @@ pub use oidc::OidcProvider;
 pub use phones::{IceServer, Phones};
 pub use recordings::{ObjectStore, Recordings, StoreKind};
 pub use request_log::RequestLogRule;
-pub use sip_trace::{Keep, SipTraceRule};
+pub use sip_trace::{KeepPolicy, SipTraceRule};
 pub use speech::Speech;
 pub use telemetry::Telemetry;
 
@@ -34,33 +34,29 @@ use serde::Deserialize;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 use yunling_domain::{Micros, NodeNumber};
-use yunling_store::{Copies, Migrate, OpenOptions};
+use yunling_store::{Migrate, MigrationBackups, OpenOptions};
 
-/// Where copies of the database go that are taken before migrations, in the data folder.
-pub const BACKUPS: &str = "backups";
-/// Where answers of live calls wait for a slow database, in the data folder.
-pub const UNSTORED_ANSWERS: &str = "unstored-answers";
+/// The subdirectory of `data_dir` for database backups taken before migrations.
+pub const BACKUPS_DIR: &str = "backups";
+/// The subdirectory of `data_dir` that holds live calls' answers while the database is slow.
+pub const UNSTORED_ANSWERS_DIR: &str = "unstored-answers";
 
-/// Everything that `yunling.yaml` can say.
+/// The contents of `yunling.yaml`.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Five digits, part of every identifier that this node mints.
+    /// Five digits, included in every ID that this node generates.
     pub node: Parsed<NodeNumber>,
-    /// Where the node keeps its files: database, secret key, recordings.
+    /// The directory for the node's database, secret key and recordings.
     pub data_dir: PathBuf,
-    /// Where the rows are.
     pub database: Database,
-    /// The HTTP side: published surface, admin API, console.
+    /// The HTTP server for the published API, admin API and console.
     pub http: Http,
-    /// The SIP side.
     pub sip: Sip,
-    /// The media side.
     pub rtp: Rtp,
     /// Agents' phones.
     #[serde(default)]
     pub phones: Phones,
-    /// How callbacks are delivered.
     #[serde(default)]
     pub callbacks: Callbacks,
     /// Resource documents that are applied at start, in order.
@@ -69,41 +65,41 @@ pub struct Settings {
     /// Timers and limits of calls.
     #[serde(default)]
     pub calls: Calls,
-    /// How text is spoken.
+    /// Text to speech.
     #[serde(default)]
     pub speech: Speech,
-    /// What tenants may put into their media libraries.
+    /// Limits on tenants' media libraries.
     #[serde(default)]
     pub media: Media,
-    /// Where recordings of calls go, and for how long.
+    /// Storage and retention of call recordings.
     #[serde(default)]
     pub recordings: Recordings,
-    /// Where exports of call records go, and for how long.
+    /// Storage and retention of CDR exports.
     #[serde(default)]
     pub exports: Exports,
-    /// Who may say who people are, besides their passwords.
+    /// OpenID Connect providers, as an alternative to password sign-in.
     #[serde(default)]
     pub oidc: Vec<OidcProvider>,
-    /// Who sends mail; absent: nobody, and links are handed over.
+    /// Outgoing email. If `None`, no email is sent and links are shared manually.
     pub mail: Option<Mail>,
     /// The log on standard error.
     #[serde(default)]
     pub log: Log,
-    /// Which conversations' SIP messages are kept.
+    /// Selects the conversations whose SIP messages are stored.
     #[serde(default)]
     pub sip_trace: SipTraceRule,
-    /// Which of the accounts' requests are logged.
+    /// Selects the API requests that are logged.
     #[serde(default)]
     pub request_log: RequestLogRule,
     /// Traces for an OpenTelemetry collector.
     #[serde(default)]
     pub telemetry: Telemetry,
-    /// The zone of the stamps inside identifiers, and of accounts that name none.
-    #[serde(default = "shanghai")]
+    /// The time zone of the timestamps in IDs, and the default for accounts.
+    #[serde(default = "default_zone")]
     pub zone: Zone,
 }
 
-fn shanghai() -> Zone {
+fn default_zone() -> Zone {
     Zone(chrono_tz::Asia::Shanghai)
 }
 
@@ -113,11 +109,11 @@ fn shanghai() -> Zone {
 pub struct Database {
     /// `sqlite://./data/yunling.db`, or `postgres://user@host/db`.
     pub url: String,
-    /// Who brings the schema up to date: every start, or the operator with `yunling migrate`.
+    /// Whether the schema is migrated at every start, or by the operator with `yunling migrate`.
     #[serde(default)]
     pub migrate: Migration,
     /// Whether a SQLite database is copied into `data_dir/backups` before a migration changes it.
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub copy_before_migration: bool,
 }
 
@@ -125,14 +121,14 @@ pub struct Database {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Migration {
-    /// At the start.
+    /// Migrate at start-up.
     #[default]
     Automatic,
-    /// Only by command; a start refuses a schema that is behind.
+    /// Migrate only on command. The node refuses to start with an outdated schema.
     Manual,
 }
 
-fn yes() -> bool {
+fn default_true() -> bool {
     true
 }
 
@@ -140,19 +136,18 @@ fn yes() -> bool {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Http {
-    /// Where to listen.
     #[serde(deserialize_with = "address::socket_address")]
     pub listen: SocketAddr,
-    /// How others reach this server; the base of links that go out. Default: from `listen`.
+    /// The server's external URL, used as the base of outgoing links. Default: derived from
+    /// `listen`.
     pub public_url: Option<Parsed<url::Url>>,
     /// How the other nodes of a cluster reach `listen`. Default: derived from `listen`.
     pub node_url: Option<Parsed<url::Url>>,
     /// A separate address for `/metrics`, which `listen` then does not serve.
     pub metrics_listen: Option<Parsed<SocketAddr>>,
-    /// The reverse proxies in front, whose `X-Forwarded-For` says from where a request comes.
+    /// The reverse proxies whose `X-Forwarded-For` is trusted for the client's address.
     #[serde(default)]
     pub trusted_proxies: Vec<Parsed<Cidr>>,
-    /// `http.event_streams`
     #[serde(default)]
     pub event_streams: EventStreamLimits,
     /// If set, `listen` serves HTTPS and WSS instead of HTTP.
@@ -186,14 +181,12 @@ pub struct HttpTls {
     pub key: PathBuf,
 }
 
-/// `http.event_streams:` — how many conversations may be followed at once; each stream holds a
-/// connection for as long as its conversation lasts.
+/// `http.event_streams:` — limits on concurrent event streams. Each holds a connection for the
+/// length of its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct EventStreamLimits {
-    /// Streams of one account.
     pub per_account: u32,
-    /// Streams of one conversation.
     pub per_conversation: u32,
 }
 
@@ -209,15 +202,16 @@ impl Default for EventStreamLimits {
 pub struct Sip {
     /// `udp:127.0.0.1:5060`, `tcp:…`, `tls:…`; not empty.
     pub listen: Vec<Parsed<SipListen>>,
-    /// The address that peers are told to answer to, where it is not the one listened on.
-    #[serde(default, deserialize_with = "address::some_ip_address")]
+    /// The address advertised to peers, if it differs from the listening address.
+    #[serde(default, deserialize_with = "address::optional_ip_address")]
     pub public_address: Option<IpAddr>,
-    /// Name servers that trunks' names are asked of, `127.0.0.1:53`; absent: those of the system.
-    #[serde(default, deserialize_with = "address::some_socket_addresses")]
+    /// The name servers that resolve trunk hosts, such as `127.0.0.1:53`. `None` uses the system's.
+    #[serde(default, deserialize_with = "address::optional_socket_addresses")]
     pub dns: Option<Vec<SocketAddr>>,
-    /// Whom listeners for TLS show themselves as, and we to carriers that ask for our certificate.
+    /// The certificate for TLS listeners, also presented to carriers that request a client
+    /// certificate.
     pub tls: Option<SipTls>,
-    /// How much one stranger may send.
+    /// The rate limit for each unknown peer.
     #[serde(default)]
     pub flood: Flood,
 }
@@ -226,19 +220,19 @@ pub struct Sip {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SipTls {
-    /// Our certificate, and behind it those that lead to its authority.
+    /// The node's certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
     /// Its private key.
     pub key: PathBuf,
 }
 
-/// `sip.flood:` — for each IPv4 address, and each IPv6 network of 64 bits, that we do not deal with.
+/// `sip.flood:` — the rate limit for each unknown IPv4 address or IPv6 /64.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Flood {
-    /// Messages a second, over time; a new connection counts as ten.
+    /// The sustained message rate. A new connection counts as ten messages.
     pub per_source_per_s: u32,
-    /// Messages at once.
+    /// The burst size, in messages.
     pub burst: u32,
 }
 
@@ -257,17 +251,17 @@ pub struct Rtp {
     pub address: IpAddr,
     /// `20000-29999`: even ports carry RTP, the odd one after each carries RTCP.
     pub ports: Parsed<PortRange>,
-    /// The address written into SDP, where it is not the local one.
-    #[serde(default, deserialize_with = "address::some_ip_address")]
+    /// The address written into SDP, if it differs from the local one.
+    #[serde(default, deserialize_with = "address::optional_ip_address")]
     pub public_address: Option<IpAddr>,
-    /// A party of a conversation of whom nothing came for so long is taken for gone, seconds.
-    #[serde(default = "Rtp::usual_silence_s")]
+    /// A party is considered gone after sending no media for this long.
+    #[serde(default = "Rtp::default_silence_s")]
     pub silence_s: u32,
 }
 
 impl Rtp {
-    /// Longer than any network takes to come back, shorter than people wait in silence.
-    const fn usual_silence_s() -> u32 {
+    /// Long enough for a network to recover, but shorter than people will wait in silence.
+    const fn default_silence_s() -> u32 {
         30
     }
 }
@@ -276,13 +270,13 @@ impl Rtp {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Callbacks {
-    /// Private, loopback and link-local ranges that callbacks may reach all the same.
+    /// Private, loopback and link-local ranges that callbacks are allowed to reach.
     pub allow: Vec<Parsed<Cidr>>,
-    /// Deliveries in flight at once, all endpoints together.
+    /// The limit on concurrent deliveries across all endpoints.
     pub max_in_flight: u32,
-    /// Deliveries in flight at once to one endpoint.
+    /// The limit on concurrent deliveries to one endpoint.
     pub max_in_flight_per_endpoint: u32,
-    /// How long a receiver may take to answer, milliseconds.
+    /// The timeout for a receiver's response.
     pub timeout_ms: u32,
 }
 
@@ -301,9 +295,9 @@ impl Default for Callbacks {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Log {
-    /// One line of text a record, or one JSON object.
+    /// One text line or one JSON object per record.
     pub format: LogFormat,
-    /// What is logged: `info`, or a filter such as `info,yunling_switch=debug`.
+    /// A level such as `info`, or a filter such as `info,yunling_switch=debug`.
     pub filter: String,
 }
 
@@ -317,26 +311,24 @@ impl Default for Log {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
-    /// For people.
     Text,
-    /// For machines.
     Json,
 }
 
 impl Settings {
-    /// How the database is opened by a node that starts at `now`.
+    /// Returns the database options for a node that starts at `now`.
     pub fn open_options(&self, now: Micros) -> OpenOptions {
         let migrate = match self.database.migrate {
             Migration::Automatic => Migrate::Automatic,
             Migration::Manual => Migrate::Manual,
         };
-        OpenOptions { migrate, copies: self.copies(now), ..OpenOptions::default() }
+        OpenOptions { migrate, backups: self.migration_backups(now), ..OpenOptions::default() }
     }
 
-    /// Where a copy goes that is taken before a migration; none where the operator wants none.
-    pub fn copies(&self, now: Micros) -> Option<Copies> {
-        let folder = self.data_dir.join(BACKUPS);
-        self.database.copy_before_migration.then_some(Copies { folder, now })
+    /// Returns where to back up the database before a migration, or `None` if backups are disabled.
+    pub fn migration_backups(&self, now: Micros) -> Option<MigrationBackups> {
+        let dir = self.data_dir.join(BACKUPS_DIR);
+        self.database.copy_before_migration.then_some(MigrationBackups { dir, now })
     }
 
     /// The path of `http.public_url` without a trailing slash: `/voice`, or empty.
@@ -344,7 +336,7 @@ impl Settings {
         self.http.public_url.as_ref().map_or("", |url| url.path().trim_end_matches('/'))
     }
 
-    /// The base of links that go out, without a slash at its end.
+    /// Returns the base of outgoing links, without a trailing slash.
     pub fn public_url(&self) -> String {
         match &self.http.public_url {
             Some(url) => url.as_str().trim_end_matches('/').to_owned(),

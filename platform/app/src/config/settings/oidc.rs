@@ -1,27 +1,25 @@
 use crate::config::yaml::{Parsed, Text};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
-/// An entry of `oidc:` — somebody who says who people are, by OpenID Connect.
+/// An entry of `oidc:` — an OpenID Connect identity provider.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OidcProvider {
-    /// Stands in paths: `corp`.
+    /// The name used in URL paths, such as `corp`.
     pub name: Parsed<crate::config::documents::Name>,
-    /// For the button; absent: the name.
+    /// The label of the sign-in button; defaults to `name`.
     pub title: Option<Parsed<Text<64>>>,
-    /// Where `/.well-known/openid-configuration` is.
+    /// The base URL of `/.well-known/openid-configuration`.
     pub issuer: Parsed<url::Url>,
-    /// As whom it knows us.
     pub client_id: String,
-    /// The password that goes with it.
-    pub client_secret: Option<Plain>,
-    /// A file that holds the password.
+    pub client_secret: Option<PlainSecret>,
+    /// A file that holds the client secret.
     pub client_secret_file: Option<PathBuf>,
-    /// The environment variable that holds the password.
+    /// The environment variable that holds the client secret.
     pub client_secret_env: Option<String>,
-    /// Whether every address that it names is the user's own, where it does not say so itself
+    /// Whether to treat the provider's email addresses as verified when it does not state so itself
     /// (`email_verified`, `xms_edov`).
     #[serde(default)]
     pub trust_email: bool,
@@ -34,57 +32,62 @@ pub struct OidcProvider {
 }
 
 impl OidcProvider {
-    /// For the button.
+    /// Returns the label of the sign-in button.
     pub fn title(&self) -> String {
         self.title.as_ref().map_or_else(|| self.name.to_string(), ToString::to_string)
     }
 
-    /// The issuer as its tokens name it: without the slash that URLs get.
+    /// Returns the issuer as it appears in tokens, without the trailing slash that URL parsing
+    /// adds.
     pub fn issuer(&self) -> &str {
         self.issuer.as_str().trim_end_matches('/')
     }
 
-    /// Whether this account's users may use it.
+    /// Whether this account's users may use the provider.
     pub(crate) fn serves_account(&self, sid: &str) -> bool {
         self.accounts.is_empty() || self.accounts.iter().any(|account| account == sid)
     }
 
-    /// Whether it may vouch for this address, which is in lower case.
+    /// Whether the provider may vouch for this lower-case email address.
     pub(crate) fn serves_address(&self, email: &str) -> bool {
         let host = email.rsplit('@').next().unwrap_or_default();
         self.domains.is_empty() || self.domains.iter().any(|domain| domain.to_lowercase() == host)
     }
 
-    /// The password; none where the provider wants none.
+    /// Returns the client secret, or `None` if the provider needs none.
     ///
     /// # Errors
-    /// What the operator has to mend: the file or the variable that is not there.
-    pub fn secret(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<Option<Plain>, String> {
+    /// A message for the operator if the file or variable is missing.
+    pub fn secret(
+        &self,
+        env: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<Option<PlainSecret>, String> {
         if let Some(file) = &self.client_secret_file {
             let text = std::fs::read_to_string(file).map_err(|error| {
                 format!("oidc.client_secret_file: {} cannot be read: {error}", file.display())
             })?;
-            return Ok(Some(Plain::new(text.trim())));
+            return Ok(Some(PlainSecret::new(text.trim())));
         }
         if let Some(name) = &self.client_secret_env {
-            return env(name).map(|text| Some(Plain::new(text))).ok_or_else(|| {
+            return env(name).map(|text| Some(PlainSecret::new(text))).ok_or_else(|| {
                 format!("oidc.client_secret_env: the environment variable {name:?} is not set")
             });
         }
         Ok(self.client_secret.clone())
     }
 
-    /// Where its files are, for a settings file in that folder.
-    pub(super) fn place(&mut self, folder: &Path) {
+    /// Resolves relative paths against `dir`.
+    pub(super) fn resolve_paths(&mut self, dir: &Path) {
         if let Some(file) = self.client_secret_file.as_mut().filter(|file| file.is_relative()) {
-            *file = folder.join(&file);
+            *file = dir.join(&file);
         }
     }
 
-    /// The first key whose value cannot work, and what was expected of it.
-    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
-        let is_here = matches!(self.issuer.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
-        if self.issuer.scheme() != "https" && !(self.issuer.scheme() == "http" && is_here) {
+    /// Returns the first invalid key and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
+        let is_loopback =
+            matches!(self.issuer.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
+        if self.issuer.scheme() != "https" && !(self.issuer.scheme() == "http" && is_loopback) {
             return Some(("issuer", "expected an https:// URL".to_owned()));
         }
         let is_domain = |text: &str| !text.is_empty() && !text.contains(['@', '*', '/', ' ']);
@@ -92,12 +95,12 @@ impl OidcProvider {
             let problem = format!("expected domains such as example.com, found {found:?}");
             return Some(("domains", problem));
         }
-        let ways = [
+        let sources = [
             self.client_secret.is_some(),
             self.client_secret_file.is_some(),
             self.client_secret_env.is_some(),
         ];
-        if ways.into_iter().filter(|given| *given).count() > 1 {
+        if sources.into_iter().filter(|given| *given).count() > 1 {
             let expected =
                 "expected only one of client_secret, client_secret_file and client_secret_env";
             return Some(("client_secret", expected.to_owned()));

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use serde::Deserialize;
 
 use crate::config::yaml::FieldPath;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 
 const DEFAULT_TTL_S: u32 = 14_400;
 
@@ -16,7 +16,7 @@ pub struct Phones {
     /// Whether to challenge SIP phones with SHA-256 instead of MD5.
     pub digest_sha256: bool,
     /// The address in ICE candidates. Default: the one that plain RTP announces.
-    #[serde(deserialize_with = "super::address::some_ip_address")]
+    #[serde(deserialize_with = "super::address::optional_ip_address")]
     pub webrtc_address: Option<IpAddr>,
     /// STUN and TURN servers for browsers.
     pub ice_servers: Vec<IceServer>,
@@ -31,18 +31,18 @@ pub struct IceServer {
     /// A permanent TURN user.
     pub username: Option<String>,
     /// That user's password. Every signed-in agent receives it.
-    pub credential: Option<Plain>,
+    pub credential: Option<PlainSecret>,
     /// The TURN server's shared secret, from which expiring credentials are derived.
-    pub secret: Option<Plain>,
+    pub secret: Option<PlainSecret>,
     /// How long a derived credential is valid.
     pub ttl_s: Option<u32>,
 }
 
 impl Phones {
-    /// The first field that a browser would refuse, and what was expected of it.
-    pub(super) fn impossible(&self) -> Option<(FieldPath, String)> {
+    /// Returns the first field that a browser would reject, and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(FieldPath, String)> {
         self.ice_servers.iter().enumerate().find_map(|(index, server)| {
-            let (key, problem) = server.impossible()?;
+            let (key, problem) = server.first_problem()?;
             Some((
                 FieldPath::root().key("phones").key("ice_servers").index(index).key(key),
                 problem,
@@ -57,14 +57,15 @@ impl IceServer {
         self.ttl_s.unwrap_or(DEFAULT_TTL_S)
     }
 
-    fn impossible(&self) -> Option<(&'static str, String)> {
+    fn first_problem(&self) -> Option<(&'static str, String)> {
         if let Some(url) = self.urls.iter().find(|url| !is_ice_url(url)) {
             let expected = "stun:HOST[:PORT] or turn:HOST[:PORT][?transport=udp|tcp]";
             return Some(("urls", format!("expected {expected}, found {url:?}")));
         }
         let is_turn = self.urls.iter().any(|url| url.to_ascii_lowercase().starts_with("turn"));
-        let is_set =
-            |secret: &Option<Plain>| secret.as_ref().is_some_and(|it| !it.expose().is_empty());
+        let is_set = |secret: &Option<PlainSecret>| {
+            secret.as_ref().is_some_and(|value| !value.expose().is_empty())
+        };
         let has_user = self.username.as_ref().is_some_and(|user| !user.is_empty());
         let (key, problem) = if self.urls.is_empty() {
             ("urls", "expected at least one URL")
@@ -128,7 +129,7 @@ mod tests {
             ("urls: ['stun:a.example'], ttl_s: 600", Some("ttl_s")),
         ] {
             let parsed: IceServer = serde_yaml::from_str(&format!("{{ {server} }}")).unwrap();
-            assert_eq!(parsed.impossible().map(|(key, _)| key), expected, "{server}");
+            assert_eq!(parsed.first_problem().map(|(key, _)| key), expected, "{server}");
         }
     }
 }

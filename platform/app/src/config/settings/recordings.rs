@@ -1,27 +1,27 @@
 use crate::config::yaml::Parsed;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
-/// Where recordings grow, in the data folder, where the settings do not say.
-pub(super) const FOLDER: &str = "recordings";
+/// The default recording directory, under `data_dir`.
+pub(super) const DEFAULT_FOLDER: &str = "recordings";
 
-/// `recordings:` — where recordings of calls go, and for how long.
+/// `recordings:` — storage and retention of call recordings.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Recordings {
-    /// Where they go when they are complete.
+    /// The destination of completed recordings.
     pub store: StoreKind,
-    /// Where they grow, and stay where the store is the disk. Default: `recordings` in the data
-    /// folder. Always there in settings that were read.
+    /// The directory where recordings are written, and where they stay with `store: disk`. Default:
+    /// `recordings` under `data_dir`. Always `Some` after loading.
     pub folder: Option<PathBuf>,
     /// The object store, for `store: s3`.
     pub s3: Option<ObjectStore>,
-    /// How long they are kept, days, where the application does not say.
+    /// The retention period, unless the application sets its own.
     pub keep_days: u32,
-    /// How long a link holds, seconds, where the application does not say.
+    /// The lifetime of a link, unless the application sets its own.
     pub link_s: u32,
-    /// Where less than so many mebibytes are free, no recording is begun.
+    /// No recording is started while free disk space is below this.
     pub min_free_mib: u32,
 }
 
@@ -29,10 +29,10 @@ pub struct Recordings {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StoreKind {
-    /// They stay in the folder.
+    /// Recordings stay in `folder`.
     #[default]
     Disk,
-    /// They are moved to an object store that speaks S3.
+    /// Recordings are moved to an S3-compatible object store.
     S3,
 }
 
@@ -42,34 +42,34 @@ pub enum StoreKind {
 pub struct ObjectStore {
     /// `https://s3.example.com`, without the bucket.
     pub endpoint: Parsed<url::Url>,
-    /// The bucket; it is there already.
+    /// An existing bucket.
     pub bucket: String,
     /// The region that requests are signed for.
-    #[serde(default = "usual_region")]
+    #[serde(default = "default_region")]
     pub region: String,
-    /// What names begin with, such as `yunling/`.
+    /// The prefix of object names, such as `yunling/`.
     #[serde(default)]
     pub prefix: String,
-    /// Whether the bucket is in the path (`true`) or in the host name. Absent: by the endpoint.
+    /// Whether the bucket is in the path (`true`) or in the host name. `None` chooses by endpoint.
     pub path_style: Option<bool>,
-    /// The key's public half; empty with `credentials_file`.
+    /// The access key ID; empty with `credentials_file`.
     #[serde(default)]
     pub access_key: String,
-    /// Its secret half.
-    pub secret_key: Option<Plain>,
-    /// A file that holds the secret half.
+    pub secret_key: Option<PlainSecret>,
+    /// A file that holds the secret key.
     pub secret_key_file: Option<PathBuf>,
-    /// The environment variable that holds the secret half.
+    /// The environment variable that holds the secret key.
     pub secret_key_env: Option<String>,
     /// The session token of a temporary key.
-    pub session_token: Option<Plain>,
+    pub session_token: Option<PlainSecret>,
     /// The environment variable that holds the session token.
     pub session_token_env: Option<String>,
-    /// A file that holds the whole key, instead of the settings above. It is read for each request.
+    /// A file that holds all credentials, instead of the settings above. It is read for each
+    /// request.
     pub credentials_file: Option<PathBuf>,
 }
 
-fn usual_region() -> String {
+fn default_region() -> String {
     "us-east-1".to_owned()
 }
 
@@ -87,28 +87,28 @@ impl Default for Recordings {
 }
 
 impl Recordings {
-    /// Where they grow.
+    /// Returns the directory where recordings are written.
     pub fn folder(&self) -> &Path {
-        self.folder.as_deref().unwrap_or(Path::new(FOLDER))
+        self.folder.as_deref().unwrap_or(Path::new(DEFAULT_FOLDER))
     }
 
-    /// The object store that they are moved to, if they are.
-    pub fn objects(&self) -> Option<&ObjectStore> {
+    /// Returns the object store, if recordings are moved to one.
+    pub fn object_store(&self) -> Option<&ObjectStore> {
         self.s3.as_ref().filter(|_| self.store == StoreKind::S3)
     }
 
-    /// Where its files are, for a settings file in that folder.
-    pub(super) fn place(&mut self, folder: &Path) {
+    /// Resolves relative paths against `dir`.
+    pub(super) fn resolve_paths(&mut self, dir: &Path) {
         let Some(s3) = &mut self.s3 else { return };
         for file in s3.secret_key_file.iter_mut().chain(&mut s3.credentials_file) {
             if file.is_relative() {
-                *file = folder.join(&file);
+                *file = dir.join(&file);
             }
         }
     }
 
-    /// The first key whose value cannot work, and what was expected of it.
-    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
+    /// Returns the first invalid key and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
         let Some(s3) = &self.s3 else {
             let missing = self.store == StoreKind::S3;
             return missing.then(|| {
@@ -119,24 +119,25 @@ impl Recordings {
         if !matches!(s3.endpoint.scheme(), "http" | "https") {
             return Some(("s3", "endpoint: expected an http:// or https:// URL".to_owned()));
         }
-        let ways =
+        let secret_sources =
             [s3.secret_key.is_some(), s3.secret_key_file.is_some(), s3.secret_key_env.is_some()];
-        let tokens = [s3.session_token.is_some(), s3.session_token_env.is_some()];
+        let token_sources = [s3.session_token.is_some(), s3.session_token_env.is_some()];
         if s3.credentials_file.is_some() {
-            let has_more =
-                !s3.access_key.is_empty() || ways.contains(&true) || tokens.contains(&true);
+            let has_other_credentials = !s3.access_key.is_empty()
+                || secret_sources.contains(&true)
+                || token_sources.contains(&true);
             let expected =
                 "expected no access_key, secret_key or session_token with credentials_file";
-            return has_more.then(|| ("s3", expected.to_owned()));
+            return has_other_credentials.then(|| ("s3", expected.to_owned()));
         }
         if s3.access_key.is_empty() {
             return Some(("s3", "expected access_key or credentials_file".to_owned()));
         }
-        if tokens == [true, true] {
+        if token_sources == [true, true] {
             let expected = "expected only one of session_token and session_token_env";
             return Some(("s3", expected.to_owned()));
         }
-        if ways.into_iter().filter(|given| *given).count() != 1 {
+        if secret_sources.into_iter().filter(|given| *given).count() != 1 {
             let expected = "expected one of secret_key, secret_key_file and secret_key_env";
             return Some(("s3", expected.to_owned()));
         }
@@ -165,18 +166,21 @@ impl ObjectStore {
     ///
     /// # Errors
     /// The environment variable is not set.
-    pub fn token(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<Option<Plain>, String> {
+    pub fn token(
+        &self,
+        env: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<Option<PlainSecret>, String> {
         let Some(name) = &self.session_token_env else { return Ok(self.session_token.clone()) };
-        env(name).map(|token| Some(Plain::new(token))).ok_or_else(|| {
+        env(name).map(|token| Some(PlainSecret::new(token))).ok_or_else(|| {
             format!("recordings.s3.session_token_env: the environment variable {name:?} is not set")
         })
     }
 
-    /// The secret half of the key.
+    /// Returns the secret key.
     ///
     /// # Errors
-    /// What the operator has to mend: the file or the variable that is not there.
-    pub fn secret(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<Plain, String> {
+    /// A message for the operator if the file or variable is missing.
+    pub fn secret(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<PlainSecret, String> {
         if let Some(secret) = &self.secret_key {
             return Ok(secret.clone());
         }
@@ -184,10 +188,10 @@ impl ObjectStore {
             let text = std::fs::read_to_string(file).map_err(|error| {
                 format!("recordings.s3.secret_key_file: {} cannot be read: {error}", file.display())
             })?;
-            return Ok(Plain::new(text.trim()));
+            return Ok(PlainSecret::new(text.trim()));
         }
         let name = self.secret_key_env.as_deref().unwrap_or_default();
-        env(name).map(Plain::new).ok_or_else(|| {
+        env(name).map(PlainSecret::new).ok_or_else(|| {
             format!("recordings.s3.secret_key_env: the environment variable {name:?} is not set")
         })
     }
@@ -210,11 +214,11 @@ mod tests {
     }
 
     #[test]
-    fn the_disk_is_the_usual_store_and_relative_paths_start_at_the_file() {
+    fn defaults_to_disk_and_resolves_paths_against_the_file() {
         let settings = read("").unwrap().recordings;
         assert_eq!(settings.store, StoreKind::Disk);
         assert_eq!(settings.folder(), Path::new("/etc/yunling/./data/recordings"));
-        assert!(settings.objects().is_none());
+        assert!(settings.object_store().is_none());
         let settings = read("recordings: { folder: rec, keep_days: 30 }\n").unwrap().recordings;
         assert_eq!(settings.folder(), Path::new("/etc/yunling/rec"));
         assert_eq!((settings.keep_days, settings.link_s), (30, 604_800));
@@ -222,7 +226,7 @@ mod tests {
 
     #[test]
     fn only_oss_and_cos_default_to_the_bucket_in_the_host_name() {
-        for (host, more, expected) in [
+        for (host, extra, expected) in [
             ("oss-cn-hangzhou.aliyuncs.com", "", false),
             ("s3.oss-cn-hangzhou-internal.aliyuncs.com", "", false),
             ("cos.ap-guangzhou.myqcloud.com", "", false),
@@ -234,38 +238,38 @@ mod tests {
         ] {
             let text = format!(
                 "recordings: {{ store: s3, s3: {{ endpoint: \"https://{host}\", bucket: calls, \
-                 credentials_file: key{more} }} }}\n"
+                 credentials_file: key{extra} }} }}\n"
             );
             let s3 = read(&text).unwrap().recordings.s3.unwrap();
-            assert_eq!(s3.is_path_style(), expected, "{host}{more}");
+            assert_eq!(s3.is_path_style(), expected, "{host}{extra}");
             assert_eq!(s3.credentials_file.unwrap(), Path::new("/etc/yunling/key"));
         }
     }
 
     #[test]
-    fn an_object_store_is_whole_or_refused_with_its_key() {
-        let whole = "recordings: { store: s3, s3: { endpoint: \"https://s3.example.com\", \
+    fn incomplete_object_store_is_rejected_naming_the_key() {
+        let valid = "recordings: { store: s3, s3: { endpoint: \"https://s3.example.com\", \
                      bucket: calls, access_key: AK, secret_key: SK } }\n";
-        let settings = read(whole).unwrap().recordings;
-        let s3 = settings.objects().unwrap();
+        let settings = read(valid).unwrap().recordings;
+        let s3 = settings.object_store().unwrap();
         assert_eq!((s3.region.as_str(), s3.is_path_style()), ("us-east-1", true));
         assert_eq!(s3.secret(&|_| None).unwrap().expose(), "SK");
         assert!(!format!("{settings:?}").contains("SK"), "secrets are never shown");
-        for (text, said) in [
+        for (text, expected) in [
             ("recordings: { store: s3 }\n", "expected endpoint, bucket"),
-            (&whole.replace(", secret_key: SK", ""), "expected one of secret_key"),
-            (&whole.replace("access_key: AK, ", ""), "expected access_key or credentials_file"),
-            (&whole.replace("secret_key: SK", "credentials_file: k"), "expected no access_key"),
-            (&whole.replace("https://s3", "ftp://s3"), "http:// or https://"),
-            (&whole.replace("store: s3", "store: tape"), "recordings.store"),
+            (&valid.replace(", secret_key: SK", ""), "expected one of secret_key"),
+            (&valid.replace("access_key: AK, ", ""), "expected access_key or credentials_file"),
+            (&valid.replace("secret_key: SK", "credentials_file: k"), "expected no access_key"),
+            (&valid.replace("https://s3", "ftp://s3"), "http:// or https://"),
+            (&valid.replace("store: s3", "store: tape"), "recordings.store"),
             ("recordings: { link_s: 5 }\n", "expected 60 to"),
         ] {
             let error = read(text).unwrap_err();
-            assert!(error.contains(said), "{text} gave {error}");
+            assert!(error.contains(expected), "{text} gave {error}");
         }
-        let env = whole.replace("secret_key: SK", "secret_key_env: YL_S3");
+        let env = valid.replace("secret_key: SK", "secret_key_env: YL_S3");
         let settings = read(&env).unwrap().recordings;
-        let s3 = settings.objects().unwrap();
+        let s3 = settings.object_store().unwrap();
         assert_eq!(s3.secret(&|name| Some(format!("of {name}"))).unwrap().expose(), "of YL_S3");
         assert!(s3.secret(&|_| None).unwrap_err().contains("\"YL_S3\""));
     }

@@ -1,15 +1,15 @@
 use serde::Deserialize;
 
-/// `request_log:` — the requests that accounts' programs make.
+/// `request_log:` — the log of accounts' API requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RequestLogRule {
-    /// How long they are kept, days; 0: none are logged.
+    /// The retention period; 0 disables the log.
     pub keep_days: u32,
-    /// How many of one account are logged at most in a second; as many failures besides. Of strangers in
-    /// its name fewer.
+    /// The maximum requests logged per account per second. Failures have a separate allowance of
+    /// the same size, and unauthenticated requests a smaller one.
     pub per_account_per_s: u32,
-    /// How much of each body is kept, kibibytes; 0: nothing.
+    /// How much of each body is stored; 0 stores none.
     pub body_kib: u32,
 }
 
@@ -20,12 +20,11 @@ impl Default for RequestLogRule {
 }
 
 impl RequestLogRule {
-    /// Whether requests are logged.
-    pub fn is_kept(&self) -> bool {
+    pub fn is_enabled(&self) -> bool {
         self.keep_days > 0
     }
 
-    /// How much of each body is kept.
+    /// Returns `body_kib` in bytes.
     pub fn body_bytes(&self) -> usize {
         usize::try_from(self.body_kib).unwrap_or(usize::MAX).saturating_mul(1_024)
     }

@@ -7,33 +7,33 @@ use serde::Deserialize;
 use yunling_domain::Lang;
 
 use crate::config::yaml::Parsed;
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 
 /// `speech:`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Speech {
-    /// A folder of studio recordings that take the place of the packs inside the program.
+    /// A directory of studio recordings that replace the built-in prompt packs.
     pub packs: Option<PathBuf>,
-    /// In digit strings, 1 is read 幺 (as numbers are told on the telephone) instead of 一.
+    /// Whether 1 in digit strings is read as 幺, as is usual on the phone, instead of 一.
     pub yao_for_one: bool,
-    /// The pause between two contents, milliseconds.
+    /// The pause between two content items.
     pub gap_ms: u32,
-    /// The pause between two plays of a notice without keys, milliseconds.
+    /// The pause between two plays of a notice that takes no DTMF keys.
     pub replay_gap_ms: u32,
-    /// Silence between an answer and the first prompt, while the speech path opens, milliseconds.
+    /// Silence between the answer and the first prompt, while the speech path opens.
     pub lead_in_ms: u32,
-    /// Silence between the last prompt and our BYE, while the handset catches up, milliseconds.
+    /// Silence between the last prompt and the BYE, while the handset catches up.
     pub lead_out_ms: u32,
-    /// How much decoded media of the tenants' libraries is kept in memory, mebibytes.
+    /// The memory limit for decoded audio from tenants' media libraries.
     pub media_cache_mib: u32,
     /// The provider's `/v1/audio/speech` endpoint.
     pub url: Option<Parsed<url::Url>>,
     /// Instead of `url`: a program and its arguments. It reads text and writes a WAV file.
     pub command: Option<Vec<String>>,
     /// The bearer token for `url`.
-    pub api_key: Option<Plain>,
-    /// The environment variable that holds it.
+    pub api_key: Option<PlainSecret>,
+    /// The environment variable that holds the bearer token.
     pub api_key_env: Option<String>,
     /// The provider's model.
     pub model: Option<String>,
@@ -41,15 +41,15 @@ pub struct Speech {
     pub voice: Option<String>,
     /// Voices by language, which override `voice`.
     pub voices: BTreeMap<Lang, String>,
-    /// How long one synthesis may take, seconds.
+    /// The timeout for one synthesis.
     pub timeout_s: u32,
-    /// How long a caller in a flow or queue waits for a text, milliseconds.
+    /// How long a caller in a flow or queue waits for synthesis.
     pub live_timeout_ms: u32,
-    /// How long a call that is not yet dialled waits for a failing provider, seconds.
+    /// How long an undialled call waits for a failing provider.
     pub retry_s: u32,
-    /// Syntheses at once on this node.
+    /// The limit on concurrent syntheses on this node.
     pub concurrency: u32,
-    /// How much synthesised audio is kept in memory, mebibytes.
+    /// The memory limit for synthesised audio.
     pub cache_mib: u32,
     /// Characters synthesised per minute and node, for accounts without a limit of their own.
     pub chars_per_min: u32,
@@ -98,19 +98,20 @@ impl Speech {
         yunling_domain::speech::Settings { yao_for_one: self.yao_for_one }
     }
 
-    /// Starts relative paths from `folder`. A program without a slash is looked up in `PATH`.
-    pub(super) fn place(&mut self, folder: &Path) {
+    /// Resolves relative paths against `dir`. A program name without a slash is resolved through
+    /// `PATH`.
+    pub(super) fn resolve_paths(&mut self, dir: &Path) {
         if let Some(packs) = &mut self.packs {
-            *packs = folder.join(&*packs);
+            *packs = dir.join(&*packs);
         }
         let program = self.command.as_mut().and_then(|command| command.first_mut());
         if let Some(program) = program.filter(|program| program.contains('/')) {
-            *program = folder.join(&*program).display().to_string();
+            *program = dir.join(&*program).display().to_string();
         }
     }
 
-    /// The first key whose value cannot work, and what was expected.
-    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
+    /// Returns the first invalid key and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
         let is_http = |url: &Parsed<url::Url>| matches!(url.scheme(), "http" | "https");
         let is_empty = |command: &Vec<String>| command.first().is_none_or(String::is_empty);
         let rules = [
@@ -135,7 +136,7 @@ impl Speech {
         if let Some((_, key, problem)) = rules.into_iter().find(|(is_broken, ..)| *is_broken) {
             return Some((key, problem.to_owned()));
         }
-        let numbers = [
+        let ranges = [
             ("timeout_s", self.timeout_s, 1, 600),
             ("live_timeout_ms", self.live_timeout_ms, 100, 30_000),
             ("retry_s", self.retry_s, 0, 86_400),
@@ -143,9 +144,9 @@ impl Speech {
             ("cache_mib", self.cache_mib, 2, 1 << 20),
             ("chars_per_min", self.chars_per_min, 1, 1_000_000),
         ];
-        let (key, value, least, most) =
-            numbers.into_iter().find(|(_, value, least, most)| !(least..=most).contains(&value))?;
-        Some((key, format!("expected {least} to {most}, found {value}")))
+        let (key, value, min, max) =
+            ranges.into_iter().find(|(_, value, min, max)| !(min..=max).contains(&value))?;
+        Some((key, format!("expected {min} to {max}, found {value}")))
     }
 }
 
@@ -169,7 +170,7 @@ mod tests {
             ("{ command: [] }", Some("command")),
             ("{ concurrency: 0 }", Some("concurrency")),
         ] {
-            assert_eq!(read(text).impossible().map(|(key, _)| key), key, "{text}");
+            assert_eq!(read(text).first_problem().map(|(key, _)| key), key, "{text}");
         }
     }
 
@@ -178,7 +179,7 @@ mod tests {
         for (program, expected) in [("bin/say", "/etc/y/bin/say"), ("/say", "/say"), ("say", "say")]
         {
             let mut speech = read(&format!("command: [{program}, a/b]"));
-            speech.place(Path::new("/etc/y"));
+            speech.resolve_paths(Path::new("/etc/y"));
             assert_eq!(speech.command.unwrap(), [expected, "a/b"]);
         }
     }

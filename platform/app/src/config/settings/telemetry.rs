@@ -5,14 +5,14 @@ use serde::Deserialize;
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Telemetry {
-    /// The collector's base address, OTLP over HTTP; absent: no traces.
+    /// The collector's base URL for OTLP over HTTP; `None` disables tracing.
     pub otlp: Option<Parsed<url::Url>>,
     /// `service.name` of every span.
     pub service_name: String,
     /// The share of requests that are traced, 0 to 1.
     pub sample_ratio: f64,
-    /// The environment variable that holds more headers for the collector, `name=value,name=value`:
-    /// credentials do not belong into a file.
+    /// The environment variable that holds extra headers for the collector, as
+    /// `name=value,name=value`. It keeps credentials out of the file.
     pub headers_env: Option<String>,
 }
 
@@ -28,8 +28,8 @@ impl Default for Telemetry {
 }
 
 impl Telemetry {
-    /// The first key whose value cannot work, and what was expected of it.
-    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
+    /// Returns the first invalid key and what was expected.
+    pub(super) fn first_problem(&self) -> Option<(&'static str, String)> {
         let scheme = self.otlp.as_ref().map(|url| url.0.scheme());
         if let Some(scheme) = scheme.filter(|scheme| !matches!(*scheme, "http" | "https")) {
             return Some(("otlp", format!("expected http://… or https://…, found {scheme}://…")));

@@ -4,9 +4,9 @@ use super::FileError;
 
 /// Points `error` at the first full-width colon after a key, or unusual space in an indentation.
 /// The parser reports these on another line, or as an unknown field that looks right.
-pub(super) fn blame(text: &str, error: FileError) -> FileError {
+pub(super) fn add_hint(text: &str, error: FileError) -> FileError {
     let found = text.lines().zip(1..).find_map(|(line, number)| {
-        let (at, cause) = in_line(line)?;
+        let (at, cause) = find_in_line(line)?;
         Some((number, line[..at].chars().count() + 1, cause))
     });
     let Some((line, column, cause)) = found else {
@@ -17,13 +17,13 @@ pub(super) fn blame(text: &str, error: FileError) -> FileError {
             None => error,
         };
     };
-    let place = error.line.map(|line| format!("line {line}: ")).unwrap_or_default();
-    let problem = format!("{cause}; {place}{}", error.problem);
+    let original_line = error.line.map(|line| format!("line {line}: ")).unwrap_or_default();
+    let problem = format!("{cause}; {original_line}{}", error.problem);
     FileError { line: Some(line), column: Some(column), problem, ..error }
 }
 
 /// The byte offset and description of such a character before the line's value.
-fn in_line(line: &str) -> Option<(usize, String)> {
+fn find_in_line(line: &str) -> Option<(usize, String)> {
     let is_key = |c: char| c.is_ascii_alphanumeric() || "_-\"'".contains(c);
     let rest = line.trim_start_matches([' ', '-']).trim_start_matches(is_key);
     let rest = rest.trim_start_matches(' ');
@@ -32,12 +32,12 @@ fn in_line(line: &str) -> Option<(usize, String)> {
 }
 
 fn describe(character: char) -> Option<String> {
-    let (name, right) = match character {
+    let (name, replacement) = match character {
         '：' => ("full-width colon", "an ASCII colon and a space"),
         '，' => ("full-width comma", "an ASCII comma"),
         '\u{a0}' | '\u{202f}' => ("no-break space", "an ordinary space"),
         '\u{3000}' => ("full-width space", "ordinary spaces"),
         _ => return None,
     };
-    Some(format!("found a {name} (U+{:04X}): replace it with {right}", u32::from(character)))
+    Some(format!("found a {name} (U+{:04X}): replace it with {replacement}", u32::from(character)))
 }

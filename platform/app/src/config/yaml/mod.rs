@@ -1,5 +1,5 @@
-//! Reading YAML that people write: typed, and strict about unknown keys. Every failure says the
-//! file, the line, the column, the field and what was expected there.
+//! Typed parsing of YAML files that rejects unknown keys. Every error gives the file, line, column,
+//! field and expected value.
 
 mod lookalike;
 mod outline;
@@ -13,19 +13,19 @@ pub use scalar::{Parsed, Text, Zone};
 use serde::de::DeserializeOwned;
 use std::fmt;
 
-/// What is wrong in a file, and where. Prints as
-/// `tenant.yaml:7:12 accounts[0].caller_ids[0].number: expected …`.
+/// An error at a location in a file. Displays as `tenant.yaml:7:12
+/// accounts[0].caller_ids[0].number: expected …`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FileError {
-    /// The file, as it was named by whoever asked for it.
+    /// The file name, as the user gave it.
     pub file: String,
-    /// 1-based; `None` where the failure is not in one place (the file cannot be read).
+    /// 1-based; `None` if the error has no location, as for an unreadable file.
     pub line: Option<usize>,
     /// 1-based.
     pub column: Option<usize>,
     /// The field, empty for the document itself.
     pub path: String,
-    /// What was found and what was expected.
+    /// A description of the found and expected values.
     pub problem: String,
 }
 
@@ -46,8 +46,8 @@ impl fmt::Display for FileError {
 impl std::error::Error for FileError {}
 
 impl FileError {
-    /// A failure of the file as a whole.
-    pub fn whole(file: &str, problem: impl Into<String>) -> Self {
+    /// Creates an error about the file as a whole.
+    pub fn for_file(file: &str, problem: impl Into<String>) -> Self {
         Self {
             file: file.to_owned(),
             line: None,
@@ -58,32 +58,27 @@ impl FileError {
     }
 }
 
-/// Everything that is wrong in one or several files, one a line.
+/// All errors in one or more files, displayed one per line.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FileErrors(Vec<FileError>);
 
 impl FileErrors {
-    /// A single one.
     pub fn one(error: FileError) -> Self {
         Self(vec![error])
     }
 
-    /// Adds one.
     pub fn push(&mut self, error: FileError) {
         self.0.push(error);
     }
 
-    /// Adds others.
     pub fn extend(&mut self, others: Self) {
         self.0.extend(others.0);
     }
 
-    /// Whether nothing is wrong.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Each of them.
     pub fn iter(&self) -> impl Iterator<Item = &FileError> {
         self.0.iter()
     }
@@ -103,22 +98,25 @@ impl fmt::Display for FileErrors {
 
 impl std::error::Error for FileErrors {}
 
-/// Reads one document, within the limits of depth and alias expansion.
+/// Parses one document, enforcing the limits on depth and alias expansion.
 ///
 /// # Errors
-/// [`FileError`] with the place and the field.
+/// [`FileError`] with the location and field.
 pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, Outline), FileError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let blame = |error| lookalike::blame(text, error);
-    let outline = Outline::scan(file, text).map_err(blame)?;
-    Ok((serde_yaml::from_str(text).map_err(|error| blame(explain(file, &error)))?, outline))
+    let with_hint = |error| lookalike::add_hint(text, error);
+    let outline = Outline::scan(file, text).map_err(with_hint)?;
+    Ok((
+        serde_yaml::from_str(text).map_err(|error| with_hint(to_file_error(file, &error)))?,
+        outline,
+    ))
 }
 
-/// Takes serde_yaml's error apart: it prints `path: message at line L column C`.
-fn explain(file: &str, error: &serde_yaml::Error) -> FileError {
+/// Converts a serde_yaml error by parsing its text, `path: message at line L column C`.
+fn to_file_error(file: &str, error: &serde_yaml::Error) -> FileError {
     let printed = error.to_string();
-    let place = error.location().map(|at| (at.line(), at.column()));
-    let message = match place {
+    let location = error.location().map(|at| (at.line(), at.column()));
+    let message = match location {
         Some((line, column)) => {
             printed.strip_suffix(&format!(" at line {line} column {column}")).unwrap_or(&printed)
         }
@@ -127,15 +125,15 @@ fn explain(file: &str, error: &serde_yaml::Error) -> FileError {
     let (path, problem) = split_path(message);
     FileError {
         file: file.to_owned(),
-        line: place.map(|(line, _)| line),
-        column: place.map(|(_, column)| column),
+        line: location.map(|(line, _)| line),
+        column: location.map(|(_, column)| column),
         path: path.to_owned(),
         problem: problem.to_owned(),
     }
 }
 
-/// `accounts[0].sid: what is wrong` → both halves. A path has no space; a message without one has
-/// its first colon after a word with spaces before it.
+/// Splits `accounts[0].sid: problem` into path and problem. A path has no spaces, whereas a message
+/// without a path has a space before its first colon.
 fn split_path(message: &str) -> (&str, &str) {
     match message.split_once(": ") {
         Some((path, problem)) if looks_like_path(path) => (path, problem),
@@ -160,21 +158,21 @@ mod tests {
     #[derive(Debug, Deserialize)]
     #[serde(deny_unknown_fields)]
     struct Sample {
-        #[expect(dead_code, reason = "only its shape matters here")]
+        #[expect(dead_code, reason = "only the schema is used")]
         items: Vec<Item>,
     }
 
     #[derive(Debug, Deserialize)]
     #[serde(deny_unknown_fields)]
     struct Item {
-        #[expect(dead_code, reason = "only its shape matters here")]
+        #[expect(dead_code, reason = "only the schema is used")]
         address: Parsed<std::net::IpAddr>,
-        #[expect(dead_code, reason = "only its shape matters here")]
+        #[expect(dead_code, reason = "only the schema is used")]
         size: Option<u32>,
     }
 
     #[test]
-    fn every_failure_names_its_place_and_field() {
+    fn errors_include_location_and_field() {
         let cases = [
             (
                 "items:\n  - { address: 10.0.0.1, size: many }\n",
@@ -202,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_read_well_is_found_again() {
+    fn outline_locates_fields_after_parsing() {
         let text = "a:\n  - b: 1\n    c: two\n";
         let (_, outline) = parse::<BTreeMap<String, serde_json::Value>>("t.yaml", text).unwrap();
         let path = FieldPath::root().key("a").index(0).key("c");
@@ -213,7 +211,7 @@ mod tests {
 
     #[test]
     fn tenant_files_are_read_or_refused_with_the_cause() {
-        let read = |text| crate::config::documents::read_sent("t.yaml", text).map(drop);
+        let read = |text| crate::config::documents::read_submitted("t.yaml", text).map(drop);
         read(include_str!("../../../fixtures/tenant-bom.yaml")).unwrap();
         let cases = [
             (include_str!("../../../fixtures/tenant-duplicate-key.yaml"), 14, "duplicate key"),
@@ -224,8 +222,11 @@ mod tests {
             ("set:\u{a0}a\naccounts: []", 1, "no-break space"),
         ];
         for (text, line, cause) in cases {
-            let said = read(text).unwrap_err().to_string();
-            assert!(said.starts_with(&format!("t.yaml:{line}:")) && said.contains(cause), "{said}");
+            let message = read(text).unwrap_err().to_string();
+            assert!(
+                message.starts_with(&format!("t.yaml:{line}:")) && message.contains(cause),
+                "{message}"
+            );
         }
         let aliases = read(include_str!("../../../fixtures/flow-aliases.yaml")).unwrap_err();
         assert!(aliases.to_string().contains("aliases expand"), "{aliases}");

@@ -13,7 +13,7 @@ const MAX_DEPTH: usize = 64;
 /// Aliases may add this many bytes, or [`EXPANSION_FACTOR`] times the text if that is more.
 const EXPANSION_BYTES: usize = 4 << 20;
 const EXPANSION_FACTOR: usize = 16;
-/// What a value counts for besides its text.
+/// The overhead counted for each value, in addition to its text.
 const NODE_BYTES: usize = 64;
 
 /// The positions of a document's fields.
@@ -36,7 +36,7 @@ struct Node {
 }
 
 /// A list or map whose end has not been read yet.
-struct Open {
+struct OpenCollection {
     node: usize,
     is_map: bool,
     items: usize,
@@ -67,13 +67,14 @@ impl Outline {
                 located(file, at, "invalid tag: put text that starts with ! in quotes".to_owned())
             })?;
             let event = event.map_err(|error| {
-                let place = |at: Option<Mark>| {
+                let describe_mark = |at: Option<Mark>| {
                     at.map(|at| format!(" at line {} column {}", at.line + 1, at.column + 1))
                 };
-                let at = place(error.problem_mark()).unwrap_or_default();
-                let start =
-                    place(error.context_mark()).filter(|start| *start != at).unwrap_or_default();
-                let context = error.context().map(|what| format!(", {what}{start}"));
+                let at = describe_mark(error.problem_mark()).unwrap_or_default();
+                let start = describe_mark(error.context_mark())
+                    .filter(|start| *start != at)
+                    .unwrap_or_default();
+                let context = error.context().map(|context| format!(", {context}{start}"));
                 let problem = format!("{}{at}{}", error.problem(), context.unwrap_or_default());
                 located(file, error.problem_mark(), problem)
             })?;
@@ -101,13 +102,13 @@ fn located(file: &str, at: Option<Mark>, problem: String) -> FileError {
     FileError {
         line: at.map(|at| at.line as usize + 1),
         column: at.map(|at| at.column as usize + 1),
-        ..FileError::whole(file, problem)
+        ..FileError::for_file(file, problem)
     }
 }
 
 struct Scan {
     outline: Outline,
-    open: Vec<Open>,
+    open: Vec<OpenCollection>,
     /// By name: the node, and whether the name was defined before.
     anchors: HashMap<String, (usize, bool)>,
     last_anchored: usize,
@@ -129,10 +130,10 @@ impl Scan {
             | EventData::MappingStart { anchor, tag, .. } => {
                 self.check_depth(1)?;
                 let node = self.add(at, anchor, tag, String::new());
-                self.open.push(Open { node, is_map, items: 0, key: None });
+                self.open.push(OpenCollection { node, is_map, items: 0, key: None });
             }
             EventData::SequenceEnd | EventData::MappingEnd => {
-                if let Some(Open { node, .. }) = self.open.pop() {
+                if let Some(OpenCollection { node, .. }) = self.open.pop() {
                     self.outline.nodes[node].depth += 1;
                     self.attach(node)?;
                 }
@@ -188,8 +189,8 @@ impl Scan {
         self.attach(node)
     }
 
-    fn check_depth(&self, more: usize) -> Result<(), String> {
-        if self.open.len() + more > MAX_DEPTH {
+    fn check_depth(&self, extra_depth: usize) -> Result<(), String> {
+        if self.open.len() + extra_depth > MAX_DEPTH {
             return Err(format!("lists and maps are nested more than {MAX_DEPTH} levels deep"));
         }
         Ok(())
@@ -204,7 +205,7 @@ impl Scan {
         let step = match parent.key.take() {
             Some(key) => Step::Key(nodes[key].text.clone()),
             None if parent.is_map => {
-                // serde_yaml would keep the last value of a map without a word.
+                // serde_yaml would silently use the last value of a duplicate key.
                 let key = &nodes[node].text;
                 let first = self.outline.children.get(&(parent.node, Step::Key(key.clone())));
                 if first.is_some() && nodes[node].depth == 0 {

@@ -1,49 +1,49 @@
 use std::fmt;
 
-/// One step down into a document.
+/// One segment of a [`FieldPath`].
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Step {
-    /// Into the value of a key.
+    /// A map key.
     Key(String),
-    /// Into an item of a list, from 0.
+    /// A zero-based list index.
     Index(usize),
 }
 
-/// Where a field stands in a document; prints as `accounts[0].caller_ids[0].number`.
+/// The path of a field in a document. Displays as `accounts[0].caller_ids[0].number`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FieldPath(Vec<Step>);
 
 impl FieldPath {
-    /// The document itself.
+    /// Returns the path of the document itself.
     pub fn root() -> Self {
         Self::default()
     }
 
-    /// The value of a key below this one.
+    /// Returns this path with a map key appended.
     #[must_use]
     pub fn key(&self, key: impl Into<String>) -> Self {
-        self.down(Step::Key(key.into()))
+        self.child(Step::Key(key.into()))
     }
 
-    /// An item of the list at this one.
+    /// Returns this path with a list index appended.
     #[must_use]
     pub fn index(&self, index: usize) -> Self {
-        self.down(Step::Index(index))
+        self.child(Step::Index(index))
     }
 
-    /// A field further down: `inner` as seen from this one.
+    /// Returns this path with `inner` appended.
     #[must_use]
-    pub fn under(&self, inner: &Self) -> Self {
+    pub fn join(&self, inner: &Self) -> Self {
         Self([self.0.as_slice(), inner.0.as_slice()].concat())
     }
 
-    fn down(&self, step: Step) -> Self {
+    fn child(&self, step: Step) -> Self {
         let mut steps = self.0.clone();
         steps.push(step);
         Self(steps)
     }
 
-    /// The steps from the document down.
+    /// Returns the segments, starting at the root.
     pub fn steps(&self) -> &[Step] {
         &self.0
     }

@@ -1,4 +1,4 @@
-//! Scalars that are checked where they are read, so that the reader can say the place.
+//! Scalars that are validated during deserialisation, so that errors have a location.
 
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
@@ -7,7 +7,7 @@ use std::marker::PhantomData;
 use std::ops::Deref;
 use std::str::FromStr;
 
-/// A value written as text and parsed on the way in. A bare number (`13800100001`) counts as text.
+/// A value that is deserialised by parsing text. A bare number (`13800100001`) counts as text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Parsed<T>(pub T);
 
@@ -29,14 +29,14 @@ where
     T: FromStr,
     T::Err: fmt::Display,
 {
-    fn deserialize<D: Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
-        reader.deserialize_str(TextVisitor(PhantomData)).map(Self)
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_str(TextVisitor(PhantomData)).map(Self)
     }
 }
 
 impl<T: fmt::Display> Serialize for Parsed<T> {
-    fn serialize<S: Serializer>(&self, writer: S) -> Result<S::Ok, S::Error> {
-        writer.collect_str(&self.0)
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&self.0)
     }
 }
 
@@ -75,24 +75,22 @@ impl FromStr for Zone {
 }
 
 impl<'de> Deserialize<'de> for Zone {
-    fn deserialize<D: Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
-        Parsed::deserialize(reader).map(|parsed| parsed.0)
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Parsed::deserialize(deserializer).map(|parsed| parsed.0)
     }
 }
 
 impl Serialize for Zone {
-    fn serialize<S: Serializer>(&self, writer: S) -> Result<S::Ok, S::Error> {
-        writer.serialize_str(self.0.name())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.0.name())
     }
 }
 
-/// Text with something in it, of at most `MAX` characters, without control characters, spaces cut
-/// off at both ends.
+/// Trimmed, non-empty text of at most `MAX` characters, without control characters.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Text<const MAX: usize>(String);
 
 impl<const MAX: usize> Text<MAX> {
-    /// The text.
     pub fn as_str(&self) -> &str {
         &self.0
     }

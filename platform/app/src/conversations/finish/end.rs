@@ -1,55 +1,56 @@
-//! Writes the ends of conversations, many to a statement.
+//! Writes conversation ends, merging many into each statement.
 
-use yunling_store::attempts::{Ending, NewAttempt, finish_attempts};
+use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts};
 use yunling_store::centre::visits;
-use yunling_store::talks::{self, Talk};
-use yunling_store::trace_contexts::platform_side::note;
+use yunling_store::conversation_ends::{self, ConversationEnd};
+use yunling_store::trace_contexts::platform_side::insert;
 use yunling_store::{DatabaseTransaction, Merge, StoreError, batches, campaigns, requests};
 
 use super::RequestResult;
 
-/// The end of one conversation. Its outcome is false if it was written before.
-pub(super) struct End {
+/// The write that ends one conversation. Its output is false if the end was already written.
+pub(super) struct EndWrite {
     pub(super) row: NewAttempt,
-    pub(super) ending: Ending,
-    pub(super) talk: Option<Talk>,
+    pub(super) ending: AttemptEnding,
+    pub(super) conversation_end: Option<ConversationEnd>,
     pub(super) result: RequestResult,
     pub(super) traceparent: Option<String>,
 }
 
-impl Merge for End {
+impl Merge for EndWrite {
     type Output = bool;
 
     async fn write_all(tx: &DatabaseTransaction, ends: &[Self]) -> Result<Vec<bool>, StoreError> {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
-        let firsts = finish_attempts(tx, &endings).await?;
+        let is_new = finish_attempts(tx, &endings).await?;
         let (mut singles, mut results) = (Vec::new(), Vec::new());
-        for (Self { row, ending, talk, result, traceparent }, is_first) in ends.iter().zip(&firsts)
+        for (Self { row, ending, conversation_end, result, traceparent }, is_first) in
+            ends.iter().zip(&is_new)
         {
             if !is_first {
                 continue;
             }
             let at = ending.ended_at;
             if let (Some(callback), Some(traceparent)) = (ending.deliveries.first(), traceparent) {
-                note(tx, &callback.id, traceparent, at).await?;
+                insert(tx, &callback.id, traceparent, at).await?;
             }
             if row.info.is_some() {
                 visits::close(tx, &row.account, &row.conversation_id, at).await?;
             }
-            if let Some(talk) = talk {
-                talks::finish(tx, &row.account, talk).await?;
+            if let Some(conversation_end) = conversation_end {
+                conversation_ends::finish(tx, &row.account, conversation_end).await?;
             }
             match result {
                 RequestResult::Single => singles.push((&row.account, &row.request_id)),
-                // Their feed jobs finish these requests, after the last number.
+                // Feed jobs finish batch and campaign requests, after the last number.
                 RequestResult::Batch(outcome) => results.push((&row.request_id, at, *outcome)),
                 RequestResult::Campaign(ended) => {
-                    campaigns::note_result(tx, &row.call_id, ended).await?;
+                    campaigns::record_result(tx, &row.call_id, ended).await?;
                 }
             }
         }
         requests::finish_all(tx, &singles).await?;
-        batches::note_results(tx, &results).await?;
-        Ok(firsts)
+        batches::record_results(tx, &results).await?;
+        Ok(is_new)
     }
 }

@@ -1,6 +1,6 @@
-//! What is known of a conversation that has ended.
+//! The details of an ended conversation, from which its records are written.
 
-use crate::recordings::RecordingFacts;
+use crate::recordings::RecordingSummary;
 use std::sync::Arc;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::call_quality::Mos;
@@ -11,29 +11,28 @@ use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
 use yunling_store::centre::dispositions::Dispositions;
 
-/// A conversation that has ended.
+/// An ended conversation.
 #[derive(Debug, Clone)]
 pub struct ConversationFacts {
-    /// The row that it started from.
+    /// The attempt that the conversation started from.
     pub attempt: Attempt,
     /// The program's result.
     pub summary: Summary,
-    /// Its legs by `callSeq`; at least one.
+    /// Ordered by `callSeq`; never empty.
     pub legs: Vec<LegRecord>,
-    /// When its parties were first bridged.
+    /// The time when the parties were first bridged.
     pub bridged_at: Option<Micros>,
-    /// Its recording.
-    pub recording: Option<RecordingFacts>,
+    pub recording: Option<RecordingSummary>,
     /// Whether all numbers but the caller's are masked.
     pub is_masked: bool,
-    /// The position of its last callback among its callbacks.
+    /// The sequence number of the conversation's last callback.
     pub seq: u32,
-    /// What its agents have chosen so far.
+    /// The dispositions that agents have chosen so far.
     pub dispositions: Dispositions,
 }
 
 impl ConversationFacts {
-    /// With no bridge, recording, masking, earlier callback or disposition.
+    /// Creates facts with no bridge, recording, masking, earlier callback or disposition.
     pub fn new(attempt: Attempt, summary: Summary, legs: Vec<LegRecord>) -> Self {
         Self {
             attempt,
@@ -47,13 +46,13 @@ impl ConversationFacts {
         }
     }
 
-    /// When the last leg ended.
+    /// Returns the time when the last leg ended.
     pub fn ended_at(&self) -> Micros {
         self.legs.iter().map(|leg| leg.ended_at).max().expect("a conversation has a leg")
     }
 }
 
-/// The role of an outbound leg, by its lane and position.
+/// Returns the role of an outbound leg, from its lane and position.
 pub fn role_of(row: &NewAttempt, party: Party) -> Role {
     match (row.lane, party) {
         _ if row
@@ -63,61 +62,56 @@ pub fn role_of(row: &NewAttempt, party: Party) -> Role {
         {
             Role::Callee
         }
-        (AttemptLane::Talk, Party::CALLER) => Role::Caller,
+        (AttemptLane::Interactive, Party::CALLER) => Role::Caller,
         (_, Party(2..)) => Role::ThirdParty,
         _ => Role::Callee,
     }
 }
 
-/// What is known of one leg.
+/// The details of one ended leg.
 #[derive(Debug, Clone)]
 pub struct LegRecord {
-    /// Whose it was.
     pub party: Party,
-    /// Why it was in the conversation.
     pub role: Role,
-    /// How many trunks were tried.
+    /// The number of trunks tried.
     pub attempts: u8,
-    /// Its call.
     pub call: CallId,
-    /// The number called, as it is stored.
+    /// The called number, in stored form.
     pub number: String,
-    /// The same as callbacks show it.
+    /// The called number, as callbacks show it.
     pub shown: String,
-    /// The line number shown, as it is stored.
+    /// The caller ID, in stored form.
     pub line: String,
-    /// The trunk that was tried last.
+    /// The last trunk tried.
     pub trunk: Option<Arc<str>>,
-    /// The first dial; never dialled: when that was decided.
+    /// The time of the first dial, or of the decision not to dial.
     pub started_at: Micros,
-    /// The first 18x.
+    /// The time of the first 18x.
     pub ring_at: Option<Micros>,
-    /// The answer; none for one that crossed our CANCEL.
+    /// `None` also for an answer that crossed our CANCEL.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Micros,
     /// The published cause.
     pub cause: CallCause,
-    /// Whose fault it was.
+    /// The party responsible for a failure.
     pub fault: Fault,
     /// Additive `hangupReason`.
     pub hangup_reason: &'static str,
-    /// What the network said; nothing where it was never dialled.
+    /// How the network ended the leg; `None` if it was never dialled.
     pub termination: Option<Termination>,
-    /// Media measurements.
-    pub figures: Option<serde_json::Value>,
-    /// It was answered, but no media arrived.
+    pub media_stats: Option<serde_json::Value>,
+    /// Whether the leg was answered but received no media.
     pub no_media: bool,
     /// The estimated audio quality.
     pub mos: Option<Mos>,
-    /// The rule of the gate that decided.
+    /// The gate rule that decided the call.
     pub rule: Option<String>,
     /// Present on contact-centre legs.
     pub info: Option<LegInfo>,
 }
 
 impl LegRecord {
-    /// The leg of a row that ended at `at` without being dialled.
+    /// Creates the record of a leg that ended at `at` without being dialled.
     pub fn undialled(row: &NewAttempt, party: Party, at: Micros, fault: Fault) -> Self {
         Self {
             party,
@@ -136,7 +130,7 @@ impl LegRecord {
             fault,
             hangup_reason: EndKind::Refused.name(),
             termination: None,
-            figures: None,
+            media_stats: None,
             no_media: false,
             mos: None,
             rule: row.rule.clone(),
@@ -144,7 +138,8 @@ impl LegRecord {
         }
     }
 
-    /// The leg of a row with this result. Without a trunk it never reached the network.
+    /// Creates the record of a leg with this outcome. A PSTN leg without a trunk never reached the
+    /// network.
     pub fn ended(row: &NewAttempt, outcome: &LegOutcome, trunk: Option<Arc<str>>) -> Self {
         Self {
             attempts: outcome.attempts,

@@ -1,50 +1,50 @@
 //! The one transaction that ends a conversation: its rows, a CDR per leg, its event log and its
 //! callback. The program supplies the callback and what the end means for its request.
 
-mod click_to_call;
 mod end;
 mod facts;
+mod multi_leg;
 mod notice;
 
 pub use facts::{ConversationFacts, LegRecord, role_of};
 
 use crate::requests::cache::request_of;
 use crate::{App, trace_context};
-use end::End;
+use end::EndWrite;
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::callback::duration_s;
 use yunling_domain::campaign::CallResult;
 use yunling_domain::conversation::Summary;
 use yunling_domain::event::ConversationEvent;
-use yunling_store::attempts::{Ending, NewAttempt};
+use yunling_store::attempts::{AttemptEnding, NewAttempt};
 use yunling_store::calls::Cdr;
-use yunling_store::conversations::{NewConversation, Story};
+use yunling_store::conversation_ends::ConversationEnd;
+use yunling_store::conversations::{EventLog, NewConversation};
 use yunling_store::deliveries::NewDelivery;
-use yunling_store::talks::Talk;
 use yunling_store::{Lane, RequestKind, StoreError, Urgency, campaigns, requests};
 
 /// The width of a CDR's callee column.
-const RECORDED_CHARS: usize = 32;
+const MAX_CALLEE_CHARS: usize = 32;
 
-/// What a program adds to the transaction.
+/// The rows that a program adds to the transaction.
 struct Records {
     calls: Vec<Cdr>,
     callbacks: Vec<NewDelivery>,
-    talk: Option<Talk>,
+    conversation_end: Option<ConversationEnd>,
     result: RequestResult,
 }
 
-/// What the end of a conversation means for its request.
+/// The effect of a conversation's end on its request.
 enum RequestResult {
     Single,
     Batch(BatchOutcome),
-    Campaign(campaigns::Ended),
+    Campaign(campaigns::CampaignCallEnd),
 }
 
-/// Writes the end of a conversation. Returns false, and changes nothing, if it was written before.
+/// Writes the end of a conversation. Returns false and changes nothing if it was already written.
 ///
 /// # Errors
-/// Those of the database. The caller must retry, or the facts are lost.
+/// A database error. The calling code must retry, or the conversation's records are lost.
 pub async fn finish(
     app: &App,
     facts: &ConversationFacts,
@@ -53,11 +53,12 @@ pub async fn finish(
     let (row, ended_at) = (facts.attempt.queued.clone(), facts.ended_at());
     let request = request_of(app, &row).await?;
     let kind = request.kind;
-    let Records { calls, callbacks, talk, result } = records(app, facts, request).await?;
-    // A campaign number that goes back to waiting has had no call.
+    let Records { calls, callbacks, conversation_end, result } =
+        records(app, facts, request).await?;
+    // A campaign number that is requeued does not count as a call.
     let is_call =
         !matches!(&result, RequestResult::Campaign(ended) if ended.result == CallResult::PutBack);
-    let ending = Ending {
+    let ending = AttemptEnding {
         attempt_id: facts.attempt.id,
         ended_at,
         calls: if is_call { calls } else { Vec::new() },
@@ -67,23 +68,24 @@ pub async fn finish(
             kind,
             started_at: events.first().map_or(facts.legs[0].started_at, |event| event.at),
             ended_at,
-            story: Story::pack(&events)?,
+            event_log: EventLog::pack(&events)?,
         }),
         deliveries: if is_call { callbacks } else { Vec::new() },
     };
     let has_callback = !ending.deliveries.is_empty();
-    // A person or an agent's desktop may wait for the end of a conversation between people.
-    let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
-    let (talk, traceparent) = (talk.filter(|_| is_call), trace_context::current());
-    let end = End { row, ending, talk, result, traceparent };
+    // A user or an agent's desktop may be waiting for the end of a multi-leg conversation.
+    let urgency = if row.is_multi_leg() { Urgency::Now } else { Urgency::NextTick };
+    let (conversation_end, traceparent) =
+        (conversation_end.filter(|_| is_call), trace_context::current());
+    let end = EndWrite { row, ending, conversation_end, result, traceparent };
     let is_first = app.store().writer().merge(Lane::Record, urgency, end).await?;
     if kind != RequestKind::Batch {
         app.request_cache().forget(&facts.attempt.queued);
     }
     if is_first && is_call {
-        count(facts, kind);
+        count_metrics(facts, kind);
         if has_callback {
-            app.poke().deliveries();
+            app.wake().deliveries();
         }
     }
     Ok(is_first)
@@ -99,27 +101,27 @@ async fn records(
             notice::records(app, facts, &mut request, input_key).await?
         }
         // A queue campaign: leg 0 gives the campaign's result, and all legs make the CDR.
-        Summary::ClickToCall { ending, hangup_reason } if request.kind == RequestKind::Campaign => {
+        Summary::MultiLeg { ending, hangup_reason } if request.kind == RequestKind::Campaign => {
             let Records { mut callbacks, result, .. } =
                 notice::records(app, facts, &mut request, None).await?;
             // A campaign's own `cdrUrl` is for its results; the CDR goes to the application.
             request.urls = serde_json::json!({});
-            let Records { calls, callbacks: cdr, talk, .. } =
-                click_to_call::records(app, facts, &request, ending, hangup_reason);
+            let Records { calls, callbacks: cdr, conversation_end, .. } =
+                multi_leg::records(app, facts, &request, ending, hangup_reason);
             callbacks.extend(cdr);
             for (callback, seq) in callbacks.iter_mut().zip(facts.seq..) {
                 callback.seq = seq;
             }
-            Records { calls, callbacks, talk, result }
+            Records { calls, callbacks, conversation_end, result }
         }
-        Summary::ClickToCall { ending, hangup_reason } => {
-            click_to_call::records(app, facts, &request, ending, hangup_reason)
+        Summary::MultiLeg { ending, hangup_reason } => {
+            multi_leg::records(app, facts, &request, ending, hangup_reason)
         }
     })
 }
 
-/// The fields of a leg's CDR that do not depend on the program.
-fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
+/// Builds the fields of a leg's CDR that do not depend on the program.
+fn base_cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
     let termination = leg.termination.as_ref();
     Cdr {
         call_id: leg.call.clone(),
@@ -130,7 +132,7 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         from_number: leg.line.clone(),
         to_number: match leg.number.as_str() {
             // A batch entry that is not a number.
-            "" => leg.shown.chars().take(RECORDED_CHARS).collect(),
+            "" => leg.shown.chars().take(MAX_CALLEE_CHARS).collect(),
             number => number.to_owned(),
         },
         trunk: leg.trunk.as_deref().map(str::to_owned),
@@ -146,7 +148,7 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         sip_code: termination.and_then(|termination| termination.sip_code),
         q850: termination.and_then(|termination| termination.q850),
         input_key: None,
-        figures: leg.figures.clone(),
+        media_stats: leg.media_stats.clone(),
         no_media: leg.no_media,
         mos: leg.mos,
         rule: leg.rule.clone(),
@@ -159,7 +161,7 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
     }
 }
 
-fn count(facts: &ConversationFacts, kind: RequestKind) {
+fn count_metrics(facts: &ConversationFacts, kind: RequestKind) {
     for leg in &facts.legs {
         metrics::counter!(
             "yunling_calls_ended_total",
@@ -169,7 +171,7 @@ fn count(facts: &ConversationFacts, kind: RequestKind) {
         )
         .increment(1);
     }
-    if let Summary::ClickToCall { ending, .. } = facts.summary {
+    if let Summary::MultiLeg { ending, .. } = facts.summary {
         let bye_type = ending.bye_type.number().to_string();
         metrics::counter!("yunling_talks_ended_total", "bye_type" => bye_type).increment(1);
     }

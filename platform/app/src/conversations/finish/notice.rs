@@ -1,11 +1,11 @@
 //! The end of a notice: its result callback, and its result in a batch or campaign.
 
-use super::{ConversationFacts, Records, RequestResult, cdr};
+use super::{ConversationFacts, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
 use yunling_domain::batch::{BatchOutcome, NumberResult};
 use yunling_domain::callback::{ResultCallback, ResultFacts, ResultKind};
-use yunling_domain::campaign::{CallFacts, CallResult, Lines};
+use yunling_domain::campaign::{CallFacts, CallResult, CallerIdRules};
 use yunling_domain::policy::Rule;
 use yunling_store::calls::Cdr;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
@@ -19,14 +19,14 @@ pub(super) async fn records(
     input_key: Option<char>,
 ) -> Result<Records, StoreError> {
     let (row, leg) = (&facts.attempt.queued, &facts.legs[0]);
-    let call = Cdr { input_key: input_key.map(String::from), ..cdr(row, leg, request.kind) };
+    let call = Cdr { input_key: input_key.map(String::from), ..base_cdr(row, leg, request.kind) };
     let result = match request.kind {
         RequestKind::Campaign => {
             let mut ended = campaign_result(facts, &call);
             let reader = app.store().reader();
-            if let Some(number) = campaigns::platform_side::briefing(reader, &leg.call).await? {
+            if let Some(number) = campaigns::platform_side::dial_details(reader, &leg.call).await? {
                 if ended.result == CallResult::Refused
-                    && has_other_caller_id(app, facts, &number.rules.lines)
+                    && has_other_caller_id(app, facts, &number.rules.caller_ids)
                 {
                     ended.result = CallResult::PutBack;
                 }
@@ -34,7 +34,7 @@ pub(super) async fn records(
             }
             RequestResult::Campaign(ended)
         }
-        RequestKind::Batch => RequestResult::Batch(BatchOutcome::of(&NumberResult {
+        RequestKind::Batch => RequestResult::Batch(BatchOutcome::from_result(&NumberResult {
             answered: leg.answered_at.is_some(),
             reason: call.reason,
             dialled: leg.attempts > 0,
@@ -50,11 +50,11 @@ pub(super) async fn records(
         | RequestKind::Queue => RequestResult::Single,
     };
     let callbacks = callback(app, facts, request, input_key).into_iter().collect();
-    Ok(Records { calls: vec![call], callbacks, talk: None, result })
+    Ok(Records { calls: vec![call], callbacks, conversation_end: None, result })
 }
 
 /// Whether the call was refused only because its caller ID was removed, and its campaign has another.
-fn has_other_caller_id(app: &App, facts: &ConversationFacts, lines: &Lines) -> bool {
+fn has_other_caller_id(app: &App, facts: &ConversationFacts, lines: &CallerIdRules) -> bool {
     let (row, directory) = (&facts.attempt.queued, app.directory());
     let rules = [Rule::CallerIdOwned, Rule::CallerIdForApplication].map(|rule| Some(rule.name()));
     rules.contains(&facts.legs[0].rule.as_deref())
@@ -64,9 +64,9 @@ fn has_other_caller_id(app: &App, facts: &ConversationFacts, lines: &Lines) -> b
         })
 }
 
-fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::Ended {
+fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::CampaignCallEnd {
     let leg = &facts.legs[0];
-    let result = CallResult::of(&CallFacts {
+    let result = CallResult::from_facts(&CallFacts {
         answered: leg.answered_at.is_some(),
         confirmed: call.input_key.is_some(),
         reason: call.reason,
@@ -78,7 +78,7 @@ fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::Ended {
         dialled: leg.attempts > 0 || facts.attempt.invited_at.is_some(),
         rule: leg.rule.as_deref(),
     });
-    campaigns::Ended {
+    campaigns::CampaignCallEnd {
         at: leg.started_at,
         answered_at: leg.answered_at,
         ended_at: leg.ended_at,

@@ -3,7 +3,7 @@ use super::*;
 use crate::auth::{ReadCalls, ReadDeliveries, ResendDeliveries};
 use crate::cdrs::get_call::CallView;
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::notices::submit::{Accepted, Envelope, NoticeRequest};
+use crate::notices::submit::{AcceptedCall, NoticeRequest, RequestMetadata};
 use crate::{callbacks, cdrs, notices};
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
@@ -19,26 +19,26 @@ use yunling_store::{PageRequest, attempts};
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 
-async fn submit(world: &World, more: Value) -> (Accepted, Attempt) {
+async fn submit(world: &World, extra_fields: Value) -> (AcceptedCall, Attempt) {
     let mut body = json!({
         "appid": APPID, "to": "13800100001", "userdata": "ud",
         "contents": [{"type": "voice", "content": "prompt1.wav"}], "finishkey": "1",
     });
-    body.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    body.as_object_mut().unwrap().extend(extra_fields.as_object().unwrap().clone());
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).unwrap();
     let accepted =
-        crate::notices::submit(&world.app, &world.caller(), &request, Envelope::default())
+        crate::notices::submit(&world.app, &world.caller(), &request, RequestMetadata::default())
             .await
             .unwrap();
     let account = AccountId::new(ACCOUNT);
-    let attempt = attempts::of_call(world.app.store().reader(), &account, &accepted.call_id)
+    let attempt = attempts::for_call(world.app.store().reader(), &account, &accepted.call_id)
         .await
         .unwrap()
         .unwrap();
     (accepted, attempt)
 }
 
-fn talked(attempt: Attempt) -> ConversationFacts {
+fn answered_call(attempt: Attempt) -> ConversationFacts {
     let start = attempt.queued.created_at.plus_ms(100);
     let leg = LegRecord {
         attempts: 1,
@@ -47,7 +47,7 @@ fn talked(attempt: Attempt) -> ConversationFacts {
         ended_at: start.plus_ms(15_000),
         trunk: Some("carrier-a".into()),
         line: "01080001001".into(),
-        figures: Some(json!({"lost": 0})),
+        media_stats: Some(json!({"lost": 0})),
         cause: CallCause::Completed,
         termination: Some(Termination::new(yunling_domain::EndKind::LocalBye)),
         ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
@@ -55,47 +55,50 @@ fn talked(attempt: Attempt) -> ConversationFacts {
     ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg])
 }
 
-fn story(at: Micros) -> Vec<ConversationEvent> {
+fn event_log(at: Micros) -> Vec<ConversationEvent> {
     vec![ConversationEvent { seq: 0, at, party: None, body: EventBody::Answered }]
 }
 
 #[tokio::test]
-async fn an_answered_call_leaves_its_record_its_story_and_one_callback() {
+async fn answered_call_stores_cdr_event_log_and_one_callback() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({})).await;
-    let reading = world.caller::<ReadCalls>();
-    let live = cdrs::get_call(&world.app, &reading, &accepted.call_id).await.unwrap();
+    let reader = world.caller::<ReadCalls>();
+    let live = cdrs::get_call(&world.app, &reader, &accepted.call_id).await.unwrap();
     assert!(matches!(live, CallView::Live(_)));
     let conversation = attempt.queued.conversation_id.clone();
 
-    let facts = talked(attempt);
-    let events = story(facts.legs[0].started_at);
+    let facts = answered_call(attempt);
+    let events = event_log(facts.legs[0].started_at);
     assert!(finish(&world.app, &facts, &events).await.unwrap());
     assert!(!finish(&world.app, &facts, &events).await.unwrap(), "a second time changes nothing");
-    assert_eq!(world.poke.deliveries.load(Ordering::Relaxed), 1);
+    assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 1);
 
     let CallView::Ended(record) =
-        cdrs::get_call(&world.app, &reading, &accepted.call_id).await.unwrap()
+        cdrs::get_call(&world.app, &reader, &accepted.call_id).await.unwrap()
     else {
         panic!("the call is over");
     };
     assert_eq!((record.result, record.duration_s, record.input_key.as_deref()), (0, 10, Some("1")));
     assert_eq!((record.cause.as_str(), record.trunk.as_deref()), ("completed", Some("carrier-a")));
     assert_eq!(record.rule.as_deref(), Some("passed"));
-    assert_eq!(cdrs::get_call::story(&world.app, &reading, &conversation).await.unwrap(), events);
-    let request = notices::get(&world.app, &reading, &accepted.request_id).await.unwrap();
+    assert_eq!(
+        cdrs::get_call::event_log(&world.app, &reader, &conversation).await.unwrap(),
+        events
+    );
+    let request = notices::get(&world.app, &reader, &accepted.request_id).await.unwrap();
     assert_eq!(request.state, RequestState::Finished);
-    let of_request =
-        notices::list_calls(&world.app, &reading, &accepted.request_id, &PAGE).await.unwrap();
-    assert!(matches!(of_request.rows.as_slice(), [CallView::Ended(_)]));
-    let all = cdrs::list_calls(&world.app, &reading, &CallFilter::default(), &PAGE).await.unwrap();
+    let request_calls =
+        notices::list_calls(&world.app, &reader, &accepted.request_id, &PAGE).await.unwrap();
+    assert!(matches!(request_calls.rows.as_slice(), [CallView::Ended(_)]));
+    let all = cdrs::list_calls(&world.app, &reader, &CallFilter::default(), &PAGE).await.unwrap();
     assert_eq!(all.rows.len(), 1);
 
     let deliveries =
         callbacks::list(&world.app, &world.caller(), &DeliveryFilter::default(), &PAGE)
             .await
             .unwrap();
-    let delivery = &deliveries.rows[0].caused;
+    let delivery = &deliveries.rows[0].event;
     assert_eq!((deliveries.rows.len(), delivery.url.as_str()), (1, "http://127.0.0.1:9000/cdr"));
     assert_eq!(
         (delivery.kind.as_str(), delivery.id.clone()),
@@ -105,7 +108,7 @@ async fn an_answered_call_leaves_its_record_its_story_and_one_callback() {
 }
 
 #[tokio::test]
-async fn a_call_that_was_never_dialled_is_told_without_call_id() {
+async fn undialled_call_is_reported_without_call_id() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({"cdrUrl": "https://own.example/x"})).await;
     world.clock.advance_ms(30_000);
@@ -120,8 +123,8 @@ async fn a_call_that_was_never_dialled_is_told_without_call_id() {
     assert!(finish(&world.app, &facts, &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
     let (delivery, attempts) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
-    assert_eq!((delivery.caused.url.as_str(), attempts.len()), ("https://own.example/x", 0));
-    insta::assert_snapshot!(delivery.caused.body);
+    assert_eq!((delivery.event.url.as_str(), attempts.len()), ("https://own.example/x", 0));
+    insta::assert_snapshot!(delivery.event.body);
     let call = cdrs::get_call(&world.app, &world.caller(), &accepted.call_id).await.unwrap();
     assert!(
         matches!(call, CallView::Ended(record) if record.rule.as_deref() == Some("queue_wait"))
@@ -129,15 +132,15 @@ async fn a_call_that_was_never_dialled_is_told_without_call_id() {
 }
 
 #[tokio::test]
-async fn without_an_address_nothing_is_delivered() {
+async fn no_callback_without_a_url() {
     let world = World::open().await;
     world
         .apply(&TENANT.replace("        notice_url: \"http://127.0.0.1:9000/cdr\"\n", ""))
         .await
         .unwrap();
     let (_, attempt) = submit(&world, json!({})).await;
-    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
-    assert_eq!(world.poke.deliveries.load(Ordering::Relaxed), 0);
+    assert!(finish(&world.app, &answered_call(attempt), &[]).await.unwrap());
+    assert_eq!(world.wake.deliveries.load(Ordering::Relaxed), 0);
     let deliveries =
         callbacks::list(&world.app, &world.caller(), &DeliveryFilter::default(), &PAGE)
             .await
@@ -146,48 +149,47 @@ async fn without_an_address_nothing_is_delivered() {
 }
 
 #[tokio::test]
-async fn the_sample_slip_is_sent_where_the_application_wants_it_and_stamps_are_in_the_accounts_zone()
- {
+async fn answerime_is_sent_if_enabled_and_times_use_the_account_zone() {
     let world = World::open().await;
     let text = TENANT
         .replace("    name: Demo", "    name: Demo\n    zone: UTC")
         .replace("notice_url:", "answerime: true\n        notice_url:");
     world.apply(&text).await.unwrap();
     let (accepted, attempt) = submit(&world, json!({})).await;
-    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
+    assert!(finish(&world.app, &answered_call(attempt), &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
     let (delivery, _) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
-    let body: Value = serde_json::from_str(&delivery.caused.body).unwrap();
+    let body: Value = serde_json::from_str(&delivery.event.body).unwrap();
     assert_eq!(body["answerime"], body["answertime"]);
     let expected = world.app.clock().now().plus_ms(5_100).stamp14(chrono_tz::UTC);
     assert_eq!(body["answertime"], json!(expected));
 }
 
 #[tokio::test]
-async fn nobody_sees_or_resends_what_is_another_accounts() {
+async fn other_accounts_cannot_read_or_resend() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({})).await;
     let conversation = attempt.queued.conversation_id.clone();
-    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
-    let operator = crate::Operator::proven("test");
+    assert!(finish(&world.app, &answered_call(attempt), &[]).await.unwrap());
+    let operator = crate::Operator::authenticated("test");
     let other = AccountId::new("other");
     let (calls, deliveries) = (
         operator.in_account::<ReadCalls>(other.clone()),
         operator.in_account::<ReadDeliveries>(other.clone()),
     );
-    let resending = operator.in_account::<ResendDeliveries>(other);
+    let resender = operator.in_account::<ResendDeliveries>(other);
     let id = format!("msg_{}", accepted.call_id);
     let app = &world.app;
-    let refusals = [
+    let errors = [
         cdrs::get_call(app, &calls, &accepted.call_id).await.err(),
-        cdrs::get_call::story(app, &calls, &conversation).await.err(),
+        cdrs::get_call::event_log(app, &calls, &conversation).await.err(),
         notices::get(app, &calls, &accepted.request_id).await.err(),
         notices::list_calls(app, &calls, &accepted.request_id, &PAGE).await.err(),
         callbacks::get(app, &deliveries, &id).await.err(),
-        callbacks::resend(app, &resending, Resend::One(id.clone()), None).await.err(),
+        callbacks::resend(app, &resender, Resend::One(id.clone()), None).await.err(),
     ];
-    for refusal in refusals {
-        assert_eq!(refusal.unwrap().code.name, "not_found");
+    for error in errors {
+        assert_eq!(error.unwrap().code.name, "not_found");
     }
     assert!(
         cdrs::list_calls(app, &calls, &CallFilter::default(), &PAGE).await.unwrap().rows.is_empty()
@@ -196,7 +198,7 @@ async fn nobody_sees_or_resends_what_is_another_accounts() {
         state: Some(DeliveryState::Pending),
         ..DeliveryFilter::default()
     });
-    let none = callbacks::resend(app, &resending, all, None).await.unwrap();
+    let none = callbacks::resend(app, &resender, all, None).await.unwrap();
     assert_eq!(none.outcome, 0);
 
     let one = callbacks::resend(app, &world.caller(), Resend::One(id), None).await.unwrap();

@@ -1,5 +1,5 @@
-//! The SIP messages of the conversations of this node, in memory until their end, when a rule says
-//! which are stored.
+//! The SIP messages of this node's conversations. They stay in memory until a conversation ends,
+//! when a rule decides whether to store them.
 
 mod ring;
 
@@ -9,14 +9,14 @@ use parking_lot::Mutex;
 use yunling_domain::sip_trace::{SipMessage, SipTrace};
 use yunling_domain::{AccountId, ConversationId};
 
-pub use self::ring::Opening;
+pub use self::ring::TraceStart;
 use self::ring::{Added, Ring};
 use crate::config::settings::SipTraceRule;
 
 const MIB: usize = 1 << 20;
 
-/// See the module's head. Bounded: where there is no room, the messages of the oldest conversations
-/// go first, and are counted.
+/// A bounded buffer of SIP traces. When it is full, the oldest conversations' messages are dropped
+/// first, and counted.
 #[derive(Debug)]
 pub struct SipTraces {
     rule: SipTraceRule,
@@ -24,31 +24,29 @@ pub struct SipTraces {
 }
 
 impl SipTraces {
-    /// Empty, as the settings say.
     pub fn new(rule: SipTraceRule) -> Self {
         let limit = usize::try_from(rule.ring_mib).unwrap_or(usize::MAX).saturating_mul(MIB);
         Self { rule, ring: Mutex::new(Ring::new(limit)) }
     }
 
-    /// The rule.
     pub fn rule(&self) -> &SipTraceRule {
         &self.rule
     }
 
-    /// Whether messages are to be [added](Self::add).
-    pub fn gathers(&self) -> bool {
-        self.rule.gathers()
+    /// Whether messages should be [added](Self::add).
+    pub fn is_enabled(&self) -> bool {
+        self.rule.is_enabled()
     }
 
-    /// A conversation begins.
-    pub fn open(&self, opening: Opening) {
-        if self.gathers() {
-            self.ring.lock().open(opening);
+    /// Starts a conversation's trace.
+    pub fn open(&self, start: TraceStart) {
+        if self.is_enabled() {
+            self.ring.lock().open(start);
         }
     }
 
-    /// Adds a message of the conversation that was opened for `owner`; its time is the wall time of
-    /// `at`. One of a conversation that is over is nobody's.
+    /// Adds a message to the trace opened for `owner`, stamped with the wall time of `at`. Messages
+    /// for an ended conversation are ignored.
     pub fn add(&self, owner: u64, at: Instant, message: SipMessage) {
         let Added { dropped } = self.ring.lock().add(owner, at, message);
         if dropped > 0 {
@@ -57,22 +55,22 @@ impl SipTraces {
         }
     }
 
-    /// The messages so far of the account's conversation, while it runs.
+    /// Returns the messages so far of the account's live conversation.
     pub fn live(&self, account: &AccountId, conversation: &ConversationId) -> Option<SipTrace> {
         self.ring.lock().get(account, conversation)
     }
 
-    /// A conversation's messages so far, whosever it is.
+    /// Returns a conversation's messages so far, regardless of account.
     pub fn peek(&self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
         self.ring.lock().peek(conversation)
     }
 
-    /// Takes a conversation's trace out: it is over.
+    /// Removes and returns the trace of an ended conversation.
     pub fn take(&self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
         self.ring.lock().take(conversation)
     }
 
-    /// The bytes that all messages take.
+    /// Returns the total size of the buffered messages.
     pub fn bytes(&self) -> usize {
         self.ring.lock().used()
     }

@@ -4,29 +4,27 @@ use std::time::Instant;
 use yunling_domain::sip_trace::{SipMessage, SipTrace};
 use yunling_domain::{AccountId, ConversationId, Micros};
 
-/// Messages of one conversation: far more than its calls exchange. What comes beyond is a peer's
-/// flood, which must not cost the others theirs.
-const MOST_MESSAGES: usize = 2_000;
-/// The part of the whole that one conversation may take.
-const SHARE: usize = 4;
+/// The limit per conversation, far above what its calls exchange. Any more are a peer's flood,
+/// which must not evict other traces.
+const MAX_MESSAGES: usize = 2_000;
+/// One conversation may use at most the total limit divided by this.
+const MAX_SHARE_DIVISOR: usize = 4;
 
-/// A conversation that begins.
+/// The details needed to open a conversation's trace.
 #[derive(Debug, Clone)]
-pub struct Opening {
-    /// What its messages will be given with. Rises from one conversation to the next.
+pub struct TraceStart {
+    /// The key that its messages are added with. It increases with each conversation.
     pub owner: u64,
-    /// Which.
     pub conversation: ConversationId,
-    /// Whose it is.
     pub account: AccountId,
-    /// The same moment by both clocks: what a message's monotonic time is by the wall.
+    /// The same moment on both clocks, used to convert a message's monotonic time to wall time.
     pub clocks: (Micros, Instant),
 }
 
-/// What adding a message led to.
+/// The result of adding a message.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Added {
-    /// How many messages had to go for want of room, this one or others.
+    /// The number of messages dropped for lack of space, which may include this one.
     pub(super) dropped: u32,
 }
 
@@ -35,15 +33,15 @@ pub(super) struct Added {
 pub(super) struct Ring {
     limit: usize,
     used: usize,
-    traces: BTreeMap<u64, Held>,
-    /// Those that hold messages: the first one is the oldest.
-    filled: BTreeSet<u64>,
+    traces: BTreeMap<u64, BufferedTrace>,
+    /// The owners of traces that hold messages, oldest first.
+    non_empty: BTreeSet<u64>,
     owners: HashMap<ConversationId, u64>,
 }
 
 #[derive(Debug)]
-struct Held {
-    opening: Opening,
+struct BufferedTrace {
+    start: TraceStart,
     messages: VecDeque<SipMessage>,
     bytes: usize,
     dropped: u32,
@@ -55,7 +53,7 @@ impl Ring {
             limit: limit_bytes,
             used: 0,
             traces: BTreeMap::new(),
-            filled: BTreeSet::new(),
+            non_empty: BTreeSet::new(),
             owners: HashMap::new(),
         }
     }
@@ -64,45 +62,47 @@ impl Ring {
         self.used
     }
 
-    pub(super) fn open(&mut self, opening: Opening) {
-        let owner = opening.owner;
-        if let Some(earlier) = self.owners.insert(opening.conversation.clone(), owner) {
+    pub(super) fn open(&mut self, start: TraceStart) {
+        let owner = start.owner;
+        if let Some(earlier) = self.owners.insert(start.conversation.clone(), owner) {
             self.remove(earlier);
         }
-        let held = Held { opening, messages: VecDeque::new(), bytes: 0, dropped: 0 };
-        self.traces.insert(owner, held);
+        let buffered = BufferedTrace { start, messages: VecDeque::new(), bytes: 0, dropped: 0 };
+        self.traces.insert(owner, buffered);
     }
 
     pub(super) fn add(&mut self, owner: u64, at: Instant, mut message: SipMessage) -> Added {
-        let Some(held) = self.traces.get_mut(&owner) else { return Added { dropped: 0 } };
-        let bytes = message.bytes();
-        if held.messages.len() >= MOST_MESSAGES || held.bytes + bytes > self.limit / SHARE {
-            held.dropped = held.dropped.saturating_add(1);
+        let Some(buffered) = self.traces.get_mut(&owner) else { return Added { dropped: 0 } };
+        let bytes = message.memory_bytes();
+        if buffered.messages.len() >= MAX_MESSAGES
+            || buffered.bytes + bytes > self.limit / MAX_SHARE_DIVISOR
+        {
+            buffered.dropped = buffered.dropped.saturating_add(1);
             return Added { dropped: 1 };
         }
-        message.at = wall_time(held.opening.clocks, at);
-        // What left may be told behind what answered it: two threads saw them.
-        let place = held.messages.partition_point(|earlier| earlier.at <= message.at);
-        held.messages.insert(place, message);
-        held.bytes += bytes;
+        message.at = wall_time(buffered.start.clocks, at);
+        // A sent message may be reported after its response, because different threads see them.
+        let index = buffered.messages.partition_point(|earlier| earlier.at <= message.at);
+        buffered.messages.insert(index, message);
+        buffered.bytes += bytes;
         self.used += bytes;
-        self.filled.insert(owner);
+        self.non_empty.insert(owner);
         let mut dropped = 0;
         while self.used > self.limit
-            && let Some(oldest) = self.filled.pop_first()
+            && let Some(oldest) = self.non_empty.pop_first()
         {
-            dropped += self.empty(oldest);
+            dropped += self.drop_messages(oldest);
         }
         Added { dropped }
     }
 
-    /// Drops a conversation's messages; says how many.
-    fn empty(&mut self, owner: u64) -> u32 {
-        let Some(held) = self.traces.get_mut(&owner) else { return 0 };
-        let count = u32::try_from(held.messages.len()).unwrap_or(u32::MAX);
-        self.used -= std::mem::take(&mut held.bytes);
-        held.messages = VecDeque::new();
-        held.dropped = held.dropped.saturating_add(count);
+    /// Drops a conversation's messages and returns their count.
+    fn drop_messages(&mut self, owner: u64) -> u32 {
+        let Some(buffered) = self.traces.get_mut(&owner) else { return 0 };
+        let count = u32::try_from(buffered.messages.len()).unwrap_or(u32::MAX);
+        self.used -= std::mem::take(&mut buffered.bytes);
+        buffered.messages = VecDeque::new();
+        buffered.dropped = buffered.dropped.saturating_add(count);
         count
     }
 
@@ -115,31 +115,31 @@ impl Ring {
     }
 
     pub(super) fn peek(&self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
-        let held = self.traces.get(self.owners.get(conversation)?)?;
+        let buffered = self.traces.get(self.owners.get(conversation)?)?;
         let trace = SipTrace {
             conversation: conversation.clone(),
-            messages: held.messages.iter().cloned().collect(),
-            dropped: held.dropped,
+            messages: buffered.messages.iter().cloned().collect(),
+            dropped: buffered.dropped,
         };
-        Some((held.opening.account.clone(), trace))
+        Some((buffered.start.account.clone(), trace))
     }
 
     pub(super) fn take(&mut self, conversation: &ConversationId) -> Option<(AccountId, SipTrace)> {
         let owner = self.owners.remove(conversation)?;
-        let held = self.remove(owner)?;
+        let buffered = self.remove(owner)?;
         let trace = SipTrace {
             conversation: conversation.clone(),
-            messages: held.messages.into(),
-            dropped: held.dropped,
+            messages: buffered.messages.into(),
+            dropped: buffered.dropped,
         };
-        Some((held.opening.account, trace))
+        Some((buffered.start.account, trace))
     }
 
-    fn remove(&mut self, owner: u64) -> Option<Held> {
-        let held = self.traces.remove(&owner)?;
-        self.filled.remove(&owner);
-        self.used -= held.bytes;
-        Some(held)
+    fn remove(&mut self, owner: u64) -> Option<BufferedTrace> {
+        let buffered = self.traces.remove(&owner)?;
+        self.non_empty.remove(&owner);
+        self.used -= buffered.bytes;
+        Some(buffered)
     }
 }
 
@@ -162,11 +162,11 @@ mod tests {
 
     use super::*;
 
-    /// What one message of the tests takes.
-    const EACH: usize = 1_000 + size_of::<SipMessage>();
+    /// The size of one test message.
+    const MESSAGE_BYTES: usize = 1_000 + size_of::<SipMessage>();
 
-    fn opening(owner: u64) -> Opening {
-        Opening {
+    fn trace_start(owner: u64) -> TraceStart {
+        TraceStart {
             owner,
             conversation: conversation(owner),
             account: AccountId::new("A"),
@@ -196,16 +196,16 @@ mod tests {
     }
 
     #[test]
-    fn messages_are_given_back_in_the_order_of_their_times() {
+    fn messages_are_returned_in_time_order() {
         let mut ring = Ring::new(1 << 20);
-        let opening = opening(1);
-        let began = opening.clocks.1;
-        ring.open(opening);
+        let start = trace_start(1);
+        let started = start.clocks.1;
+        ring.open(start);
         for (after_ms, text) in [(30, "answer"), (20, "question"), (40, "thanks")] {
-            ring.add(1, began + Duration::from_millis(after_ms), message(text));
+            ring.add(1, started + Duration::from_millis(after_ms), message(text));
         }
-        ring.add(2, began, message("nobody's"));
-        assert_eq!(ring.used(), 3 * EACH);
+        ring.add(2, started, message("nobody's"));
+        assert_eq!(ring.used(), 3 * MESSAGE_BYTES);
         assert!(ring.get(&AccountId::new("B"), &conversation(1)).is_none(), "another's");
         let live = ring.get(&AccountId::new("A"), &conversation(1)).unwrap();
         let (account, trace) = ring.take(&conversation(1)).unwrap();
@@ -216,31 +216,31 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_conversations_give_way() {
-        let mut ring = Ring::new(10 * EACH);
+    fn evicts_the_oldest_conversations_first() {
+        let mut ring = Ring::new(10 * MESSAGE_BYTES);
         let now = Instant::now();
         for owner in 1..=5 {
-            ring.open(opening(owner));
+            ring.open(trace_start(owner));
         }
         for owner in 1..=5 {
             for text in ["one", "two"] {
                 assert_eq!(ring.add(owner, now, message(text)), Added { dropped: 0 });
             }
         }
-        ring.open(opening(6));
+        ring.open(trace_start(6));
         assert_eq!(ring.add(6, now, message("one")), Added { dropped: 2 });
-        assert_eq!(ring.used(), 9 * EACH);
+        assert_eq!(ring.used(), 9 * MESSAGE_BYTES);
         let oldest = ring.take(&conversation(1)).unwrap().1;
         assert_eq!((oldest.messages.len(), oldest.dropped), (0, 2));
         assert_eq!(texts(&ring.take(&conversation(2)).unwrap().1), ["one", "two"]);
     }
 
     #[test]
-    fn a_flood_costs_only_its_own_conversation() {
-        let mut ring = Ring::new(40 * EACH);
+    fn flood_affects_only_its_own_conversation() {
+        let mut ring = Ring::new(40 * MESSAGE_BYTES);
         let now = Instant::now();
-        ring.open(opening(1));
-        ring.open(opening(2));
+        ring.open(trace_start(1));
+        ring.open(trace_start(2));
         ring.add(1, now, message("quiet"));
         let dropped: u32 = (0..100).map(|_| ring.add(2, now, message("loud")).dropped).sum();
         assert_eq!(dropped, 90);
@@ -250,11 +250,11 @@ mod tests {
     }
 
     #[test]
-    fn a_conversation_that_is_opened_again_begins_anew() {
+    fn reopening_a_conversation_resets_its_trace() {
         let mut ring = Ring::new(1 << 20);
-        ring.open(opening(1));
+        ring.open(trace_start(1));
         ring.add(1, Instant::now(), message("before"));
-        ring.open(Opening { owner: 2, ..opening(1) });
+        ring.open(TraceStart { owner: 2, ..trace_start(1) });
         ring.add(1, Instant::now(), message("late"));
         ring.add(2, Instant::now(), message("after"));
         assert_eq!(texts(&ring.take(&conversation(1)).unwrap().1), ["after"]);

@@ -1,4 +1,4 @@
-//! Which conversation an identifier means.
+//! Resolves an ID to a conversation.
 
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
@@ -7,11 +7,11 @@ use yunling_domain::{CallId, ConversationId, RequestId};
 use yunling_store::calls::{self, CallFilter};
 use yunling_store::{PageRequest, RequestKind, attempts, requests};
 
-/// The conversation that is meant by its own identifier, a call's of it or its request's. Whether there
-/// is one of the first kind is not looked at.
+/// Resolves a conversation, call or request ID to a conversation ID. A conversation ID is returned
+/// without checking that it exists.
 ///
 /// # Errors
-/// `MANY_CONVERSATIONS`: a batch or a campaign; `NOT_FOUND`: a request without a call.
+/// `MANY_CONVERSATIONS` for a batch or campaign; `NOT_FOUND` for a request without a call.
 pub(super) async fn find(
     app: &App,
     caller: &Granted<ReadCalls>,
@@ -22,7 +22,7 @@ pub(super) async fn find(
     if let Some(record) = calls::get(reader, account, &call).await? {
         return Ok(record.conversation_id);
     }
-    if let Some(attempt) = attempts::of_call(reader, account, &call).await? {
+    if let Some(attempt) = attempts::for_call(reader, account, &call).await? {
         return Ok(attempt.queued.conversation_id);
     }
     let request = RequestId::new(id);
@@ -32,19 +32,19 @@ pub(super) async fn find(
     if matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign) {
         return Err(AppError::new(MANY_CONVERSATIONS));
     }
-    let attempts = attempts::of_request(reader, account, &request).await?;
+    let attempts = attempts::for_request(reader, account, &request).await?;
     if let Some(first) = attempts.into_iter().next() {
         return Ok(first.queued.conversation_id);
     }
-    // Attempts are deleted long before records are.
+    // Attempts are deleted long before CDRs are.
     let filter = CallFilter { request_id: Some(request), ..CallFilter::default() };
-    let one = PageRequest { limit: 1, after: None };
-    let records = calls::list(reader, account, &filter, &one).await?;
+    let first_row = PageRequest { limit: 1, after: None };
+    let records = calls::list(reader, account, &filter, &first_row).await?;
     let first = records.rows.into_iter().next();
-    first.map(|record| record.conversation_id).ok_or_else(|| unknown(id))
+    first.map(|record| record.conversation_id).ok_or_else(|| not_found(id))
 }
 
-pub(super) fn unknown(id: &str) -> AppError {
+pub(super) fn not_found(id: &str) -> AppError {
     let detail = format!("conversation, call or request {id} not found");
     AppError::new(NOT_FOUND).with_detail(detail)
 }

@@ -1,44 +1,42 @@
-//! The timeline of a conversation as it happens: first what has happened, then what happens, then how
-//! it was told to the customer.
+//! Streams a conversation's timeline: past events, then live events, then callback results.
 
-use super::aftermath::Aftermath;
 use super::entry::Entry;
-use super::find::{find, unknown};
+use super::find::{find, not_found};
+use super::post_call::PostCall;
 use crate::auth::{Granted, ReadCalls};
 use crate::conversations;
-use crate::conversations::follow::Followed;
+use crate::conversations::follow::FollowEvent;
 use crate::{App, AppError};
 use std::collections::{HashSet, VecDeque};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use yunling_store::{RequestKind, StoreError, clicks};
+use yunling_store::{RequestKind, StoreError, conversation_starts};
 
-/// How long a stream waits for the first try at the last callback, and how often it looks.
-const TOLD_WITHIN: Duration = Duration::from_secs(3);
-const LOOK: Duration = Duration::from_millis(150);
+/// How long a stream waits for the first attempt of the last callback.
+const CALLBACK_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(150);
 
-/// A timeline that is followed.
-pub struct Following {
+/// A subscription to one conversation's timeline.
+pub struct TimelineFollower {
     app: App,
     kind: RequestKind,
-    events: conversations::follow::Following,
+    events: conversations::follow::Follower,
     stage: Stage,
     ready: VecDeque<Entry>,
-    /// The entries of the aftermath that were told.
-    told: HashSet<u32>,
+    /// The sequence numbers of the post-call entries already sent.
+    sent: HashSet<u32>,
 }
 
-/// What is being told.
 #[derive(Clone, Copy)]
 enum Stage {
     Events,
-    /// What became of the callbacks, until that is known or it takes too long.
-    Aftermath(Instant),
+    /// Waiting for callback results, until this deadline.
+    PostCall(Instant),
     End,
     Closed,
 }
 
-/// Begins to follow the conversation that an identifier means: its own, a call's or its request's.
+/// Starts following a timeline, given a conversation, call or request ID.
 ///
 /// # Errors
 /// `NOT_FOUND`, `MANY_CONVERSATIONS`; `TOO_MANY_STREAMS`.
@@ -46,23 +44,24 @@ pub async fn follow(
     app: &App,
     caller: Granted<ReadCalls>,
     id: &str,
-) -> Result<Following, AppError> {
+) -> Result<TimelineFollower, AppError> {
     let conversation = find(app, &caller, id).await?;
-    let click = clicks::get(app.store().reader(), caller.account(), &conversation).await?;
+    let start =
+        conversation_starts::get(app.store().reader(), caller.account(), &conversation).await?;
     let events = conversations::follow(app, caller, conversation, None).await?;
-    Ok(Following {
+    Ok(TimelineFollower {
         app: app.clone(),
-        // Only what has several parties names them.
-        kind: click.map_or(RequestKind::Notice, |_| RequestKind::Click),
-        events: events.ok_or_else(|| unknown(id))?,
+        // Only a multi-leg conversation's events name a party.
+        kind: start.map_or(RequestKind::Notice, |_| RequestKind::Click),
+        events: events.ok_or_else(|| not_found(id))?,
         stage: Stage::Events,
         ready: VecDeque::new(),
-        told: HashSet::new(),
+        sent: HashSet::new(),
     })
 }
 
-impl Following {
-    /// What is told next; nothing behind [`Entry::END`].
+impl TimelineFollower {
+    /// Returns the next entry, or `None` after [`Entry::END`].
     pub async fn next(&mut self) -> Option<Entry> {
         loop {
             if let Some(entry) = self.ready.pop_front() {
@@ -70,17 +69,17 @@ impl Following {
             }
             match self.stage {
                 Stage::Events => match self.events.next().await {
-                    Some(Followed::Event(event)) => {
-                        return Some(Entry::of_event(self.kind, &event));
+                    Some(FollowEvent::Event(event)) => {
+                        return Some(Entry::from_event(self.kind, &event));
                     }
-                    Some(Followed::Stopped(why, at)) => {
+                    Some(FollowEvent::Stopped(reason, at)) => {
                         self.stage = Stage::Closed;
-                        return Some(Entry::end(at, Some(why)));
+                        return Some(Entry::end(at, Some(reason)));
                     }
-                    None => self.stage = Stage::Aftermath(Instant::now() + TOLD_WITHIN),
+                    None => self.stage = Stage::PostCall(Instant::now() + CALLBACK_TIMEOUT),
                 },
-                Stage::Aftermath(until) => match self.look().await {
-                    Ok(false) if Instant::now() < until => sleep(LOOK).await,
+                Stage::PostCall(deadline) => match self.poll().await {
+                    Ok(false) if Instant::now() < deadline => sleep(POLL_INTERVAL).await,
                     Ok(_) => self.stage = Stage::End,
                     Err(error) => {
                         tracing::warn!(%error, "failed to send a conversation's outcome");
@@ -96,13 +95,13 @@ impl Following {
         }
     }
 
-    /// Gathers what is new; says whether every callback was tried.
-    async fn look(&mut self) -> Result<bool, StoreError> {
+    /// Queues new post-call entries. Returns whether every callback has been attempted.
+    async fn poll(&mut self) -> Result<bool, StoreError> {
         let (caller, conversation) = (self.events.caller(), self.events.conversation());
-        let aftermath = Aftermath::read(&self.app, caller, conversation).await?;
-        let mut entries = aftermath.entries();
+        let post_call = PostCall::read(&self.app, caller, conversation).await?;
+        let mut entries = post_call.entries();
         entries.sort_by_key(|entry| (entry.at, entry.seq));
-        self.ready.extend(entries.into_iter().filter(|entry| self.told.insert(entry.seq)));
-        Ok(aftermath.is_told())
+        self.ready.extend(entries.into_iter().filter(|entry| self.sent.insert(entry.seq)));
+        Ok(post_call.all_callbacks_attempted())
     }
 }

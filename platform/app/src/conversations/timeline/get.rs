@@ -1,16 +1,16 @@
-//! The whole timeline of a conversation, waiting, live or over.
+//! Reads the whole timeline of a waiting, live or ended conversation.
 
-use super::aftermath::Aftermath;
 use super::entry::Entry;
-use super::find::{find, unknown};
+use super::event_log::read_event_log;
+use super::find::{find, not_found};
 use super::leg::Leg;
-use super::story::read as read_story;
+use super::post_call::PostCall;
 use crate::auth::{Granted, ReadCalls};
-use crate::cdrs::compose::answered;
+use crate::cdrs::compose::callee_answered;
 use crate::compliance::number_privacy;
 use crate::requests::click_spec::ClickSpec;
 use crate::{App, AppError};
-use yunling_domain::words::Words;
+use yunling_domain::i18n::LocalisedText;
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::attempts::{self, Attempt};
 use yunling_store::calls::Cdr;
@@ -20,140 +20,141 @@ use yunling_store::recordings::Recording;
 use yunling_store::requests::{self, NewRequest};
 use yunling_store::{RequestKind, StoreError};
 
-/// A conversation's timeline.
 #[derive(Debug, Clone)]
 pub struct Timeline {
-    /// The conversation.
     pub conversation: ConversationId,
-    /// The request that caused it.
     pub request: RequestId,
-    /// The application it is made for.
     pub application: ApplicationId,
-    /// What was asked for.
     pub kind: RequestKind,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     pub state: &'static str,
-    /// Who is connected: of a click its caller, else the line number shown.
+    /// The caller for click-to-call; otherwise the caller ID.
     pub from: Option<String>,
-    /// Whom it is about: of a click its callee.
+    /// The called number; for click-to-call, the callee.
     pub to: String,
-    /// The request's own text.
+    /// The request's user data.
     pub user_data: Option<String>,
-    /// When the request was accepted.
+    /// The time when the request was accepted.
     pub started_at: Micros,
-    /// When its last leg ended.
+    /// The time when the last leg ended.
     pub ended_at: Option<Micros>,
-    /// Once it is over: whether whom it is about answered.
+    /// Whether the called party answered; `None` until the conversation has ended.
     pub is_answered: Option<bool>,
-    /// Why not.
-    pub why: Option<Words>,
-    /// What happened, in order.
+    /// The reason why the call was not answered.
+    pub failure_reason: Option<LocalisedText>,
+    /// In time order.
     pub entries: Vec<Entry>,
-    /// Its legs by their places.
+    /// In `callSeq` order.
     pub legs: Vec<Leg>,
-    /// What was recorded of it.
     pub recordings: Vec<Recording>,
-    /// Its callbacks in the order in which they were caused, each with every try.
+    /// The callbacks in creation order, each with all of its attempts.
     pub deliveries: Vec<(Delivery, Vec<DeliveryAttempt>)>,
 }
 
-/// The timeline of the conversation that an identifier means: its own, a call's or its request's.
+/// Returns a timeline, given a conversation, call or request ID.
 ///
 /// # Errors
-/// `NOT_FOUND`, for another account's too; `MANY_CONVERSATIONS` for a batch or a campaign.
+/// `NOT_FOUND`, also for another account's conversation; `MANY_CONVERSATIONS` for a batch or
+/// campaign.
 pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Timeline, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let conversation = find(app, caller, id).await?;
-    let mut story = read_story(app, account, &conversation).await?.ok_or_else(|| unknown(id))?;
-    let (about, aftermath) = look(app, caller, &conversation).await?.ok_or_else(|| unknown(id))?;
-    let request = requests::get(reader, account, &about.request).await?;
-    // It is stored before its calls, and deleted behind them.
-    let request = request.ok_or_else(|| unknown(id))?.accepted;
+    let mut event_log =
+        read_event_log(app, account, &conversation).await?.ok_or_else(|| not_found(id))?;
+    let (source, post_call) =
+        read_rows(app, caller, &conversation).await?.ok_or_else(|| not_found(id))?;
+    let request = requests::get(reader, account, &source.request).await?;
+    // A request is stored before its calls and deleted after them.
+    let request = request.ok_or_else(|| not_found(id))?.accepted;
     let kind = request.kind;
 
-    let mut legs: Vec<Leg> = match aftermath.records.is_empty() {
-        true => {
-            about.rows.iter().zip(0..).map(|(row, seq)| Leg::of_attempt(kind, seq, row)).collect()
-        }
-        false => aftermath.records.iter().map(Leg::of_record).collect(),
+    let mut legs: Vec<Leg> = match post_call.records.is_empty() {
+        true => source
+            .rows
+            .iter()
+            .zip(0..)
+            .map(|(row, seq)| Leg::from_attempt(kind, seq, row))
+            .collect(),
+        false => post_call.records.iter().map(Leg::from_cdr).collect(),
     };
     let masked =
-        number_privacy::of_conversations(app, caller, [conversation.clone()].into()).await?;
+        number_privacy::masked_conversations(app, caller, [conversation.clone()].into()).await?;
     let (from, to) = parties(&request, &legs, !masked.is_empty());
-    if let Some(click) = masked.first() {
-        legs.iter_mut().for_each(|leg| leg.mask(kind, click));
-        number_privacy::of_events(&mut story.events);
+    if let Some(start) = masked.first() {
+        legs.iter_mut().for_each(|leg| leg.mask(kind, start));
+        number_privacy::mask_events(&mut event_log.events);
     }
-    let is_over = !aftermath.records.is_empty();
-    let (is_answered, why) = outcome(&legs, &aftermath.records);
+    let is_ended = !post_call.records.is_empty();
+    let (is_answered, failure_reason) = outcome(&legs, &post_call.records);
     let mut entries: Vec<Entry> =
-        story.events.iter().map(|event| Entry::of_event(kind, event)).collect();
-    entries.extend(aftermath.entries());
+        event_log.events.iter().map(|event| Entry::from_event(kind, event)).collect();
+    entries.extend(post_call.entries());
     entries.sort_by_key(|entry| (entry.at, entry.seq));
     Ok(Timeline {
         conversation,
         request: request.id,
         application: request.application,
         kind,
-        state: if is_over { "ended" } else { furthest(&legs) },
+        state: if is_ended { "ended" } else { furthest_state(&legs) },
         from,
         to,
         user_data: request.userdata,
-        started_at: story.events.first().map_or(request.created_at, |event| event.at),
-        ended_at: legs.iter().filter_map(|leg| leg.ended_at).max().filter(|_| is_over),
-        is_answered: is_over.then_some(is_answered),
-        why,
+        started_at: event_log.events.first().map_or(request.created_at, |event| event.at),
+        ended_at: legs.iter().filter_map(|leg| leg.ended_at).max().filter(|_| is_ended),
+        is_answered: is_ended.then_some(is_answered),
+        failure_reason,
         entries,
         legs,
-        recordings: aftermath.recordings,
-        deliveries: aftermath.deliveries,
+        recordings: post_call.recordings,
+        deliveries: post_call.deliveries,
     })
 }
 
-/// Where a conversation's legs are found.
-struct About {
+/// The request and attempts from which a conversation's legs are read.
+struct LegSource {
     request: RequestId,
-    /// While it is not over.
+    /// The attempts of a conversation that has not ended.
     rows: Vec<Attempt>,
 }
 
-/// The rows of a conversation: its attempts while it is not over, and then its records.
-async fn look(
+/// Reads a conversation's rows: its attempts while it is live, and its CDRs afterwards.
+async fn read_rows(
     app: &App,
     caller: &Granted<ReadCalls>,
     conversation: &ConversationId,
-) -> Result<Option<(About, Aftermath)>, StoreError> {
+) -> Result<Option<(LegSource, PostCall)>, StoreError> {
     let (reader, account) = (app.store().reader(), caller.account());
-    // Attempts first: one that ends meanwhile has its records then.
-    let rows = attempts::of_live_conversation(reader, account, conversation).await?;
-    let aftermath = Aftermath::read(app, caller, conversation).await?;
-    let of_record = aftermath.records.first().map(|record| record.request_id.clone());
-    let request = of_record.or(rows.first().map(|row| row.queued.request_id.clone()));
-    Ok(request.map(|request| (About { request, rows }, aftermath)))
+    // Read attempts first, so that a conversation that ends meanwhile is found in its CDRs.
+    let rows = attempts::for_live_conversation(reader, account, conversation).await?;
+    let post_call = PostCall::read(app, caller, conversation).await?;
+    let from_cdr = post_call.records.first().map(|record| record.request_id.clone());
+    let request = from_cdr.or(rows.first().map(|row| row.queued.request_id.clone()));
+    Ok(request.map(|request| (LegSource { request, rows }, post_call)))
 }
 
-/// Whether the conversation succeeded, and if not, why.
-fn outcome(legs: &[Leg], records: &[Cdr]) -> (bool, Option<Words>) {
+/// Returns whether the conversation succeeded, and the reason if it did not.
+fn outcome(legs: &[Leg], records: &[Cdr]) -> (bool, Option<LocalisedText>) {
     let first = records.first().filter(|first| first.role.is_some());
     let Some(bye_type) = first.and_then(|first| first.bye_type) else {
-        // A click is about its callee; where nobody got so far, about its caller.
+        // Click-to-call is judged by its callee, or by its caller if the callee was never dialled.
         let subject = legs.iter().find(|leg| leg.party == "callee").or(legs.first());
         let is_answered =
             subject.is_some_and(|leg| leg.party == "callee" && leg.answered_at.is_some());
-        return (is_answered, subject.and_then(|leg| leg.why.clone()));
+        return (is_answered, subject.and_then(|leg| leg.failure_reason.clone()));
     };
     // A contact-centre call succeeds when it is bridged, whichever phones rang before.
-    if answered(bye_type) {
+    if callee_answered(bye_type) {
         return (true, None);
     }
     let customer = legs.iter().find(|leg| leg.role.as_deref() == Some("customer"));
-    let why = customer.or(legs.first()).and_then(|leg| leg.why.clone());
-    let unbridged =
-        || Words::new("通话在接通坐席前结束", "the call ended before an agent was connected");
-    (false, Some(why.unwrap_or_else(unbridged)))
+    let failure_reason = customer.or(legs.first()).and_then(|leg| leg.failure_reason.clone());
+    let unbridged = || {
+        LocalisedText::new("通话在接通坐席前结束", "the call ended before an agent was connected")
+    };
+    (false, Some(failure_reason.unwrap_or_else(unbridged)))
 }
 
-/// Who calls whom, with the customer's number hidden if `is_masked`.
+/// Returns the calling and called numbers, with the customer's masked if `is_masked`.
 pub(super) fn parties(
     request: &NewRequest,
     legs: &[Leg],
@@ -162,8 +163,8 @@ pub(super) fn parties(
     let (from, to) = stored_parties(request, legs);
     match request.kind {
         _ if !is_masked => (from, to),
-        RequestKind::Inbound => (from.as_deref().map(number_privacy::hidden), to),
-        _ => (from, number_privacy::hidden(&to)),
+        RequestKind::Inbound => (from.as_deref().map(number_privacy::mask_stored), to),
+        _ => (from, number_privacy::mask_stored(&to)),
     }
 }
 
@@ -176,13 +177,13 @@ fn stored_parties(request: &NewRequest, legs: &[Leg]) -> (Option<String>, String
     {
         return (Some(spec.caller.number), spec.callee.number);
     }
-    let only = legs.first();
-    let line = only.and_then(|leg| leg.line.clone()).or_else(|| request.from_number.clone());
-    (line, only.map_or_else(|| request.to_raw.clone(), |leg| leg.number.clone()))
+    let only_leg = legs.first();
+    let line = only_leg.and_then(|leg| leg.line.clone()).or_else(|| request.from_number.clone());
+    (line, only_leg.map_or_else(|| request.to_raw.clone(), |leg| leg.number.clone()))
 }
 
-/// How far a conversation is whose legs are so far.
-pub(super) fn furthest(legs: &[Leg]) -> &'static str {
+/// Returns a conversation's state, which is that of its most advanced leg.
+pub(super) fn furthest_state(legs: &[Leg]) -> &'static str {
     let order = ["answered", "ringing", "dialing", "ended"];
     let found = order.into_iter().find(|state| legs.iter().any(|leg| leg.state == *state));
     found.unwrap_or("queued")

@@ -1,21 +1,19 @@
-//! One party's leg, waiting, live or over.
+//! The timeline's view of one waiting, live or ended leg.
 
 use crate::compliance::number_privacy;
 use serde_json::Value;
 use yunling_domain::call_quality::Mos;
-use yunling_domain::words::{Failed, Words, why_failed};
+use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
 use yunling_domain::{CallId, Micros};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{Attempt, AttemptState};
 use yunling_store::calls::Cdr;
-use yunling_store::clicks::Click;
+use yunling_store::conversation_starts::ConversationStart;
 
-/// A leg.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Leg {
-    /// Its place in the conversation, the published `callSeq`.
+    /// The position in the conversation, published as `callSeq`.
     pub seq: u16,
-    /// Its call.
     pub call: CallId,
     /// `caller`, `callee` or `third_party`.
     pub party: &'static str,
@@ -23,54 +21,52 @@ pub struct Leg {
     pub role: Option<String>,
     /// The agent's number.
     pub agent: Option<String>,
-    /// The queue that it came through.
+    /// The queue that the call came through.
     pub queue: Option<String>,
-    /// The number called, as it is stored, or masked.
+    /// The called number, in stored form or masked.
     pub number: String,
-    /// The line number shown, as it is stored.
+    /// The caller ID, in stored form.
     pub line: Option<String>,
-    /// The trunk that it was last dialled on.
+    /// The last trunk tried.
     pub trunk: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     pub state: &'static str,
-    /// The first dial; never dialled: when that was decided.
+    /// The time of the first dial, or of the decision not to dial.
     pub started_at: Option<Micros>,
-    /// The first 18x.
+    /// The time of the first 18x.
     pub ring_at: Option<Micros>,
-    /// The answer.
     pub answered_at: Option<Micros>,
-    /// The end.
     pub ended_at: Option<Micros>,
-    /// The published cause, once it is over.
+    /// The published cause, once the leg has ended.
     pub outcome: Option<String>,
-    /// Why it was not answered.
-    pub why: Option<Words>,
-    /// The final SIP status, once it is over.
+    /// The reason why the leg was not answered.
+    pub failure_reason: Option<LocalisedText>,
+    /// The final SIP status, once the leg has ended.
     pub sip_code: Option<u16>,
-    /// What its media were like, where any flowed.
+    /// `None` if no media flowed.
     pub quality: Option<Quality>,
-    /// Its estimated audio quality, once it is over.
+    /// The estimated audio quality, once the leg has ended.
     pub mos: Option<Mos>,
 }
 
-/// What we received of a leg, and what its peer said that it received of ours.
+/// A leg's media quality, as measured here and as reported by the peer.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Quality {
-    /// Packets that came.
+    /// Packets received.
     pub packets: u64,
-    /// The share that never came, by sequence numbers (RFC 3550 §A.3).
+    /// Packet loss, from sequence numbers (RFC 3550 §A.3).
     pub lost_percent: f64,
     /// Interarrival jitter (RFC 3550 §A.8).
     pub jitter_ms: f64,
-    /// What the peer's reports say that it lost of ours.
+    /// The loss of sent packets, from the peer's reports.
     pub reported_lost_percent: Option<f64>,
-    /// By RTCP.
+    /// Measured by RTCP.
     pub round_trip_ms: Option<f64>,
 }
 
 impl Leg {
-    pub(super) fn of_record(record: &Cdr) -> Self {
-        let failed = Failed {
+    pub(super) fn from_cdr(record: &Cdr) -> Self {
+        let failed = FailedCall {
             cause: &record.cause,
             hangup_reason: record.hangup_reason.as_deref(),
             sip_code: record.sip_code,
@@ -93,14 +89,14 @@ impl Leg {
             answered_at: record.answered_at,
             ended_at: Some(record.ended_at),
             outcome: Some(record.cause.clone()),
-            why: record.answered_at.is_none().then(|| why_failed(&failed)),
+            failure_reason: record.answered_at.is_none().then(|| describe_failure(&failed)),
             sip_code: record.sip_code,
-            quality: record.figures.as_ref().and_then(Quality::of),
+            quality: record.media_stats.as_ref().and_then(Quality::from_stats),
             mos: record.mos,
         }
     }
 
-    pub(super) fn of_attempt(kind: RequestKind, seq: u16, attempt: &Attempt) -> Self {
+    pub(super) fn from_attempt(kind: RequestKind, seq: u16, attempt: &Attempt) -> Self {
         let queued = &attempt.queued;
         let info = queued.info.as_ref();
         let role = info.map(|info| info.role.name());
@@ -120,25 +116,25 @@ impl Leg {
             answered_at: attempt.answered_at,
             ended_at: attempt.ended_at,
             outcome: None,
-            why: None,
+            failure_reason: None,
             sip_code: None,
             quality: None,
             mos: None,
         }
     }
 
-    /// Hides the called numbers of a masked conversation, and an inbound caller.
-    pub(super) fn mask(&mut self, kind: RequestKind, click: &Click) {
+    /// Masks the called numbers of a masked conversation, and an inbound caller's number.
+    pub(super) fn mask(&mut self, kind: RequestKind, start: &ConversationStart) {
         if kind == RequestKind::Inbound && self.seq == 0 {
-            self.line = self.line.as_deref().map(number_privacy::hidden);
+            self.line = self.line.as_deref().map(number_privacy::mask_stored);
         }
-        if self.call != click.caller_call {
-            self.number = number_privacy::hidden(&self.number);
+        if self.call != start.caller_call {
+            self.number = number_privacy::mask_stored(&self.number);
         }
     }
 }
 
-/// How far a call that has no record yet is.
+/// Returns the state of a call that has no CDR yet.
 pub(crate) fn state(attempt: &Attempt) -> &'static str {
     match attempt.state {
         _ if attempt.ended_at.is_some() => "ended",
@@ -150,7 +146,7 @@ pub(crate) fn state(attempt: &Attempt) -> &'static str {
     }
 }
 
-/// Whose leg it is. Whoever gets a notice is called by us.
+/// Returns the leg's party. The recipient of a notice is a callee.
 fn party(kind: RequestKind, seq: u16, role: Option<&str>) -> &'static str {
     match (kind, seq) {
         (RequestKind::Click | RequestKind::Inbound | RequestKind::Agent, 0) => "caller",
@@ -161,10 +157,10 @@ fn party(kind: RequestKind, seq: u16, role: Option<&str>) -> &'static str {
 }
 
 impl Quality {
-    /// Reads what the calls role has stored; nothing where no media flowed.
-    fn of(figures: &Value) -> Option<Self> {
-        let count = |name: &str| figures.get(name).and_then(Value::as_u64);
-        let measure = |name: &str| figures.get(name).and_then(Value::as_f64);
+    /// Parses the stats stored by the calls role. Returns `None` if no media flowed.
+    fn from_stats(stats: &Value) -> Option<Self> {
+        let count = |name: &str| stats.get(name).and_then(Value::as_u64);
+        let measure = |name: &str| stats.get(name).and_then(Value::as_f64);
         let packets = count("received_packets")?;
         let lost = count("lost_packets").unwrap_or_default();
         if packets + lost == 0 {
@@ -172,16 +168,17 @@ impl Quality {
         }
         Some(Self {
             packets,
-            lost_percent: tenths(100.0 * lost as f64 / (packets + lost) as f64),
-            jitter_ms: tenths(measure("jitter_ms").unwrap_or_default()),
-            reported_lost_percent: measure("reported_loss").map(|share| tenths(100.0 * share)),
-            round_trip_ms: measure("round_trip_ms").map(tenths),
+            lost_percent: round_to_tenths(100.0 * lost as f64 / (packets + lost) as f64),
+            jitter_ms: round_to_tenths(measure("jitter_ms").unwrap_or_default()),
+            reported_lost_percent: measure("reported_loss")
+                .map(|share| round_to_tenths(100.0 * share)),
+            round_trip_ms: measure("round_trip_ms").map(round_to_tenths),
         })
     }
 }
 
 /// More digits would be noise.
-fn tenths(value: f64) -> f64 {
+fn round_to_tenths(value: f64) -> f64 {
     (value * 10.0).round() / 10.0
 }
 
@@ -191,8 +188,8 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn quality_is_what_was_received() {
-        let figures = json!({
+    fn quality_is_computed_from_media_stats() {
+        let stats = json!({
             "received_packets": 950, "lost_packets": 50, "jitter_ms": 2.345, "reported_loss": 0.01,
             "round_trip_ms": null
         });
@@ -203,8 +200,8 @@ mod tests {
             reported_lost_percent: Some(1.0),
             round_trip_ms: None,
         };
-        assert_eq!(Quality::of(&figures), Some(quality));
-        assert_eq!(Quality::of(&json!({ "received_packets": 0, "lost_packets": 0 })), None);
-        assert_eq!(Quality::of(&json!({ "jitter_ms": 1 })), None);
+        assert_eq!(Quality::from_stats(&stats), Some(quality));
+        assert_eq!(Quality::from_stats(&json!({ "received_packets": 0, "lost_packets": 0 })), None);
+        assert_eq!(Quality::from_stats(&json!({ "jitter_ms": 1 })), None);
     }
 }

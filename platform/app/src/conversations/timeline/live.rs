@@ -1,6 +1,6 @@
-//! The conversations of an account that are under way, on whichever node.
+//! Lists an account's live conversations on all nodes.
 
-use super::get::{furthest, parties};
+use super::get::{furthest_state, parties};
 use super::leg::Leg;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
@@ -11,14 +11,10 @@ use yunling_store::RequestKind;
 use yunling_store::attempts::{self, Attempt};
 use yunling_store::requests::{self, Request};
 
-/// A conversation that is under way.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LiveConversation {
-    /// Which.
     pub conversation: ConversationId,
-    /// What was asked for.
     pub kind: RequestKind,
-    /// The application it is made for.
     pub application: ApplicationId,
     /// As [`super::Timeline::from`].
     pub from: Option<String>,
@@ -26,40 +22,40 @@ pub struct LiveConversation {
     pub to: String,
     /// As [`super::Timeline::state`].
     pub state: &'static str,
-    /// When its request was accepted.
+    /// The time when the request was accepted.
     pub started_at: Micros,
-    /// The node that carries it.
+    /// The node that runs the conversation.
     pub node: Option<String>,
 }
 
-/// The account's conversations that a node has taken and that are not over, newest first, at most
-/// `limit`.
+/// Returns up to `limit` of the account's claimed, unfinished conversations, newest first.
 ///
 /// # Errors
-/// Those of a read.
-pub async fn live(
+/// The database read fails.
+pub async fn list_live(
     app: &App,
     caller: &Granted<ReadCalls>,
     limit: u32,
 ) -> Result<Vec<LiveConversation>, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
-    let rows = attempts::held(reader, account, u64::from(limit)).await?;
-    let asked: BTreeSet<RequestId> = rows.iter().map(|row| row.queued.request_id.clone()).collect();
-    let asked: Vec<RequestId> = asked.into_iter().collect();
-    let found = requests::these(reader, account, &asked).await?;
+    let rows = attempts::list_active(reader, account, u64::from(limit)).await?;
+    let request_ids: BTreeSet<RequestId> =
+        rows.iter().map(|row| row.queued.request_id.clone()).collect();
+    let request_ids: Vec<RequestId> = request_ids.into_iter().collect();
+    let found = requests::get_many(reader, account, &request_ids).await?;
     let requests: HashMap<_, _> =
         found.into_iter().map(|request| (request.accepted.id.clone(), request)).collect();
     let conversations: BTreeSet<ConversationId> =
         rows.iter().map(|row| row.queued.conversation_id.clone()).collect();
-    let masked = number_privacy::of_conversations(app, caller, conversations).await?;
+    let masked = number_privacy::masked_conversations(app, caller, conversations).await?;
     let masked: BTreeSet<ConversationId> =
-        masked.into_iter().map(|click| click.conversation).collect();
-    let mut of_each: BTreeMap<ConversationId, Vec<Attempt>> = BTreeMap::new();
-    // The first leg first.
+        masked.into_iter().map(|start| start.conversation).collect();
+    let mut by_conversation: BTreeMap<ConversationId, Vec<Attempt>> = BTreeMap::new();
+    // Put the first leg first.
     for row in rows.into_iter().rev() {
-        of_each.entry(row.queued.conversation_id.clone()).or_default().push(row);
+        by_conversation.entry(row.queued.conversation_id.clone()).or_default().push(row);
     }
-    let mut live: Vec<LiveConversation> = of_each
+    let mut live: Vec<LiveConversation> = by_conversation
         .into_iter()
         .filter_map(|(conversation, rows)| {
             let request = requests.get(&rows.first()?.queued.request_id)?;
@@ -80,7 +76,7 @@ fn summary(
 ) -> LiveConversation {
     let request = &request.accepted;
     let legs: Vec<Leg> =
-        rows.iter().zip(0..).map(|(row, seq)| Leg::of_attempt(request.kind, seq, row)).collect();
+        rows.iter().zip(0..).map(|(row, seq)| Leg::from_attempt(request.kind, seq, row)).collect();
     let (from, to) = parties(request, &legs, is_masked);
     LiveConversation {
         conversation,
@@ -88,7 +84,7 @@ fn summary(
         application: request.application.clone(),
         from,
         to,
-        state: furthest(&legs),
+        state: furthest_state(&legs),
         started_at: rows
             .iter()
             .map(|row| row.queued.created_at)

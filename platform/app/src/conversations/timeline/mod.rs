@@ -1,19 +1,18 @@
-//! Everything of one conversation in one story: the request that caused it, the gate's decision, what
-//! happened to each leg and what its media were like, and every try to tell it to the customer.
-//! [`get`] reads it, [`follow`] goes on with it live.
+//! A conversation's timeline: its request, the gate's decision, each leg's events and media
+//! quality, and every callback attempt. [`get`] reads it and [`follow`] streams it live.
 
-mod aftermath;
 mod entry;
+mod event_log;
 mod find;
 mod follow;
 mod get;
 mod leg;
 mod live;
-mod story;
+mod post_call;
 
 pub use entry::Entry;
-pub use follow::{Following, follow};
+pub(crate) use event_log::read_event_log;
+pub use follow::{TimelineFollower, follow};
 pub use get::{Timeline, get};
 pub use leg::{Leg, Quality};
-pub use live::{LiveConversation, live};
-pub(crate) use story::read as read_story;
+pub use live::{LiveConversation, list_live};

@@ -1,4 +1,4 @@
-//! Who may use the provider next: each account's characters per minute, and the node's slots.
+//! Limits on use of the provider: each account's characters per minute, and the node's slots.
 
 use crate::AppError;
 use crate::config::directory::Account;
@@ -11,7 +11,7 @@ use yunling_domain::{AccountId, Micros};
 
 const MINUTE_US: i64 = 60_000_000;
 
-/// Who waits for a text.
+/// The priority of a text, set by what is waiting for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Urgency {
     /// A caller in a flow or queue, or a user in the console.
@@ -21,12 +21,12 @@ pub enum Urgency {
     /// A batch or campaign.
     Bulk,
     /// A fixed prompt of a flow or queue, before any call needs it.
-    Ahead,
+    Prefetch,
 }
 
 impl Urgency {
     const fn is_background(self) -> bool {
-        matches!(self, Self::Bulk | Self::Ahead)
+        matches!(self, Self::Bulk | Self::Prefetch)
     }
 }
 
@@ -36,8 +36,9 @@ pub(super) struct Limits {
     /// One fewer than `slots`, so that a campaign leaves a slot to callers and notices.
     background: Arc<Semaphore>,
     /// Lets only a few texts of an account queue for `slots`, so that accounts take turns.
-    turns: Mutex<HashMap<(AccountId, Urgency), Arc<Semaphore>>>,
-    /// When each account's characters so far are paid off (the generic cell rate algorithm).
+    account_slots: Mutex<HashMap<(AccountId, Urgency), Arc<Semaphore>>>,
+    /// The time when each account's characters so far are paid off (the generic cell rate
+    /// algorithm).
     paid_at: Mutex<HashMap<AccountId, i64>>,
 }
 
@@ -47,27 +48,30 @@ impl Limits {
             concurrency,
             slots: Arc::new(Semaphore::new(concurrency)),
             background: Arc::new(Semaphore::new(concurrency.saturating_sub(1).max(1))),
-            turns: Mutex::default(),
+            account_slots: Mutex::default(),
             paid_at: Mutex::default(),
         }
     }
 
     /// Waits for a slot, which is held until the result is dropped.
-    pub(super) async fn slot(
+    pub(super) async fn acquire_slot(
         &self,
         account: &Account,
         urgency: Urgency,
     ) -> Vec<OwnedSemaphorePermit> {
-        let family = account.parent.as_ref().unwrap_or(&account.id).clone();
+        let top_account = account.parent.as_ref().unwrap_or(&account.id).clone();
         let new = || Arc::new(Semaphore::new(self.concurrency));
-        let turn = Arc::clone(self.turns.lock().entry((family, urgency)).or_insert_with(new));
+        let account_slots =
+            Arc::clone(self.account_slots.lock().entry((top_account, urgency)).or_insert_with(new));
         let background = urgency.is_background().then(|| Arc::clone(&self.background));
-        let mut held = Vec::new();
-        for queue in [Some(turn), background, Some(Arc::clone(&self.slots))].into_iter().flatten() {
+        let mut permits = Vec::new();
+        for queue in
+            [Some(account_slots), background, Some(Arc::clone(&self.slots))].into_iter().flatten()
+        {
             // The semaphores are never closed.
-            held.extend(queue.acquire_owned().await);
+            permits.extend(queue.acquire_owned().await);
         }
-        held
+        permits
     }
 
     /// Counts characters against an account and its parent. Background work gets half the burst.
@@ -99,7 +103,7 @@ impl Limits {
         Ok(())
     }
 
-    /// Takes back the charge for a text that the provider failed on.
+    /// Refunds the charge for a text that the provider failed on.
     pub(super) fn refund(&self, payers: &[&Account], chars: i64) {
         let mut paid_at = self.paid_at.lock();
         for payer in payers {

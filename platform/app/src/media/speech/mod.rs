@@ -1,14 +1,14 @@
-//! Text to speech: what is sent to the provider, and the audio that calls get back.
+//! Text to speech: prepares texts for the provider and returns their audio to calls.
 
-mod ahead;
 mod health;
 mod limits;
+mod prefetch;
 mod synthesis;
 #[cfg(test)]
 mod tests;
 
-pub use ahead::keep_prompts_ready;
 pub use limits::Urgency;
+pub use prefetch::prefetch_prompts;
 pub use synthesis::{Synthesis, decode, test_text};
 
 use crate::auth::{Granted, WriteMedia};
@@ -27,20 +27,20 @@ use yunling_domain::error_code::{
 };
 use yunling_domain::{Lang, speech};
 
-/// The first and the longest pause between two tries of a failing provider.
-const FIRST_PAUSE: Duration = Duration::from_millis(500);
-const LONGEST_PAUSE: Duration = Duration::from_secs(15);
+/// The initial delay between retries of a failing provider.
+const INITIAL_BACKOFF: Duration = Duration::from_millis(500);
+const MAX_BACKOFF: Duration = Duration::from_secs(15);
 
-/// The audio of a message's texts. A call holds it, so the cache cannot take it away.
+/// The audio of a message's texts. The call holds it, so cache eviction cannot remove it.
 #[derive(Debug, Default)]
-pub struct Speech(HashMap<(String, Lang), Audio>);
+pub struct SynthesisedTexts(HashMap<(String, Lang), Audio>);
 
-impl Speech {
+impl SynthesisedTexts {
     pub(super) fn get(&self, text: &str, lang: Lang) -> Option<Audio> {
         self.0.get(&(text.to_owned(), lang)).cloned()
     }
 
-    /// Whether it has every text of these contents.
+    /// Whether there is audio for every text in `contents`.
     pub fn covers(&self, contents: &[(Content, Lang)]) -> bool {
         texts(contents).all(|(text, lang)| self.get(text, lang).is_some())
     }
@@ -51,8 +51,9 @@ fn texts(contents: &[(Content, Lang)]) -> impl Iterator<Item = (&str, Lang)> {
     texts.map(|(content, lang)| (content.text(), *lang))
 }
 
-/// A text as the provider receives it: with the account's pronunciations, and numbers in words.
-pub(crate) fn script(app: &App, account: &Account, text: &str, lang: Lang) -> String {
+/// Returns a text as the provider receives it: with the account's pronunciations, and numbers
+/// spelled out.
+pub(crate) fn to_script(app: &App, account: &Account, text: &str, lang: Lang) -> String {
     speech::expand(&account.pronunciations.apply(text), lang, &app.settings().speech.grammar())
 }
 
@@ -94,44 +95,44 @@ pub(crate) fn resolve(
 /// # Errors
 /// `TEXT_REJECTED` if the provider speaks other texts. Otherwise the fault is the provider's:
 /// `SPEECH_UNAVAILABLE` or `SPEECH_NOT_SET_UP`.
-pub async fn before_dialling(
+pub async fn synthesise_for_call(
     app: &App,
     account: &Arc<Account>,
     contents: &[(Content, Lang)],
     urgency: Urgency,
-) -> Result<Speech, AppError> {
-    let mut speech = Speech::default();
+) -> Result<SynthesisedTexts, AppError> {
+    let mut speech = SynthesisedTexts::default();
     for (text, lang) in texts(contents) {
-        let audio = with_retries(app, account, (text, lang), urgency).await?;
+        let audio = synthesise_with_retries(app, account, (text, lang), urgency).await?;
         speech.0.insert((text.to_owned(), lang), audio);
     }
     Ok(speech)
 }
 
-async fn with_retries(
+async fn synthesise_with_retries(
     app: &App,
     account: &Arc<Account>,
     (text, lang): (&str, Lang),
     urgency: Urgency,
 ) -> Result<Audio, AppError> {
     let retry_for = Duration::from_secs(app.settings().speech.retry_s.into());
-    let (mut pause, mut failing_since, mut provider_works) = (FIRST_PAUSE, None, false);
+    let (mut backoff, mut failing_since, mut provider_works) = (INITIAL_BACKOFF, None, false);
     loop {
-        let error = match synthesis::audio(app, account, text, lang, urgency).await {
+        let error = match synthesis::get_or_synthesise(app, account, text, lang, urgency).await {
             Ok(audio) => return Ok(audio),
             Err(error) => error,
         };
-        let asked_wait = error.retry_after_s.map(|seconds| Duration::from_secs(seconds.into()));
+        let retry_after = error.retry_after_s.map(|seconds| Duration::from_secs(seconds.into()));
         if error.code == SPEECH_AT_LIMIT {
-            tokio::time::sleep(asked_wait.unwrap_or(pause)).await;
+            tokio::time::sleep(retry_after.unwrap_or(backoff)).await;
             continue;
         }
         if error.code != SPEECH_UNAVAILABLE {
             return Err(error);
         }
         let since = *failing_since.get_or_insert_with(Instant::now);
-        if let Some(wait) = asked_wait {
-            // A provider that throttles is only slow, as long as some texts get through.
+        if let Some(wait) = retry_after {
+            // A throttling provider is only slow, as long as some texts get through.
             if app.synthesis().has_succeeded_since(since) {
                 (failing_since, provider_works) = (None, false);
             } else if since.elapsed() > retry_for {
@@ -140,25 +141,25 @@ async fn with_retries(
             tokio::time::sleep(wait).await;
         } else if provider_works {
             return Err(AppError::new(TEXT_REJECTED));
-        } else if since.elapsed() + pause > retry_for {
+        } else if since.elapsed() + backoff > retry_for {
             // The text gets one more try, because the provider may have recovered just now.
             synthesis::check_provider(app, account, lang, urgency).await?;
             provider_works = true;
         } else {
-            tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(LONGEST_PAUSE);
+            tokio::time::sleep(backoff).await;
+            backoff = (backoff * 2).min(MAX_BACKOFF);
         }
     }
 }
 
 /// Synthesises a text for a caller who is waiting.
-pub(super) async fn by_deadline(
+pub(super) async fn synthesise_by_deadline(
     app: &App,
     account: &Arc<Account>,
     (text, lang): (&str, Lang),
     deadline: Instant,
 ) -> Result<Audio, AppError> {
-    let audio = synthesis::audio(app, account, text, lang, Urgency::Live);
+    let audio = synthesis::get_or_synthesise(app, account, text, lang, Urgency::Live);
     let audio = tokio::time::timeout_at(deadline, audio).await;
     audio.unwrap_or_else(|_| Err(AppError::new(SPEECH_UNAVAILABLE)))
 }
@@ -166,27 +167,27 @@ pub(super) async fn by_deadline(
 /// Synthesises the texts of a preview, without retries.
 ///
 /// # Errors
-/// Those of [`before_dialling`], and `SPEECH_AT_LIMIT`.
-pub(crate) async fn at_once(
+/// As [`synthesise_for_call`], and `SPEECH_AT_LIMIT`.
+pub(crate) async fn synthesise_now(
     app: &App,
     account: &Arc<Account>,
     contents: &[(Content, Lang)],
-) -> Result<Speech, AppError> {
-    // One timeout for its turn, and one for the provider.
-    let patience = 2 * Duration::from_secs(app.settings().speech.timeout_s.into());
-    let (deadline, mut speech) = (Instant::now() + patience, Speech::default());
+) -> Result<SynthesisedTexts, AppError> {
+    // One timeout to wait for a slot, and one for the provider.
+    let timeout = 2 * Duration::from_secs(app.settings().speech.timeout_s.into());
+    let (deadline, mut speech) = (Instant::now() + timeout, SynthesisedTexts::default());
     for (text, lang) in texts(contents) {
-        let audio = by_deadline(app, account, (text, lang), deadline).await?;
+        let audio = synthesise_by_deadline(app, account, (text, lang), deadline).await?;
         speech.0.insert((text.to_owned(), lang), audio);
     }
     Ok(speech)
 }
 
-/// A WAV file of a text as callees hear it.
+/// Returns a WAV file of a text as callees hear it.
 ///
 /// # Errors
-/// `UNSPEAKABLE` for a text that is empty, too long or lacks a variable; `SPEECH_AT_LIMIT` and
-/// those of [`before_dialling`].
+/// `UNSPEAKABLE` for a text that is empty, too long or lacks a variable; `SPEECH_AT_LIMIT`; and the
+/// errors of [`synthesise_for_call`].
 pub async fn preview(
     app: &App,
     caller: &Granted<WriteMedia>,
@@ -196,8 +197,10 @@ pub async fn preview(
     require_provider(app, "text")?;
     let item = ContentTemplate { kind: "text".to_owned(), content: text, lang, fallback: None };
     let item = item.fill(0, variables);
-    let item = [item.map_err(|error| AppError::field(UNSPEAKABLE, "text", error.cause().1))?];
+    let item = [item
+        .map_err(|error| AppError::field(UNSPEAKABLE, "text", error.into_index_and_message().1))?];
     let account = app.directory().account(caller.account()).cloned();
-    let speech = at_once(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
+    let speech =
+        synthesise_now(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
     Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())
 }

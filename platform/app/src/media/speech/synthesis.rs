@@ -1,6 +1,6 @@
 //! Gets one text from the cache or the provider. Calls that need the same text share one request.
 
-use super::health::Health;
+use super::health::ProviderHealth;
 use super::limits::{Limits, Urgency};
 use crate::config::directory::{Account, Audio, MediaCache};
 use crate::config::settings;
@@ -13,14 +13,14 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tracing::Instrument as _;
-use yunling_assets::{ImportOptions, Level, Warning};
+use yunling_assets::{ImportOptions, ImportWarning, LevelMode};
 use yunling_domain::Lang;
 use yunling_domain::error_code::{SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, TEXT_REJECTED};
 
-/// The longest audio of one text, seconds.
-const LONGEST_S: u64 = 300;
-/// The longest text after substitutions, in characters.
-const LONGEST_SCRIPT_CHARS: usize = 4_000;
+/// The maximum length of one text's audio.
+const MAX_AUDIO_S: u64 = 300;
+/// The maximum length of a text after substitutions.
+const MAX_SCRIPT_CHARS: usize = 4_000;
 
 type Outcome = Option<Result<Audio, AppError>>;
 
@@ -30,10 +30,10 @@ pub struct Synthesis {
     /// Fixed prompts have their own cache, so that a campaign cannot evict them.
     prompts: MediaCache,
     recent: MediaCache,
-    /// Bounded by the waiting calls: a text leaves the queue with its last one.
+    /// Bounded by the number of waiting calls: a text leaves the queue when its last call does.
     pending: Mutex<HashMap<Arc<str>, watch::Sender<Outcome>>>,
     limits: Limits,
-    health: Mutex<Health>,
+    health: Mutex<ProviderHealth>,
 }
 
 impl Synthesis {
@@ -61,7 +61,7 @@ impl Synthesis {
         self.health.lock().has_succeeded_since(since)
     }
 
-    /// Fails with the time to wait while the provider has asked for a pause.
+    /// Fails with the time to wait while the provider is throttling requests.
     fn check_pause(&self) -> Result<(), AppError> {
         let pause_s = self.health.lock().pause_s(Instant::now());
         pause_s
@@ -72,18 +72,18 @@ impl Synthesis {
     async fn request(&self, script: &str, lang: Lang) -> Result<Audio, AppError> {
         let provider = self.provider.get().ok_or_else(|| AppError::new(SPEECH_NOT_SET_UP))?;
         self.check_pause()?;
-        let began = Instant::now();
+        let started = Instant::now();
         let result = match provider.synthesise(script, lang).await {
             Ok(file) => decode(file).await,
             Err(error) => Err(error),
         };
-        metrics::histogram!("yunling_speech_request_duration_seconds").record(began.elapsed());
+        metrics::histogram!("yunling_speech_request_duration_seconds").record(started.elapsed());
         let error = match result {
             Ok(audio) => {
-                count("ok");
+                count_request("ok");
                 let chars = script.chars().count() as u64;
                 metrics::counter!("yunling_speech_characters_total").increment(chars);
-                self.health.lock().succeeded(Instant::now());
+                self.health.lock().record_success(Instant::now());
                 return Ok(audio);
             }
             Err(error) => error,
@@ -94,16 +94,16 @@ impl Synthesis {
             SynthesisError::Unavailable(_) => ("failed", SPEECH_UNAVAILABLE),
             SynthesisError::Throttled(_, wait_ms) => {
                 let wait = wait_ms.map(|ms| Duration::from_millis(ms.unsigned_abs()));
-                self.health.lock().throttled(wait, Instant::now());
+                self.health.lock().record_throttle(wait, Instant::now());
                 ("throttled", SPEECH_UNAVAILABLE)
             }
         };
-        count(outcome);
+        count_request(outcome);
         self.check_pause().and(Err(AppError::new(code)))
     }
 
-    /// Tells a bad text from a bad provider, which answers an unknown voice or model with the same
-    /// status. The caller holds a slot.
+    /// Distinguishes a bad text from a misconfigured provider, which returns the same status for an
+    /// unknown voice or model. The caller must hold a slot.
     async fn check_provider(&self, lang: Lang) -> Result<(), AppError> {
         match self.request(test_text(lang), lang).await {
             Err(error) if error.code == TEXT_REJECTED => Err(AppError::new(SPEECH_NOT_SET_UP)
@@ -113,7 +113,7 @@ impl Synthesis {
     }
 }
 
-fn count(outcome: &'static str) {
+fn count_request(outcome: &'static str) {
     metrics::counter!("yunling_speech_requests_total", "outcome" => outcome).increment(1);
 }
 
@@ -132,7 +132,7 @@ pub(super) async fn check_provider(
     lang: Lang,
     urgency: Urgency,
 ) -> Result<(), AppError> {
-    let _slot = app.synthesis().limits.slot(account, urgency).await;
+    let _slot = app.synthesis().limits.acquire_slot(account, urgency).await;
     app.synthesis().check_provider(lang).await
 }
 
@@ -146,21 +146,21 @@ struct Job {
     urgency: Urgency,
 }
 
-/// Accounts share no audio, so that none can tell what another has said.
+/// Accounts share no audio, so that none can infer another's texts.
 pub(super) fn cache_key(account: &Account, script: &str, lang: Lang) -> Arc<str> {
     let digest = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, script.as_bytes());
     format!("{}/{lang}/{}", account.id, hex::encode(digest)).into()
 }
 
-pub(super) async fn audio(
+pub(super) async fn get_or_synthesise(
     app: &App,
     account: &Arc<Account>,
     text: &str,
     lang: Lang,
     urgency: Urgency,
 ) -> Result<Audio, AppError> {
-    let script = super::script(app, account, text, lang);
-    if script.chars().count() > LONGEST_SCRIPT_CHARS {
+    let script = super::to_script(app, account, text, lang);
+    if script.chars().count() > MAX_SCRIPT_CHARS {
         return Err(AppError::new(TEXT_REJECTED));
     }
     let (synthesis, key) = (app.synthesis(), cache_key(account, &script, lang));
@@ -186,24 +186,29 @@ pub(super) async fn audio(
             tokio::spawn(job.run(sender));
         }
         // Without an outcome, the job was abandoned just before this call joined it.
-        let outcome = outcome.wait_for(Option::is_some).await.ok().and_then(|it| it.clone());
+        let outcome = outcome
+            .wait_for(Option::is_some)
+            .await
+            .ok()
+            .and_then(|outcome_ref| outcome_ref.clone());
         if let Some(outcome) = outcome {
             break outcome?;
         }
     };
-    if urgency == Urgency::Ahead {
+    if urgency == Urgency::Prefetch {
         synthesis.prompts.put(&key, audio.clone());
     }
     Ok(audio)
 }
 
 impl Job {
-    /// Once begun, it runs to its end: the next caller then finds the text in the cache.
+    /// Once started, the request runs to completion, so that the next caller finds the text in the
+    /// cache.
     async fn run(self, outcome: watch::Sender<Outcome>) {
         let synthesis = self.app.synthesis();
         let _slot = tokio::select! {
             biased;
-            slot = synthesis.limits.slot(&self.account, self.urgency) => slot,
+            slot = synthesis.limits.acquire_slot(&self.account, self.urgency) => slot,
             () = outcome.closed() => return,
         };
         let result = self.synthesise().await;
@@ -216,11 +221,11 @@ impl Job {
 
     async fn synthesise(&self) -> Result<Audio, AppError> {
         let (synthesis, directory) = (self.app.synthesis(), self.app.directory());
-        let above = directory.above(&self.account.id).map(|above| &**above);
-        let payers: Vec<&Account> = std::iter::once(&*self.account).chain(above).collect();
+        let parent = directory.parent_of(&self.account.id).map(|parent| &**parent);
+        let payers: Vec<&Account> = std::iter::once(&*self.account).chain(parent).collect();
         let chars = self.script.chars().count() as i64;
         let charged = synthesis.limits.charge(&payers, chars, self.urgency, self.app.clock().now());
-        charged.inspect_err(|_| count("limited"))?;
+        charged.inspect_err(|_| count_request("limited"))?;
         let result = async {
             match synthesis.request(&self.script, self.lang).await {
                 Err(error) if error.code == TEXT_REJECTED => {
@@ -249,13 +254,13 @@ impl Drop for Job {
 /// # Errors
 /// The file is not audio, or is silent.
 pub async fn decode(file: Vec<u8>) -> Result<Audio, SynthesisError> {
-    let options = ImportOptions { longest_s: LONGEST_S, level: Level::Normalised };
+    let options = ImportOptions { max_length_s: MAX_AUDIO_S, level: LevelMode::Normalised };
     let imported = background::run(move || yunling_assets::import(&file, options)).await;
     let imported = imported
         .map_err(|error| SynthesisError::Unavailable(error.to_string()))?
         .map_err(|error| SynthesisError::Unavailable(error.to_string()))?;
-    if imported.warnings.contains(&Warning::Silent) {
-        return Err(SynthesisError::Rejected(Warning::Silent.to_string()));
+    if imported.warnings.contains(&ImportWarning::Silent) {
+        return Err(SynthesisError::Rejected(ImportWarning::Silent.to_string()));
     }
     Ok(Audio { alaw: imported.alaw, ulaw: imported.ulaw })
 }

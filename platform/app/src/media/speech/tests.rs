@@ -2,17 +2,17 @@
 
 use super::*;
 use crate::fakes::{ACCOUNT, World, tone_wav};
-use crate::ports::{SynthesisError, Synthesiser, Synthesising};
+use crate::ports::{SynthesisError, SynthesisFuture, Synthesiser};
 use parking_lot::Mutex;
 use yunling_domain::AccountId;
 
-/// Never answers "hang", rejects "reject", and fails the first time on "flaky".
+/// Never responds to "hang", rejects "reject", and fails the first time on "flaky".
 #[derive(Default)]
-struct Provider(Mutex<Vec<String>>);
+struct FakeProvider(Mutex<Vec<String>>);
 
-impl Synthesiser for Provider {
-    fn synthesise<'a>(&'a self, text: &'a str, _: Lang) -> Synthesising<'a> {
-        let is_first = !self.0.lock().iter().any(|asked| asked == text);
+impl Synthesiser for FakeProvider {
+    fn synthesise<'a>(&'a self, text: &'a str, _: Lang) -> SynthesisFuture<'a> {
+        let is_first = !self.0.lock().iter().any(|requested| requested == text);
         self.0.lock().push(text.to_owned());
         Box::pin(async move {
             match text {
@@ -25,9 +25,9 @@ impl Synthesiser for Provider {
     }
 }
 
-async fn open() -> (World, Arc<Account>, Arc<Provider>) {
-    let (world, provider) = (World::open().await, Arc::<Provider>::default());
-    world.app.synthesis().connect(Arc::<Provider>::clone(&provider));
+async fn open() -> (World, Arc<Account>, Arc<FakeProvider>) {
+    let (world, provider) = (World::open().await, Arc::<FakeProvider>::default());
+    world.app.synthesis().connect(Arc::<FakeProvider>::clone(&provider));
     let account = world.app.directory().account(&AccountId::new(ACCOUNT)).cloned().unwrap();
     (world, account, provider)
 }
@@ -40,9 +40,13 @@ fn text(text: &str) -> [(Content, Lang); 1] {
 async fn a_text_is_expanded_and_synthesised_once() {
     let (world, account, provider) = open().await;
     let contents = text("尾号8001");
-    let ask = || before_dialling(&world.app, &account, &contents, Urgency::Bulk);
-    let (first, second) = tokio::join!(ask(), ask());
-    assert!([first, second, ask().await].into_iter().all(|it| it.unwrap().covers(&contents)));
+    let synthesise = || synthesise_for_call(&world.app, &account, &contents, Urgency::Bulk);
+    let (first, second) = tokio::join!(synthesise(), synthesise());
+    assert!(
+        [first, second, synthesise().await]
+            .into_iter()
+            .all(|result| result.unwrap().covers(&contents))
+    );
     assert_eq!(*provider.0.lock(), ["尾号八零零一"]);
 }
 
@@ -50,8 +54,8 @@ async fn a_text_is_expanded_and_synthesised_once() {
 async fn only_a_failure_is_retried() {
     let (world, account, provider) = open().await;
     let (flaky, rejected) = (text("flaky"), text("reject"));
-    before_dialling(&world.app, &account, &flaky, Urgency::Notice).await.unwrap();
-    let error = before_dialling(&world.app, &account, &rejected, Urgency::Notice).await;
+    synthesise_for_call(&world.app, &account, &flaky, Urgency::Notice).await.unwrap();
+    let error = synthesise_for_call(&world.app, &account, &rejected, Urgency::Notice).await;
     assert_eq!(error.unwrap_err().code, TEXT_REJECTED);
     assert_eq!(*provider.0.lock(), ["flaky", "flaky", "reject", test_text(Lang::Zh)]);
 }
@@ -61,14 +65,14 @@ async fn a_stuck_campaign_leaves_a_slot_to_callers() {
     let (world, account, provider) = open().await;
     for name in ["hang a", "hang b", "hang c"] {
         let (app, account) = (world.app.clone(), Arc::clone(&account));
-        tokio::spawn(
-            async move { before_dialling(&app, &account, &text(name), Urgency::Bulk).await },
-        );
+        tokio::spawn(async move {
+            synthesise_for_call(&app, &account, &text(name), Urgency::Bulk).await
+        });
     }
     while provider.0.lock().is_empty() {
         tokio::task::yield_now().await;
     }
-    at_once(&world.app, &account, &text("caller")).await.unwrap();
+    synthesise_now(&world.app, &account, &text("caller")).await.unwrap();
     assert_eq!(*provider.0.lock(), ["hang a", "caller"]);
 }
 

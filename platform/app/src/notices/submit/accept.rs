@@ -1,7 +1,7 @@
-//! The rows of what was accepted.
+//! Stores an accepted request and its attempt.
 
-use super::validate::{Callee, Checked};
-use super::{Accepted, Envelope, Passed, Single};
+use super::validate::{Callee, ValidatedNotice};
+use super::{AcceptedCall, GateApproval, RequestMetadata, SingleCallKind};
 use crate::callbacks;
 use crate::config::directory::{Account, Application};
 use crate::{App, AppError, requests};
@@ -12,15 +12,15 @@ use yunling_store::requests::NewRequest;
 
 pub(super) async fn store(
     app: &App,
-    single: Single,
+    call_kind: SingleCallKind,
     account: &Account,
     application: &Application,
-    checked: Checked<Callee>,
-    passed: Passed,
-    envelope: Envelope,
-) -> Result<Accepted, AppError> {
-    let now = passed.asked_at;
-    let accepted = Accepted {
+    checked: ValidatedNotice<Callee>,
+    approval: GateApproval,
+    metadata: RequestMetadata,
+) -> Result<AcceptedCall, AppError> {
+    let now = approval.checked_at;
+    let accepted = AcceptedCall {
         request_id: RequestId::new(app.ids().mint(IdKind::Request)),
         call_id: CallId::new(app.ids().mint(IdKind::Call)),
         replayed: false,
@@ -31,48 +31,48 @@ pub(super) async fn store(
         id: accepted.request_id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        kind: single.kind(),
+        kind: call_kind.kind(),
         spec,
         to_raw: checked.to.raw,
         userdata: checked.userdata,
-        // As they are now: a request keeps the addresses that it was accepted with.
-        urls: urls(checked.cdr_url, checked.status_url, application),
+        // A request retains the URLs that were in force when it was accepted.
+        urls: urls_to_store(checked.cdr_url, checked.status_url, application),
         from_number: checked.from.as_ref().map(|from| from.national().to_owned()),
-        api_version: envelope.api_version,
+        api_version: metadata.api_version,
         created_at: now,
     };
-    let wait_ms = i64::from(single.max_wait_s(app)) * 1_000;
+    let wait_ms = i64::from(call_kind.max_wait_s(app)) * 1_000;
     let attempt = NewAttempt {
         call_id: accepted.call_id.clone(),
         conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
         request_id: accepted.request_id.clone(),
         account: account.id.clone(),
         application: application.id.clone(),
-        lane: single.lane(),
+        lane: call_kind.lane(),
         to_number: checked.to.number.stored(),
         to_shown: checked.to.number.national().to_owned(),
-        from_number: Some(passed.from.stored()),
-        due_at: passed.due_at,
-        deadline_at: passed.due_at.plus_ms(wait_ms),
-        rule: Some(passed.rule.to_owned()),
+        from_number: Some(approval.from.stored()),
+        due_at: approval.due_at,
+        deadline_at: approval.due_at.plus_ms(wait_ms),
+        rule: Some(approval.rule.to_owned()),
         created_at: now,
         info: None,
     };
-    let stored = requests::store_call::Stored {
+    let stored = requests::store_call::CallRows {
         request,
         attempt,
-        click: None,
-        traceparent: envelope.traceparent,
-        answer: envelope
+        conversation_start: None,
+        traceparent: metadata.traceparent,
+        idempotent_response: metadata
             .idempotency
-            .map(|given| given.answered_by(&account.id, single.route(), &accepted)),
+            .map(|key| key.with_response(&account.id, call_kind.route(), &accepted)),
     };
-    let earlier = requests::store_call::<Accepted>(app, stored).await?;
-    Ok(earlier.map_or(accepted, Accepted::replayed))
+    let earlier = requests::store_call::<AcceptedCall>(app, stored).await?;
+    Ok(earlier.map_or(accepted, AcceptedCall::into_replayed))
 }
 
-/// Where a request's callbacks go, as stored with it.
-pub(crate) fn urls(
+/// Returns the callback URLs to store with a request.
+pub(crate) fn urls_to_store(
     cdr_url: Option<String>,
     status_url: Option<String>,
     application: &Application,

@@ -1,9 +1,9 @@
 //! Reads a notice's `contents`, with its templates and `variables` filled in.
 
-use super::validate::lang;
+use super::validate::parse_lang;
 use crate::config::directory::Account;
 use crate::media::speech;
-use crate::requests::fields::{FieldText, bad, optional, required};
+use crate::requests::fields::{FieldText, bad_field, optional, required};
 use crate::{App, AppError};
 use serde_json::{Map, Value};
 use yunling_domain::Lang;
@@ -11,7 +11,7 @@ use yunling_domain::campaign::{ContentTemplate, FillError, Variables};
 use yunling_domain::contents::{Content, ContentError, MAX_CONTENTS, check_text_total};
 use yunling_domain::error_code::UNSPEAKABLE;
 
-pub(super) fn read(
+pub(super) fn parse_contents(
     app: &App,
     account: &Account,
     value: &Value,
@@ -19,17 +19,17 @@ pub(super) fn read(
     default: Lang,
 ) -> Result<Vec<(Content, Lang)>, AppError> {
     let expected = || {
-        bad(
+        bad_field(
             "contents",
             format!("expected a list of 1 to {MAX_CONTENTS} objects with type and content"),
         )
     };
-    let written;
+    let parsed;
     let items = match value {
         Value::Array(items) => items,
         Value::String(text) => {
-            written = serde_json::from_str::<Vec<Value>>(text).map_err(|_| expected())?;
-            &written
+            parsed = serde_json::from_str::<Vec<Value>>(text).map_err(|_| expected())?;
+            &parsed
         }
         _ => return Err(expected()),
     };
@@ -37,24 +37,32 @@ pub(super) fn read(
         return Err(expected());
     }
     let contents = items.iter().enumerate().map(|(index, value)| {
-        fill(index, &speech::resolve(app, account, index, item(index, value, default)?)?, variables)
+        fill(
+            index,
+            &speech::resolve(app, account, index, parse_item(index, value, default)?)?,
+            variables,
+        )
     });
     let contents = contents.collect::<Result<Vec<_>, _>>()?;
-    check_text_total(&contents).map_err(|(index, error)| refusal(index, &error))?;
+    check_text_total(&contents).map_err(|(index, error)| to_field_error(index, &error))?;
     Ok(contents)
 }
 
-fn item(index: usize, item: &Value, default: Lang) -> Result<ContentTemplate, AppError> {
+fn parse_item(index: usize, item: &Value, default: Lang) -> Result<ContentTemplate, AppError> {
     let at = |name: &str| format!("contents[{index}].{name}");
     let Value::Object(fields) = item else {
-        return Err(bad(format!("contents[{index}]"), "expected an object with type and content"));
+        return Err(bad_field(
+            format!("contents[{index}]"),
+            "expected an object with type and content",
+        ));
     };
-    let field = |name: &str| FieldText::of(fields.get(name));
-    let (kind, text, named) = (field("type"), field("content"), field("lang"));
+    let field = |name: &str| FieldText::from_json(fields.get(name));
+    let (kind, text, lang_name) = (field("type"), field("content"), field("lang"));
     Ok(ContentTemplate {
         kind: required(&at("type"), &kind)?.to_owned(),
         content: required(&at("content"), &text)?.to_owned(),
-        lang: optional(&at("lang"), &named)?.map_or(Ok(default), |name| lang(at("lang"), name))?,
+        lang: optional(&at("lang"), &lang_name)?
+            .map_or(Ok(default), |name| parse_lang(at("lang"), name))?,
         fallback: None,
     })
 }
@@ -67,20 +75,23 @@ fn fill(
     // Without `variables`, braces are an ordinary part of a file name.
     if !item.content.contains('{') || (variables.is_none() && item.kind != "text") {
         let content = Content::parse(&item.kind, &item.content, item.lang);
-        return Ok((content.map_err(|error| refusal(index, &error))?, item.lang));
+        return Ok((content.map_err(|error| to_field_error(index, &error))?, item.lang));
     }
-    let variables = variables.map(self::variables).transpose()?.unwrap_or_default();
+    let variables = variables.map(self::parse_variables).transpose()?.unwrap_or_default();
     item.fill(index, &variables).map_err(|error| match error {
-        FillError::Content { error, .. } => refusal(index, &error),
-        FillError::BadPlace { .. } | FillError::Missing { .. } => {
-            AppError::field(UNSPEAKABLE, format!("contents[{index}].content"), error.cause().1)
-        }
+        FillError::Content { error, .. } => to_field_error(index, &error),
+        FillError::BadPlaceholder { .. } | FillError::Missing { .. } => AppError::field(
+            UNSPEAKABLE,
+            format!("contents[{index}].content"),
+            error.into_index_and_message().1,
+        ),
     })
 }
 
-/// An object, or a string that holds one, as with `contents`.
-fn variables(value: &Value) -> Result<Variables, AppError> {
-    let expected = || bad("variables", "expected an object whose values are strings or numbers");
+/// Accepts an object, or a string that contains one, as `contents` does for its list.
+fn parse_variables(value: &Value) -> Result<Variables, AppError> {
+    let expected =
+        || bad_field("variables", "expected an object whose values are strings or numbers");
     let fields = match value {
         Value::Object(fields) => fields.clone(),
         Value::String(text) => serde_json::from_str::<Map<_, _>>(text).map_err(|_| expected())?,
@@ -88,7 +99,7 @@ fn variables(value: &Value) -> Result<Variables, AppError> {
     };
     let mut variables = Variables::new();
     for (name, value) in fields {
-        match FieldText::of(Some(&value)) {
+        match FieldText::from_json(Some(&value)) {
             FieldText::Text(text) => drop(variables.insert(name, text)),
             FieldText::Absent => {}
             FieldText::NotText => return Err(expected()),
@@ -97,11 +108,11 @@ fn variables(value: &Value) -> Result<Variables, AppError> {
     Ok(variables)
 }
 
-fn refusal(index: usize, error: &ContentError) -> AppError {
+fn to_field_error(index: usize, error: &ContentError) -> AppError {
     let at = |name: &str| format!("contents[{index}].{name}");
     match error {
-        ContentError::UnknownType(_) => bad(at("type"), error),
-        ContentError::BadVoiceName => bad(at("content"), error),
+        ContentError::UnknownType(_) => bad_field(at("type"), error),
+        ContentError::BadVoiceName => bad_field(at("content"), error),
         ContentError::NoWords
         | ContentError::TextTooLong { .. }
         | ContentError::MessageTooLong

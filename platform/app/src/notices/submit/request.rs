@@ -1,38 +1,29 @@
-//! The fields of VoiceNotices' request.
+//! The fields of a VoiceNotices request.
 
 use crate::AppError;
 use crate::requests::fields::{FieldText, json_fields};
 use serde_json::{Map, Value};
 
-/// The request of VoiceNotices and BatchVoiceNotices, field by field as the document names them.
+/// The fields of VoiceNotices and BatchVoiceNotices, named as in the published interface.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct NoticeRequest {
-    /// `appid`
     pub appid: FieldText,
-    /// `to`
     pub to: FieldText,
-    /// Additive `extension`, of a single notice only.
+    /// Additive `extension`, for single notices only.
     pub extension: FieldText,
-    /// `from`
     pub from: FieldText,
     /// Additive `fromPool`: a caller-ID pool, instead of `from`.
     pub from_pool: FieldText,
-    /// `contents`: a list of objects; absent where `null` or `""`. A text that holds such a list is
-    /// taken too.
+    /// A list of objects, or a string that contains one. `None` for `null` or `""`.
     pub contents: Option<Value>,
     /// Additive `variables`: the values of `{name}` in the contents.
     pub variables: Option<Value>,
-    /// `userdata`
     pub userdata: FieldText,
-    /// `times`
     pub times: FieldText,
-    /// `finishkey`
     pub finishkey: FieldText,
-    /// `repeatkey`
     pub repeatkey: FieldText,
-    /// `finishvoice`
     pub finishvoice: FieldText,
-    /// Additive: the language of contents that name none.
+    /// Additive: the default language of the contents.
     pub lang: FieldText,
     /// Additive `cdrUrl`: where the result callback goes, instead of the application's URL.
     pub cdr_url: FieldText,
@@ -41,17 +32,17 @@ pub struct NoticeRequest {
 }
 
 impl NoticeRequest {
-    /// Reads a request's body, whatever its Content-Type said.
+    /// Parses a request body, regardless of its Content-Type.
     ///
     /// # Errors
-    /// `MALFORMED_JSON` (`-2`): it is not a JSON object in UTF-8; the detail says where.
+    /// `MALFORMED_JSON` (`-2`), with the position, if it is not a UTF-8 JSON object.
     pub fn from_body(body: &[u8]) -> Result<Self, AppError> {
         json_fields(body).map(|fields| Self::from_fields(&fields))
     }
 
-    /// Reads the fields of a JSON object; unknown ones are passed over.
+    /// Reads the fields of a JSON object, ignoring unknown ones.
     pub fn from_fields(fields: &Map<String, Value>) -> Self {
-        let field = |name: &str| FieldText::of(fields.get(name));
+        let field = |name: &str| FieldText::from_json(fields.get(name));
         let given = |name: &str| {
             fields.get(name).filter(|value| !value.is_null() && value.as_str() != Some("")).cloned()
         };
@@ -82,7 +73,7 @@ mod tests {
     use yunling_domain::error_code::MALFORMED_JSON;
 
     #[test]
-    fn scalars_are_their_texts_and_empty_ones_are_absent() {
+    fn scalars_become_text_and_empty_values_are_absent() {
         let body = r#"{"appid": 11, "to": "", "from": null, "times": "2", "userdata": true,
                        "finishkey": {}, "contents": "", "more": 1}"#;
         let request = NoticeRequest::from_body(body.as_bytes()).unwrap();
@@ -95,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_object_is_minus_two_with_its_place() {
+    fn non_object_body_is_malformed_json_with_position() {
         let cases: [(&[u8], &str); 5] = [
             (b"", "EOF"),
             (b"[]", "expected a JSON object"),
@@ -103,10 +94,10 @@ mod tests {
             (b"\xff\xfe", "line 1 column 1"),
             (b"{\"a\": \"\xff\"}", "line 1"),
         ];
-        for (body, said) in cases {
-            let refusal = NoticeRequest::from_body(body).unwrap_err();
-            assert_eq!(refusal.code, MALFORMED_JSON);
-            assert!(refusal.detail.contains(said), "{body:?} gave {}", refusal.detail);
+        for (body, expected_detail) in cases {
+            let error = NoticeRequest::from_body(body).unwrap_err();
+            assert_eq!(error.code, MALFORMED_JSON);
+            assert!(error.detail.contains(expected_detail), "{body:?} gave {}", error.detail);
         }
         assert!(
             NoticeRequest::from_body(b"\xEF\xBB\xBF{}").is_ok(),

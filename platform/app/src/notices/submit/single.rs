@@ -2,16 +2,16 @@ use crate::App;
 use yunling_store::RequestKind;
 use yunling_store::attempts::AttemptLane;
 
-/// What a request for one call is, and what differs by it.
+/// The type of a single-call request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Single {
+pub(crate) enum SingleCallKind {
     /// VoiceNotices.
     Notice,
     /// VoiceCaptchas.
     Captcha,
 }
 
-impl Single {
+impl SingleCallKind {
     pub(crate) const fn kind(self) -> RequestKind {
         match self {
             Self::Notice => RequestKind::Notice,
@@ -19,7 +19,7 @@ impl Single {
         }
     }
 
-    /// Where its call waits: captchas before notices.
+    /// The dispatcher lane. Captchas go before notices.
     pub(crate) const fn lane(self) -> AttemptLane {
         match self {
             Self::Notice => AttemptLane::Notice,
@@ -27,7 +27,7 @@ impl Single {
         }
     }
 
-    /// The operation, as idempotency keys are stored for it.
+    /// The operation name under which idempotency keys are stored.
     pub(crate) const fn route(self) -> &'static str {
         match self {
             Self::Notice => "VoiceNotices",
@@ -35,12 +35,12 @@ impl Single {
         }
     }
 
-    /// How long its call may wait for a line, seconds.
+    /// How long the call may wait for a line.
     pub(crate) fn max_wait_s(self, app: &App) -> u32 {
-        let longest = &app.settings().calls.queue_max_wait;
+        let max_wait = &app.settings().calls.queue_max_wait;
         match self {
-            Self::Notice => longest.notices_s,
-            Self::Captcha => longest.captchas_s,
+            Self::Notice => max_wait.notices_s,
+            Self::Captcha => max_wait.captchas_s,
         }
     }
 }

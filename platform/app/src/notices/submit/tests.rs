@@ -5,10 +5,10 @@ use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
 use yunling_domain::AccountId;
-use yunling_store::attempts::{self, AttemptLane, of_request};
+use yunling_store::attempts::{self, AttemptLane, for_request};
 use yunling_store::requests;
 
-/// The document's own sample.
+/// The sample request from the published interface.
 fn sample() -> Value {
     json!({
         "appid": APPID, "from": "01080001001", "to": "13800100001",
@@ -21,39 +21,44 @@ fn sample() -> Value {
     })
 }
 
-fn with(changes: Value) -> Value {
+fn sample_with(changes: Value) -> Value {
     let mut body = sample();
     body.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
     body
 }
 
-async fn send(world: &World, body: &Value) -> Result<Accepted, AppError> {
+async fn send(world: &World, body: &Value) -> Result<AcceptedCall, AppError> {
     send_with(world, body, None).await
 }
 
-async fn send_with(world: &World, body: &Value, key: Option<&str>) -> Result<Accepted, AppError> {
+async fn send_with(
+    world: &World,
+    body: &Value,
+    key: Option<&str>,
+) -> Result<AcceptedCall, AppError> {
     let text = body.to_string();
     let idempotency = key.map(|key| Idempotency::new(key, text.as_bytes())).transpose()?;
-    let envelope = Envelope { api_version: "v1".into(), idempotency, traceparent: None };
+    let metadata = RequestMetadata { api_version: "v1".into(), idempotency, traceparent: None };
     super::submit(
         &world.app,
         &world.caller(),
         &NoticeRequest::from_body(text.as_bytes())?,
-        envelope,
+        metadata,
     )
     .await
 }
 
 #[tokio::test]
-async fn the_documents_sample_becomes_a_request_and_a_queued_attempt() {
+async fn published_sample_becomes_a_request_and_a_queued_attempt() {
     let world = World::open().await;
-    let body = with(json!({"userdata": "ud", "times": 3, "cdrUrl": "https://x.example/cdr"}));
+    let body =
+        sample_with(json!({"userdata": "ud", "times": 3, "cdrUrl": "https://x.example/cdr"}));
     let accepted = send(&world, &body).await.unwrap();
     assert!(
         accepted.request_id.as_str().starts_with("RQ")
             && accepted.call_id.as_str().starts_with("CA")
     );
-    assert_eq!(world.poke.dispatcher.load(Ordering::Relaxed), 1);
+    assert_eq!(world.wake.dispatcher.load(Ordering::Relaxed), 1);
 
     let account = AccountId::new(ACCOUNT);
     let reader = world.app.store().reader();
@@ -65,7 +70,7 @@ async fn the_documents_sample_becomes_a_request_and_a_queued_attempt() {
     assert_eq!(stored.urls, json!({"cdr": "https://x.example/cdr", "status": null}));
     assert_eq!((&stored.spec["times"], &stored.spec["finish_key"]), (&json!(3), &json!("1")));
 
-    let attempts = of_request(reader, &account, &accepted.request_id).await.unwrap();
+    let attempts = for_request(reader, &account, &accepted.request_id).await.unwrap();
     let queued = &attempts[0].queued;
     let now = world.app.clock().now();
     assert_eq!(
@@ -82,10 +87,10 @@ async fn the_documents_sample_becomes_a_request_and_a_queued_attempt() {
 }
 
 #[tokio::test]
-async fn every_field_is_taken_as_generously_as_the_resolutions_say() {
+async fn fields_are_parsed_as_leniently_as_the_resolutions_specify() {
     let world = World::open().await;
     let many: Vec<Value> = (0..50).map(|_| json!({"type": "digits", "content": 1})).collect();
-    let taken = [
+    let valid = [
         json!({"from": null, "userdata": "", "times": "", "finishkey": null}),
         json!({"to": "+86 138 0010 0001"}),
         json!({"to": "010-80001001"}),
@@ -95,14 +100,14 @@ async fn every_field_is_taken_as_generously_as_the_resolutions_say() {
         json!({"contents": [{"type": "money", "content": 2.14}, {"type": "time", "content": "2013-07-30", "lang": "en"}]}),
         json!({"lang": "en"}),
     ];
-    for changes in taken {
-        // Beyond the fourth the account's queue would be full.
-        let world = if world.poke.dispatcher.load(Ordering::Relaxed) < 3 {
+    for changes in valid {
+        // The account's queue holds only three requests.
+        let world = if world.wake.dispatcher.load(Ordering::Relaxed) < 3 {
             &world
         } else {
             &World::open().await
         };
-        let outcome = send(world, &with(changes.clone())).await;
+        let outcome = send(world, &sample_with(changes.clone())).await;
         assert!(outcome.is_ok(), "{changes}: {outcome:?}");
     }
 }
@@ -119,7 +124,7 @@ async fn every_refusal_has_its_code_and_names_its_field() {
         (json!({"appid": "no", "to": null}), -3, "unknown_application", "appid"),
         (json!({"to": ""}), -4, "missing_parameter", "to"),
         (json!({"contents": null}), -4, "missing_parameter", "contents"),
-        (json!({"contents": null, "times": 9}), -4, "missing_parameter", "contents"), // missing before wrong
+        (json!({"contents": null, "times": 9}), -4, "missing_parameter", "contents"), // missing before invalid
         (json!({"contents": ""}), -4, "missing_parameter", "contents"),
         (json!({"contents": []}), -4, "bad_parameter", "contents"),
         (json!({"contents": "hello"}), -4, "bad_parameter", "contents"),
@@ -183,16 +188,16 @@ async fn every_refusal_has_its_code_and_names_its_field() {
         (json!({"from": "01080001002"}), -5, "caller_id_not_for_application", ""),
     ];
     for (changes, surface, name, field) in cases {
-        let refusal = send(&world, &with(changes.clone())).await.unwrap_err();
-        let told =
-            (refusal.code.surface, refusal.code.name, refusal.field.as_deref().unwrap_or_default());
-        assert_eq!(told, (surface, name, field), "{changes}: {}", refusal.detail);
-        assert!(!refusal.detail.is_empty());
+        let error = send(&world, &sample_with(changes.clone())).await.unwrap_err();
+        let actual =
+            (error.code.surface, error.code.name, error.field.as_deref().unwrap_or_default());
+        assert_eq!(actual, (surface, name, field), "{changes}: {}", error.detail);
+        assert!(!error.detail.is_empty());
         if name.starts_with("missing") {
-            assert_eq!(refusal.detail, format!("missing {field}"));
+            assert_eq!(error.detail, format!("missing {field}"));
         }
     }
-    assert_eq!(world.poke.dispatcher.load(Ordering::Relaxed), 0);
+    assert_eq!(world.wake.dispatcher.load(Ordering::Relaxed), 0);
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
         attempts::queue_len(world.app.store().reader(), &account, AttemptLane::Notice)
@@ -203,13 +208,13 @@ async fn every_refusal_has_its_code_and_names_its_field() {
 }
 
 #[tokio::test]
-async fn a_trunk_down_is_passed_over_and_all_down_is_minus_six() {
+async fn down_trunk_is_skipped_and_all_down_returns_minus_six() {
     let world = World::open().await;
     world.trunk_down("carrier-a");
     assert!(send(&world, &sample()).await.is_ok());
     world.trunk_down("carrier-b");
-    let refusal = send(&world, &sample()).await.unwrap_err();
-    assert_eq!((refusal.code.surface, refusal.code.name), (-6, "all_trunks_down"));
+    let error = send(&world, &sample()).await.unwrap_err();
+    assert_eq!((error.code.surface, error.code.name), (-6, "all_trunks_down"));
 }
 
 #[tokio::test]
@@ -226,9 +231,9 @@ async fn a_route_chooses_the_trunks_or_refuses() {
     world.trunk_down("carrier-a");
     assert!(send(&world, &sample()).await.is_ok());
     world.apply(&routed("carrier-c")).await.unwrap();
-    let refusal = send(&world, &sample()).await.unwrap_err();
-    assert_eq!((refusal.code.surface, refusal.code.number), (-5, 20_007));
-    let elsewhere = with(json!({ "to": "13900100001" }));
+    let error = send(&world, &sample()).await.unwrap_err();
+    assert_eq!((error.code.surface, error.code.number), (-5, 20_007));
+    let elsewhere = sample_with(json!({ "to": "13900100001" }));
     assert!(send(&world, &elsewhere).await.is_ok(), "another prefix has no route");
 }
 
@@ -239,7 +244,7 @@ async fn an_application_may_have_other_destinations_opened() {
     let accepted = send(&world, &body).await.unwrap();
     let account = AccountId::new(ACCOUNT);
     let attempts =
-        of_request(world.app.store().reader(), &account, &accepted.request_id).await.unwrap();
+        for_request(world.app.store().reader(), &account, &accepted.request_id).await.unwrap();
     assert_eq!(attempts[0].queued.to_number, "+85221234567");
     assert_eq!(
         attempts[0].queued.from_number.as_deref(),
@@ -251,38 +256,38 @@ async fn an_application_may_have_other_destinations_opened() {
 }
 
 #[tokio::test]
-async fn a_full_queue_refuses_with_a_time_to_try_again() {
+async fn full_queue_rejects_with_retry_after() {
     let world = World::open().await;
     for _ in 0..3 {
         send(&world, &sample()).await.unwrap();
     }
-    let refusal = send(&world, &sample()).await.unwrap_err();
+    let error = send(&world, &sample()).await.unwrap_err();
     assert_eq!(
-        (refusal.code.surface, refusal.code.name, refusal.retry_after_s),
+        (error.code.surface, error.code.name, error.retry_after_s),
         (-5, "queue_full", Some(15))
     );
 }
 
 #[tokio::test]
-async fn the_same_key_gets_the_same_answer_and_one_call() {
+async fn same_idempotency_key_gets_the_same_response_and_one_call() {
     let world = World::open().await;
     let first = send_with(&world, &sample(), Some("k")).await.unwrap();
     let again = send_with(&world, &sample(), Some("k")).await.unwrap();
     assert_eq!((&again.request_id, &again.call_id), (&first.request_id, &first.call_id));
     assert!(!first.replayed && again.replayed);
-    assert_eq!(world.poke.dispatcher.load(Ordering::Relaxed), 1);
+    assert_eq!(world.wake.dispatcher.load(Ordering::Relaxed), 1);
 
-    let other = send_with(&world, &with(json!({"times": 1})), Some("k")).await.unwrap_err();
+    let other = send_with(&world, &sample_with(json!({"times": 1})), Some("k")).await.unwrap_err();
     assert_eq!(other.code.name, "idempotency_conflict");
-    let foreign = Operator::proven("test").in_account(AccountId::new("other"));
+    let foreign = Operator::authenticated("test").in_account(AccountId::new("other"));
     let body = sample().to_string();
-    let envelope = Envelope {
+    let metadata = RequestMetadata {
         idempotency: Some(Idempotency::new("k", body.as_bytes()).unwrap()),
-        ..Envelope::default()
+        ..RequestMetadata::default()
     };
     let request = NoticeRequest::from_body(body.as_bytes()).unwrap();
-    let refusal = super::submit(&world.app, &foreign, &request, envelope).await.unwrap_err();
-    assert_eq!(refusal.code.name, "unknown_application", "another account's key is another key");
+    let error = super::submit(&world.app, &foreign, &request, metadata).await.unwrap_err();
+    assert_eq!(error.code.name, "unknown_application", "another account's key is another key");
     let account = AccountId::new(ACCOUNT);
     assert_eq!(
         attempts::queue_len(world.app.store().reader(), &account, AttemptLane::Notice)
@@ -292,21 +297,21 @@ async fn the_same_key_gets_the_same_answer_and_one_call() {
     );
 
     for key in ["".to_owned(), "键".repeat(256)] {
-        let refusal = send_with(&world, &sample(), Some(&key)).await.unwrap_err();
-        assert_eq!(refusal.code.name, "bad_idempotency_key");
+        let error = send_with(&world, &sample(), Some(&key)).await.unwrap_err();
+        assert_eq!(error.code.name, "bad_idempotency_key");
     }
     assert!(send_with(&world, &sample(), Some(&"键".repeat(255))).await.is_ok());
 }
 
 #[tokio::test]
-async fn of_twenty_at_once_with_one_key_one_is_called() {
+async fn concurrent_requests_with_one_idempotency_key_make_one_call() {
     let world = Arc::new(World::open().await);
     let mut sending = tokio::task::JoinSet::new();
     for _ in 0..20 {
         let world = Arc::clone(&world);
         sending.spawn(async move { send_with(&world, &sample(), Some("k")).await });
     }
-    let accepted: Vec<Accepted> =
+    let accepted: Vec<AcceptedCall> =
         sending.join_all().await.into_iter().map(Result::unwrap).collect();
     assert!(accepted.iter().all(|one| one.call_id == accepted[0].call_id));
     assert_eq!(accepted.iter().filter(|one| !one.replayed).count(), 1);
@@ -333,13 +338,13 @@ async fn a_refusal_is_not_remembered() {
 async fn a_closed_database_is_the_platforms_fault() {
     let world = World::open().await;
     world.app.store().clone().close().await.unwrap();
-    let refusal = send(&world, &sample()).await.unwrap_err();
-    assert_eq!(refusal.code.surface, -5);
-    assert_eq!(refusal.code.fault, yunling_domain::Fault::Platform, "{refusal}");
+    let error = send(&world, &sample()).await.unwrap_err();
+    assert_eq!(error.code.surface, -5);
+    assert_eq!(error.code.fault, yunling_domain::Fault::Platform, "{error}");
 }
 
 #[tokio::test]
-async fn a_changed_configuration_counts_from_the_next_request_on() {
+async fn configuration_change_applies_to_the_next_request() {
     let world = World::open().await;
     let narrowed = TENANT.replace("notice_url:", "destinations: [landline]\n        notice_url:");
     world.apply(&narrowed).await.unwrap();

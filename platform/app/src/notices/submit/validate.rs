@@ -1,22 +1,22 @@
-//! The fields of a notice, in the document's order: first what is missing, then what is wrong, then
-//! what the media library lacks. A batch's are the same but for `to`; a captcha shares the rules of
-//! single fields.
+//! Validates a notice's fields in the published order: missing fields, then invalid ones, then
+//! audio files absent from the library. Batches differ only in `to`; captchas share the rules for
+//! individual fields.
 
 use super::request::NoticeRequest;
 use crate::compliance::caller_id_pools;
 use crate::config::directory::{Account, Application};
 use crate::requests::fields::{
-    FieldText, bad, media_is_there, missing, number, optional, parameter, required, url,
-    voice_number,
+    FieldText, bad_field, missing_field, optional, parameter_error, parse_callback_url,
+    parse_dialable_number, parse_voice_number, require_media, required,
 };
 use crate::{App, AppError};
 use yunling_domain::contents::{Content, KeyRule, NoticeSpec, extension};
 use yunling_domain::parameter::{times, userdata};
 use yunling_domain::{Lang, Number};
 
-/// A request whose fields are all sound. `T` is whom to call: one number or many.
+/// A validated request. `T` is the destination: one number or many.
 #[derive(Debug)]
-pub(crate) struct Checked<T> {
+pub(crate) struct ValidatedNotice<T> {
     pub(crate) to: T,
     pub(crate) from: Option<Number>,
     pub(crate) from_pool: Option<String>,
@@ -26,7 +26,6 @@ pub(crate) struct Checked<T> {
     pub(crate) status_url: Option<String>,
 }
 
-/// One callee.
 #[derive(Debug)]
 pub(crate) struct Callee {
     pub(crate) number: Number,
@@ -34,20 +33,20 @@ pub(crate) struct Callee {
     pub(crate) raw: String,
 }
 
-pub(crate) fn callee(text: &str) -> Result<Callee, AppError> {
-    Ok(Callee { number: voice_number("to", text)?, raw: text.to_owned() })
+pub(crate) fn parse_callee(text: &str) -> Result<Callee, AppError> {
+    Ok(Callee { number: parse_voice_number("to", text)?, raw: text.to_owned() })
 }
 
-/// A notice to one number, which may have an extension.
+/// Validates a notice to one number, which may have an extension.
 pub(super) fn check_single(
     app: &App,
     request: &NoticeRequest,
     account: &Account,
     application: &Application,
-) -> Result<Checked<Callee>, AppError> {
-    let mut checked = check(app, request, account, application, callee)?;
+) -> Result<ValidatedNotice<Callee>, AppError> {
+    let mut checked = check(app, request, account, application, parse_callee)?;
     if let Some(text) = optional("extension", &request.extension)? {
-        checked.spec.extension = Some(extension(text).map_err(parameter)?.to_owned());
+        checked.spec.extension = Some(extension(text).map_err(parameter_error)?.to_owned());
     }
     Ok(checked)
 }
@@ -57,57 +56,62 @@ pub(crate) fn check<T>(
     request: &NoticeRequest,
     account: &Account,
     application: &Application,
-    callees: impl FnOnce(&str) -> Result<T, AppError>,
-) -> Result<Checked<T>, AppError> {
+    parse_callees: impl FnOnce(&str) -> Result<T, AppError>,
+) -> Result<ValidatedNotice<T>, AppError> {
     let to = required("to", &request.to)?;
-    let contents = request.contents.as_ref().ok_or_else(|| missing("contents"))?;
-    let to = callees(to)?;
-    let from = optional("from", &request.from)?.map(|text| number("from", text)).transpose()?;
+    let contents = request.contents.as_ref().ok_or_else(|| missing_field("contents"))?;
+    let to = parse_callees(to)?;
+    let from = optional("from", &request.from)?
+        .map(|text| parse_dialable_number("from", text))
+        .transpose()?;
     let lang = optional("lang", &request.lang)?
-        .map_or(Ok(Lang::default()), |text| self::lang("lang", text))?;
-    let contents = super::contents::read(app, account, contents, request.variables.as_ref(), lang)?;
-    let userdata =
-        optional("userdata", &request.userdata)?.map(userdata).transpose().map_err(parameter)?;
-    let times = times(optional("times", &request.times)?).map_err(parameter)?;
+        .map_or(Ok(Lang::default()), |text| self::parse_lang("lang", text))?;
+    let contents =
+        super::contents::parse_contents(app, account, contents, request.variables.as_ref(), lang)?;
+    let userdata = optional("userdata", &request.userdata)?
+        .map(userdata)
+        .transpose()
+        .map_err(parameter_error)?;
+    let times = times(optional("times", &request.times)?).map_err(parameter_error)?;
     let spec = NoticeSpec {
         contents,
         times,
-        finish_key: key("finishkey", &request.finishkey)?,
-        repeat_key: key("repeatkey", &request.repeatkey)?,
+        finish_key: parse_key_rule("finishkey", &request.finishkey)?,
+        repeat_key: parse_key_rule("repeatkey", &request.repeatkey)?,
         finish_voice: optional("finishvoice", &request.finishvoice)?
             .map(|name| name.trim().to_owned()),
         extension: None,
     };
-    let checked = Checked {
+    let checked = ValidatedNotice {
         to,
         from,
         from_pool: caller_id_pools::read_name("from", &request.from, &request.from_pool)?,
         userdata: userdata.map(str::to_owned),
-        cdr_url: url("cdrUrl", &request.cdr_url)?,
-        status_url: url("statusUrl", &request.status_url)?,
+        cdr_url: parse_callback_url("cdrUrl", &request.cdr_url)?,
+        status_url: parse_callback_url("statusUrl", &request.status_url)?,
         spec,
     };
-    media_are_there(&checked.spec, application)?;
+    check_media_exist(&checked.spec, application)?;
     Ok(checked)
 }
 
-pub(crate) fn lang(field: impl Into<String>, text: &str) -> Result<Lang, AppError> {
-    text.trim().parse().map_err(|error| bad(field, error))
+pub(crate) fn parse_lang(field: impl Into<String>, text: &str) -> Result<Lang, AppError> {
+    text.trim().parse().map_err(|error| bad_field(field, error))
 }
 
-fn key(field: &str, text: &FieldText) -> Result<Option<KeyRule>, AppError> {
+fn parse_key_rule(field: &str, text: &FieldText) -> Result<Option<KeyRule>, AppError> {
     let Some(text) = optional(field, text)? else {
         return Ok(None);
     };
-    text.trim().parse().map(Some).map_err(|error| bad(field, error))
+    text.trim().parse().map(Some).map_err(|error| bad_field(field, error))
 }
 
-fn media_are_there(spec: &NoticeSpec, application: &Application) -> Result<(), AppError> {
+fn check_media_exist(spec: &NoticeSpec, application: &Application) -> Result<(), AppError> {
     let contents =
         spec.contents.iter().enumerate().filter_map(|(index, (content, _))| match content {
             Content::Voice { name } => Some((format!("contents[{index}].content"), name)),
             _ => None,
         });
     let finish = spec.finish_voice.iter().map(|name| ("finishvoice".to_owned(), name));
-    contents.chain(finish).try_for_each(|(field, name)| media_is_there(&field, name, application))
+    contents.chain(finish).try_for_each(|(field, name)| require_media(&field, name, application))
 }

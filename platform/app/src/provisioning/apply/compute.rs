@@ -1,49 +1,48 @@
-//! From what is stored and what the files say to a plan. Pure: marks of secrets come from a
-//! function, the database is a slice.
+//! Computes a plan from the stored documents and the files. Pure: secret fingerprints come from a
+//! function, and the database is a slice.
 
 use super::merge::merge;
 use super::plan::{Action, Plan, Problem, Put, SecretChange, SecretEffect, Step, Write};
-use super::secret_rule::{Marks, Verdict, judge, secrets_of};
+use super::secret_rule::{Fingerprints, SecretAction, decide_secret, secrets_of};
 use super::{consistency, references};
 use crate::config::documents::Fields;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, SecretName};
 use crate::config::stored::{Applied, CONSOLE, Owner, StoredDoc};
-use crate::secrets::{Fingerprint, Plain};
+use crate::secrets::{Fingerprint, PlainSecret};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// How to apply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Options {
-    /// Where both sides changed, take the file's.
+pub struct PlanOptions {
+    /// Resolves conflicts in favour of the file.
     pub force: bool,
-    /// Delete what a file set applied earlier and does not name any more.
+    /// Deletes resources that a file set applied earlier and no longer lists.
     pub prune: bool,
 }
 
-pub(super) type Id<'a> = (ResourceKind, &'a str, &'a str);
+pub(super) type ResourceId<'a> = (ResourceKind, &'a str, &'a str);
 
-/// What applying these files would do.
+/// Computes the plan for applying these files.
 pub(super) fn compute(
     config_version: i64,
     stored: &[StoredDoc],
     files: &[DocumentFile],
-    options: Options,
-    mark: &dyn Fn(&Plain) -> Fingerprint,
+    options: PlanOptions,
+    fingerprint_of: &dyn Fn(&PlainSecret) -> Fingerprint,
 ) -> Plan {
-    let rows: HashMap<Id<'_>, &StoredDoc> = stored
+    let rows: HashMap<ResourceId<'_>, &StoredDoc> = stored
         .iter()
         .map(|row| ((row.kind, row.account.as_str(), row.key.as_str()), row))
         .collect();
     let mut plan = Plan { config_version, steps: Vec::new(), problems: Vec::new() };
-    let mut named: HashMap<Id<'_>, &Resource> = HashMap::new();
+    let mut declared: HashMap<ResourceId<'_>, &Resource> = HashMap::new();
     for file in files {
         let mut resources: Vec<&Resource> = file.resources.iter().collect();
         resources.sort_by_key(|resource| resource.kind);
         for resource in resources {
             let id = (resource.kind, resource.account.as_str(), resource.key.as_str());
-            if let Some(first) = named.insert(id, resource) {
+            if let Some(first) = declared.insert(id, resource) {
                 plan.problems.push(Problem {
                     at: resource.origin.to_string(),
                     field: None,
@@ -54,24 +53,29 @@ pub(super) fn compute(
                 });
                 continue;
             }
-            let step = step(&file.set, resource, rows.get(&id).copied(), options, mark);
+            let step =
+                compute_step(&file.set, resource, rows.get(&id).copied(), options, fingerprint_of);
             plan.steps.push(step);
         }
     }
     if options.prune {
         let sets: HashSet<&str> = files.iter().map(|file| file.set.as_str()).collect();
-        plan.steps.extend(prune(stored, &named, &sets, options));
-        plan.problems.extend(files.iter().filter(|file| !file.set_given).map(no_set));
+        plan.steps.extend(prune(stored, &declared, &sets, options));
+        plan.problems.extend(files.iter().filter(|file| !file.set_given).map(missing_set_problem));
     }
     plan.problems.extend(references::newly_dangling(stored, files, &plan.steps));
-    plan.problems.extend(consistency::of_changes(stored, &plan.steps));
+    plan.problems.extend(consistency::check_changes(stored, &plan.steps));
     plan
 }
 
-/// What deleting one resource and all that lies below it would do.
-pub(super) fn removal(config_version: i64, stored: &[StoredDoc], id: Id<'_>) -> Plan {
+/// Computes the plan for deleting one resource and its children.
+pub(super) fn compute_removal(
+    config_version: i64,
+    stored: &[StoredDoc],
+    id: ResourceId<'_>,
+) -> Plan {
     let (kind, account, key) = id;
-    let below = |row: &&StoredDoc| match kind {
+    let is_child = |row: &&StoredDoc| match kind {
         ResourceKind::Account => row.account == key,
         ResourceKind::Application => {
             row.kind == ResourceKind::Media
@@ -80,15 +84,16 @@ pub(super) fn removal(config_version: i64, stored: &[StoredDoc], id: Id<'_>) -> 
         }
         _ => false,
     };
-    let itself = |row: &&StoredDoc| (row.kind, row.account.as_str(), row.key.as_str()) == id;
-    let mut gone: Vec<&StoredDoc> = stored.iter().filter(|row| itself(row) || below(row)).collect();
-    gone.sort_by_key(|row| std::cmp::Reverse(row.kind));
-    let steps: Vec<Step> = gone.into_iter().map(|row| deletion(CONSOLE, row)).collect();
+    let is_target = |row: &&StoredDoc| (row.kind, row.account.as_str(), row.key.as_str()) == id;
+    let mut to_delete: Vec<&StoredDoc> =
+        stored.iter().filter(|row| is_target(row) || is_child(row)).collect();
+    to_delete.sort_by_key(|row| std::cmp::Reverse(row.kind));
+    let steps: Vec<Step> = to_delete.into_iter().map(|row| delete_step(CONSOLE, row)).collect();
     let problems = references::newly_dangling(stored, &[], &steps);
     Plan { config_version, steps, problems }
 }
 
-fn deletion(set: &str, row: &StoredDoc) -> Step {
+fn delete_step(set: &str, row: &StoredDoc) -> Step {
     Step {
         set: set.to_owned(),
         kind: row.kind,
@@ -103,12 +108,12 @@ fn deletion(set: &str, row: &StoredDoc) -> Step {
     }
 }
 
-fn step(
+fn compute_step(
     set: &str,
     resource: &Resource,
     row: Option<&StoredDoc>,
-    options: Options,
-    mark: &dyn Fn(&Plain) -> Fingerprint,
+    options: PlanOptions,
+    fingerprint_of: &dyn Fn(&PlainSecret) -> Fingerprint,
 ) -> Step {
     let mut step = Step {
         set: set.to_owned(),
@@ -122,9 +127,9 @@ fn step(
         notes: Vec::new(),
         write: None,
     };
-    let hand = Hand::of(set);
+    let source = ChangeSource::from_set(set);
     if let Some(Owner::Set(other)) = row.map(|row| &row.owner)
-        && hand == Hand::File
+        && source == ChangeSource::File
         && other != set
         && !options.force
     {
@@ -134,50 +139,52 @@ fn step(
         ));
         return step;
     }
-    let (none, no_applied) = (Fields::new(), Applied::default());
+    let (no_fields, no_applied) = (Fields::new(), Applied::default());
     let applied = row.and_then(|row| row.applied.as_ref());
-    let stored = row.map_or(&none, |row| &row.fields);
-    let (base, marks) = match hand {
-        Hand::File => {
+    let stored = row.map_or(&no_fields, |row| &row.fields);
+    let (base, fingerprints) = match source {
+        ChangeSource::File => {
             let applied = applied.unwrap_or(&no_applied);
             (&applied.fields, applied.secrets.clone())
         }
-        Hand::Console => (stored, row.map(StoredDoc::marks).unwrap_or_default()),
+        ChangeSource::Console => (stored, row.map(StoredDoc::fingerprints).unwrap_or_default()),
     };
     let merged = merge(base, stored, &resource.doc, options.force);
-    let secrets = merge_secrets(&mut step, resource, row, &marks, options, mark);
+    let secrets = merge_secrets(&mut step, resource, row, &fingerprints, options, fingerprint_of);
     step.changes = merged.changes;
     step.conflicts = merged.conflicts;
 
-    let (owner, applied) = match hand {
-        Hand::File => {
+    let (owner, applied) = match source {
+        ChangeSource::File => {
             let base = Applied { fields: merged.base, secrets: secrets.base };
             (Owner::Set(set.to_owned()), Some(base))
         }
-        Hand::Console => (row.map_or(Owner::Console, |row| row.owner.clone()), applied.cloned()),
+        ChangeSource::Console => {
+            (row.map_or(Owner::Console, |row| row.owner.clone()), applied.cloned())
+        }
     };
-    let now = StoredDoc {
+    let updated = StoredDoc {
         kind: resource.kind,
         account: resource.account.clone(),
         key: resource.key.clone(),
         fields: merged.doc,
-        secrets: secrets.kept,
+        secrets: secrets.retained,
         applied,
         owner,
     };
-    let something_new = !step.changes.is_empty()
+    let has_changes = !step.changes.is_empty()
         || step.secrets.iter().any(|secret| secret.effect != SecretEffect::Conflict);
     step.action = match row {
         None => Action::Create,
-        Some(row) if row.owner != now.owner => Action::Adopt,
-        Some(_) if something_new => Action::Change,
+        Some(row) if row.owner != updated.owner => Action::Adopt,
+        Some(_) if has_changes => Action::Change,
         Some(_) if step.has_open_conflict() => Action::Conflict,
         Some(_) => Action::Unchanged,
     };
-    let base_moves = row.is_none_or(|row| row.applied != now.applied);
-    if matches!(step.action, Action::Create | Action::Change | Action::Adopt) || base_moves {
+    let base_changed = row.is_none_or(|row| row.applied != updated.applied);
+    if matches!(step.action, Action::Create | Action::Change | Action::Adopt) || base_changed {
         step.write = Some(Write::Put(Box::new(Put {
-            row: now,
+            row: updated,
             new_secrets: secrets.new,
             blob: resource.blob.clone(),
             media: None,
@@ -187,30 +194,29 @@ fn step(
     step
 }
 
-/// Whose change it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Hand {
-    /// A file set's: merged with what was done elsewhere since it was applied last.
+enum ChangeSource {
+    /// A file set. Its changes are merged with those made elsewhere since it was last applied.
     File,
-    /// Somebody's who has the stored document before him: it takes the stored one's place, and
-    /// whoever manages the resource goes on to.
+    /// A user who is editing the stored document. The edit replaces it, and the resource's owner is
+    /// unchanged.
     Console,
 }
 
-impl Hand {
-    fn of(set: &str) -> Self {
+impl ChangeSource {
+    fn from_set(set: &str) -> Self {
         if set == CONSOLE { Self::Console } else { Self::File }
     }
 }
 
-/// The three outcomes of the secrets of one resource.
+/// The result of merging one resource's secrets.
 #[derive(Default)]
 struct MergedSecrets {
-    /// Stored ones that stay.
-    kept: BTreeMap<SecretName, crate::config::stored::StoredSecret>,
-    /// Ones to hash or seal; `None` is minted.
-    new: Vec<(SecretName, Option<Plain>)>,
-    /// The marks of the next merge.
+    /// Stored secrets that stay unchanged.
+    retained: BTreeMap<SecretName, crate::config::stored::StoredSecret>,
+    /// Secrets to hash or seal; `None` means generate one.
+    new: Vec<(SecretName, Option<PlainSecret>)>,
+    /// The base fingerprints for the next merge.
     base: BTreeMap<SecretName, Fingerprint>,
 }
 
@@ -219,46 +225,47 @@ fn merge_secrets(
     resource: &Resource,
     row: Option<&StoredDoc>,
     bases: &BTreeMap<SecretName, Fingerprint>,
-    options: Options,
-    mark: &dyn Fn(&Plain) -> Fingerprint,
+    options: PlanOptions,
+    fingerprint_of: &dyn Fn(&PlainSecret) -> Fingerprint,
 ) -> MergedSecrets {
     let mut merged = MergedSecrets::default();
     for &(name, rule) in secrets_of(resource.kind) {
         let given = resource.secrets.iter().find(|(of, _)| *of == name).map(|(_, secret)| secret);
         let stored = row.and_then(|row| row.secrets.get(&name));
         let base = bases.get(&name);
-        let shown = if resource.kept.contains(&name) { stored } else { None };
-        let file = given.map(mark).or_else(|| shown?.fingerprint().cloned());
-        let marks = Marks {
+        let unchanged = if resource.unchanged_secrets.contains(&name) { stored } else { None };
+        let file = given.map(fingerprint_of).or_else(|| unchanged?.fingerprint().cloned());
+        let fingerprints = Fingerprints {
             base,
             stored: stored.and_then(|stored| stored.fingerprint()),
             file: file.as_ref(),
         };
-        let verdict = judge(rule, marks, options.force);
+        let verdict = decide_secret(rule, fingerprints, options.force);
         let effect = match verdict {
-            Verdict::Keep => None,
-            Verdict::KeepAndSay => {
+            SecretAction::Keep => None,
+            SecretAction::KeepAndWarn => {
                 step.notes.push(format!(
                     "{}: differs from the stored secret, which is kept: this is an initial value only, so rotate the secret instead",
                     name.as_str()
                 ));
                 None
             }
-            Verdict::Set => Some(SecretEffect::Set),
-            Verdict::Mint => Some(SecretEffect::Mint),
-            Verdict::Remove => Some(SecretEffect::Remove),
-            Verdict::Conflict => Some(SecretEffect::Conflict),
+            SecretAction::Set => Some(SecretEffect::Set),
+            SecretAction::Generate => Some(SecretEffect::Mint),
+            SecretAction::Remove => Some(SecretEffect::Remove),
+            SecretAction::Conflict => Some(SecretEffect::Conflict),
         };
         match verdict {
-            Verdict::Set => merged.new.push((name, given.cloned())),
-            Verdict::Mint => merged.new.push((name, None)),
-            Verdict::Remove => {}
-            Verdict::Keep | Verdict::KeepAndSay | Verdict::Conflict => {
-                merged.kept.extend(stored.map(|stored| (name, stored.clone())));
+            SecretAction::Set => merged.new.push((name, given.cloned())),
+            SecretAction::Generate => merged.new.push((name, None)),
+            SecretAction::Remove => {}
+            SecretAction::Keep | SecretAction::KeepAndWarn | SecretAction::Conflict => {
+                merged.retained.extend(stored.map(|stored| (name, stored.clone())));
             }
         }
-        let next_base = if verdict == Verdict::Conflict { base.cloned() } else { file.clone() };
-        merged.base.extend(next_base.map(|mark| (name, mark)));
+        let next_base =
+            if verdict == SecretAction::Conflict { base.cloned() } else { file.clone() };
+        merged.base.extend(next_base.map(|fingerprint_of| (name, fingerprint_of)));
         if let Some(effect) = effect {
             let fingerprint = file.filter(|_| effect == SecretEffect::Set);
             step.secrets.push(SecretChange { name, effect, fingerprint });
@@ -267,8 +274,8 @@ fn merge_secrets(
     merged
 }
 
-/// A default set is the base name of a file, which another tenant's file may have too.
-fn no_set(file: &DocumentFile) -> Problem {
+/// The default set name is the file's base name, which another tenant's file may share.
+fn missing_set_problem(file: &DocumentFile) -> Problem {
     Problem {
         at: file.set.clone(),
         field: None,
@@ -279,34 +286,41 @@ fn no_set(file: &DocumentFile) -> Problem {
     }
 }
 
-/// What the sets own and no file names any more, children before parents. What the console changed
-/// since goes only by force.
+/// Deletes resources that the sets own but no file lists, children before parents. One that was
+/// changed in the console is deleted only with `force`.
 fn prune<'a>(
     stored: &'a [StoredDoc],
-    named: &HashMap<Id<'a>, &Resource>,
+    declared: &HashMap<ResourceId<'a>, &Resource>,
     sets: &HashSet<&str>,
-    options: Options,
+    options: PlanOptions,
 ) -> Vec<Step> {
-    let mut gone: Vec<&StoredDoc> = stored
+    let mut to_delete: Vec<&StoredDoc> = stored
         .iter()
-        .filter(|row| !named.contains_key(&(row.kind, row.account.as_str(), row.key.as_str())))
+        .filter(|row| !declared.contains_key(&(row.kind, row.account.as_str(), row.key.as_str())))
         .filter(|row| matches!(&row.owner, Owner::Set(set) if sets.contains(set.as_str())))
         .collect();
-    gone.sort_by_key(|row| std::cmp::Reverse(row.kind));
-    gone.into_iter()
+    to_delete.sort_by_key(|row| std::cmp::Reverse(row.kind));
+    to_delete
+        .into_iter()
         .map(|row| {
             let Owner::Set(set) = &row.owner else {
                 unreachable!("only rows of a set were kept above")
             };
-            let touched = row.applied.as_ref().is_none_or(|applied| applied.fields != row.fields);
-            let stays = touched && !options.force;
-            if !stays {
-                return deletion(set, row);
+            let is_modified =
+                row.applied.as_ref().is_none_or(|applied| applied.fields != row.fields);
+            let is_protected = is_modified && !options.force;
+            if !is_protected {
+                return delete_step(set, row);
             }
             let note =
                 "changed in the console since it was applied: use --force to delete it anyway"
                     .to_owned();
-            Step { action: Action::Conflict, notes: vec![note], write: None, ..deletion(set, row) }
+            Step {
+                action: Action::Conflict,
+                notes: vec![note],
+                write: None,
+                ..delete_step(set, row)
+            }
         })
         .collect()
 }

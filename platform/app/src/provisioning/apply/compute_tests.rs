@@ -6,26 +6,26 @@ use serde_json::{Value, json};
 use std::path::Path;
 use yunling_domain::Micros;
 
-const NO_FORCE: Options = Options { force: false, prune: false };
-const FORCE: Options = Options { force: true, prune: false };
-const PRUNE: Options = Options { force: false, prune: true };
-const PRUNE_BY_FORCE: Options = Options { force: true, prune: true };
+const NO_FORCE: PlanOptions = PlanOptions { force: false, prune: false };
+const FORCE: PlanOptions = PlanOptions { force: true, prune: false };
+const PRUNE: PlanOptions = PlanOptions { force: false, prune: true };
+const FORCE_PRUNE: PlanOptions = PlanOptions { force: true, prune: true };
 
 fn file(text: &str) -> DocumentFile {
     let file = read("t.yaml", text, Path::new("."), &|_| None).unwrap();
     DocumentFile { set_given: true, ..file }
 }
 
-fn mark(secret: &Plain) -> Fingerprint {
-    Fingerprint::of_text(secret.expose())
+fn fingerprint_secret(secret: &PlainSecret) -> Fingerprint {
+    Fingerprint::from_text(secret.expose())
 }
 
-fn plan_of(stored: &[StoredDoc], files: &[DocumentFile], options: Options) -> Plan {
-    compute(7, stored, files, options, &mark)
+fn plan_of(stored: &[StoredDoc], files: &[DocumentFile], options: PlanOptions) -> Plan {
+    compute(7, stored, files, options, &fingerprint_secret)
 }
 
-/// Stores what a plan writes, secrets as if sealed.
-fn carry_out(stored: &mut Vec<StoredDoc>, plan: Plan) {
+/// Stores a plan's writes, with fake sealed secrets.
+fn execute(stored: &mut Vec<StoredDoc>, plan: Plan) {
     for step in plan.steps {
         let at = stored.iter().position(|row| {
             (row.kind, row.account.as_str(), row.key.as_str())
@@ -37,8 +37,9 @@ fn carry_out(stored: &mut Vec<StoredDoc>, plan: Plan) {
             Some(Write::Put(put)) => {
                 let Put { mut row, new_secrets, .. } = *put;
                 for (name, secret) in new_secrets {
-                    let fingerprint =
-                        secret.as_ref().map_or_else(|| Fingerprint::of_text("minted"), mark);
+                    let fingerprint = secret
+                        .as_ref()
+                        .map_or_else(|| Fingerprint::from_text("minted"), fingerprint_secret);
                     row.secrets.insert(name, sealed(fingerprint));
                 }
                 match at {
@@ -57,7 +58,7 @@ fn sealed(fingerprint: Fingerprint) -> StoredSecret {
 
 fn applied(text: &str) -> Vec<StoredDoc> {
     let mut stored = Vec::new();
-    carry_out(&mut stored, plan_of(&[], &[file(text)], NO_FORCE));
+    execute(&mut stored, plan_of(&[], &[file(text)], NO_FORCE));
     stored
 }
 
@@ -65,7 +66,7 @@ fn actions(plan: &Plan) -> Vec<(ResourceKind, Action)> {
     plan.steps.iter().map(|step| (step.kind, step.action)).collect()
 }
 
-fn set(stored: &mut [StoredDoc], key: &str, field: &str, value: Value) {
+fn set_field(stored: &mut [StoredDoc], key: &str, field: &str, value: Value) {
     let row = stored.iter_mut().find(|row| row.key == key).unwrap();
     row.fields.insert(field.to_owned(), value);
 }
@@ -74,10 +75,10 @@ const TRUNK: &str =
     "trunks: [{ name: t, uri: \"sip:x\", max_calls: 5, username: u, password: one }]\n";
 
 #[test]
-fn an_unchanged_file_does_nothing_and_the_console_keeps_what_it_changed() {
+fn unchanged_file_preserves_console_changes() {
     let mut stored = applied(TRUNK);
     assert!(plan_of(&stored, &[file(TRUNK)], NO_FORCE).is_empty());
-    set(&mut stored, "t", "max_calls", json!(9));
+    set_field(&mut stored, "t", "max_calls", json!(9));
     let plan = plan_of(&stored, &[file(TRUNK)], NO_FORCE);
     assert!(plan.is_empty(), "{plan}");
     assert!(!plan.has_open_conflicts());
@@ -86,10 +87,10 @@ fn an_unchanged_file_does_nothing_and_the_console_keeps_what_it_changed() {
 #[test]
 fn a_changed_field_is_applied_and_the_other_side_stays() {
     let mut stored = applied(TRUNK);
-    set(&mut stored, "t", "max_cps", json!(3));
+    set_field(&mut stored, "t", "max_cps", json!(3));
     let plan = plan_of(&stored, &[file(&TRUNK.replace("max_calls: 5", "max_calls: 6"))], NO_FORCE);
     assert_eq!(actions(&plan), [(ResourceKind::Trunk, Action::Change)]);
-    carry_out(&mut stored, plan);
+    execute(&mut stored, plan);
     assert_eq!(
         (&stored[0].fields["max_calls"], &stored[0].fields["max_cps"]),
         (&json!(6), &json!(3))
@@ -99,17 +100,17 @@ fn a_changed_field_is_applied_and_the_other_side_stays() {
 #[test]
 fn a_field_changed_on_both_sides_waits_for_force() {
     let mut stored = applied(TRUNK);
-    set(&mut stored, "t", "max_calls", json!(9));
+    set_field(&mut stored, "t", "max_calls", json!(9));
     let changed = [file(&TRUNK.replace("max_calls: 5", "max_calls: 6"))];
     let plan = plan_of(&stored, &changed, NO_FORCE);
     assert_eq!(actions(&plan), [(ResourceKind::Trunk, Action::Conflict)]);
     assert!(plan.has_open_conflicts() && plan.is_empty());
     insta::assert_snapshot!(plan.to_string());
-    carry_out(&mut stored, plan);
+    execute(&mut stored, plan);
     assert!(plan_of(&stored, &changed, NO_FORCE).has_open_conflicts(), "it stays one");
     let forced = plan_of(&stored, &changed, FORCE);
     assert!(!forced.has_open_conflicts());
-    carry_out(&mut stored, forced);
+    execute(&mut stored, forced);
     assert_eq!(stored[0].fields["max_calls"], json!(6));
     assert!(plan_of(&stored, &changed, NO_FORCE).is_empty());
 }
@@ -120,13 +121,13 @@ fn a_trunks_password_follows_the_file_until_it_is_changed_elsewhere() {
     let changed = [file(&TRUNK.replace("password: one", "password: two"))];
     let plan = plan_of(&stored, &changed, NO_FORCE);
     assert_eq!(plan.steps[0].secrets[0].effect, SecretEffect::Set);
-    stored[0].secrets.insert(SecretName::Password, sealed(Fingerprint::of_text("rotated")));
+    stored[0].secrets.insert(SecretName::Password, sealed(Fingerprint::from_text("rotated")));
     let plan = plan_of(&stored, &changed, NO_FORCE);
     assert_eq!(plan.steps[0].secrets[0].effect, SecretEffect::Conflict);
-    carry_out(&mut stored, plan);
+    execute(&mut stored, plan);
     assert_eq!(stored[0].secrets[&SecretName::Password].fingerprint().unwrap().as_str(), "rotated");
     let forced = plan_of(&stored, &changed, FORCE);
-    carry_out(&mut stored, forced);
+    execute(&mut stored, forced);
     assert_eq!(stored[0].secrets[&SecretName::Password].fingerprint().unwrap().as_str(), "two");
 }
 
@@ -134,26 +135,26 @@ fn a_trunks_password_follows_the_file_until_it_is_changed_elsewhere() {
 fn tokens_and_webhook_secrets_are_initial_values_only() {
     let text = "accounts: [{ sid: a, token: 0123456789abcdef, applications: [{ sid: x }] }]\n";
     let mut stored = applied(text);
-    let marks = |stored: &[StoredDoc]| -> Vec<String> {
+    let fingerprints = |stored: &[StoredDoc]| -> Vec<String> {
         stored
             .iter()
             .flat_map(|row| row.secrets.values())
             .map(|s| s.fingerprint().unwrap().to_string())
             .collect()
     };
-    assert_eq!(marks(&stored), ["0123456789abcdef", "minted"]);
+    assert_eq!(fingerprints(&stored), ["0123456789abcdef", "minted"]);
     let other = [file(&text.replace("0123456789abcdef", "fedcba9876543210"))];
     for options in [NO_FORCE, FORCE] {
         let plan = plan_of(&applied(text), &other, options);
         assert!(plan.steps[0].notes[0].contains("initial value only"), "{plan}");
-        carry_out(&mut stored, plan);
-        assert_eq!(marks(&stored), ["0123456789abcdef", "minted"]);
+        execute(&mut stored, plan);
+        assert_eq!(fingerprints(&stored), ["0123456789abcdef", "minted"]);
     }
     assert!(plan_of(&stored, &other, NO_FORCE).steps[0].notes.is_empty(), "it is said once");
 }
 
 #[test]
-fn what_another_set_manages_is_left_alone() {
+fn resource_of_another_set_is_left_alone() {
     let stored = applied(TRUNK);
     let other = DocumentFile { set: "other.yaml".into(), ..file(&TRUNK.replace("5", "6")) };
     let plan = plan_of(&stored, std::slice::from_ref(&other), NO_FORCE);
@@ -165,26 +166,26 @@ fn what_another_set_manages_is_left_alone() {
 }
 
 #[test]
-fn a_file_adopts_what_the_console_made() {
+fn file_adopts_a_resource_created_in_the_console() {
     let mut stored = applied(TRUNK);
     (stored[0].owner, stored[0].applied) = (Owner::Console, None);
     let plan = plan_of(&stored, &[file(TRUNK)], NO_FORCE);
     assert_eq!(actions(&plan), [(ResourceKind::Trunk, Action::Adopt)]);
     assert!(plan.steps[0].changes.is_empty());
-    carry_out(&mut stored, plan);
+    execute(&mut stored, plan);
     assert!(plan_of(&stored, &[file(TRUNK)], NO_FORCE).is_empty());
 }
 
 #[test]
-fn prune_deletes_only_its_own_and_only_what_nobody_touched() {
+fn prune_deletes_only_the_sets_unmodified_resources() {
     let two = "trunks: [{ name: s, uri: \"sip:x\" }, { name: t, uri: \"sip:y\" }]\n";
     let mut stored = applied(two);
     let foreign =
         DocumentFile { set: "other".into(), ..file("trunks: [{ name: o, uri: \"sip:z\" }]\n") };
-    carry_out(&mut stored, plan_of(&[], &[foreign], NO_FORCE));
+    execute(&mut stored, plan_of(&[], &[foreign], NO_FORCE));
     let one = [file("trunks: [{ name: s, uri: \"sip:x\" }]\n")];
-    let kept = plan_of(&stored, &one, NO_FORCE);
-    assert!(kept.is_empty(), "without prune nothing goes: {kept}");
+    let unpruned = plan_of(&stored, &one, NO_FORCE);
+    assert!(unpruned.is_empty(), "without prune nothing goes: {unpruned}");
     let plan = plan_of(&stored, &one, PRUNE);
     let gone: Vec<_> = plan
         .steps
@@ -193,14 +194,14 @@ fn prune_deletes_only_its_own_and_only_what_nobody_touched() {
         .map(|step| &step.key)
         .collect();
     assert_eq!(gone, ["t"]);
-    set(&mut stored, "t", "max_calls", json!(1));
+    set_field(&mut stored, "t", "max_calls", json!(1));
     let touched = plan_of(&stored, &one, PRUNE);
     assert_eq!(touched.count(Action::Delete), 0, "{touched}");
-    assert_eq!(plan_of(&stored, &one, PRUNE_BY_FORCE).count(Action::Delete), 1);
+    assert_eq!(plan_of(&stored, &one, FORCE_PRUNE).count(Action::Delete), 1);
 }
 
 #[test]
-fn a_set_that_nobody_chose_is_not_pruned() {
+fn prune_requires_an_explicit_set_name() {
     let stored = applied(TRUNK);
     for (text, problems) in [("trunks: []\n", 1), ("set: t.yaml\ntrunks: []\n", 0)] {
         let file = read("b/t.yaml", text, Path::new("."), &|_| None).unwrap();
@@ -215,12 +216,12 @@ fn a_set_that_nobody_chose_is_not_pruned() {
 }
 
 #[test]
-fn what_refers_to_nothing_is_a_problem_with_its_place() {
+fn dangling_reference_is_reported_with_its_location() {
     let line = "accounts: [{ sid: a, caller_ids: [{ number: \"13800100001\", trunk: t, applications: [x] }] }]\n";
     let plan = plan_of(&[], &[file(line)], NO_FORCE);
-    let told: Vec<String> =
+    let messages: Vec<String> =
         plan.problems.iter().map(|p| format!("{}: {}", p.at, p.problem)).collect();
-    insta::assert_snapshot!(told.join("\n"));
+    insta::assert_snapshot!(messages.join("\n"));
     let stored = applied(TRUNK);
     let without = line.replace(", applications: [x]", "");
     assert!(
@@ -230,7 +231,7 @@ fn what_refers_to_nothing_is_a_problem_with_its_place() {
     let lines =
         plan_of(&stored, &[DocumentFile { set: "lines".into(), ..file(&without) }], NO_FORCE);
     let mut stored = stored;
-    carry_out(&mut stored, lines);
+    execute(&mut stored, lines);
     let gone = plan_of(&stored, &[file("trunks: []\n")], PRUNE);
     assert_eq!(gone.problems.len(), 1, "a trunk that a line needs does not go: {gone}");
 }
@@ -243,12 +244,12 @@ fn one_resource_in_two_files_is_a_problem() {
 }
 
 #[test]
-fn a_plan_reads_well() {
+fn prints_a_readable_plan() {
     let text = "trunks: [{ name: t, uri: \"sip:x\", username: u, password: one }]\n\
                 accounts: [{ sid: a, name: Demo, token: 0123456789abcdef, applications: [{ sid: x }] }]\n";
     insta::assert_snapshot!(plan_of(&[], &[file(text)], NO_FORCE).to_string());
     let mut stored = applied(text);
-    set(&mut stored, "a", "name", json!("Stage"));
+    set_field(&mut stored, "a", "name", json!("Stage"));
     let changed = text
         .replace("name: Demo", "name: Show, zone: Asia/Tokyo")
         .replace("password: one", "password: two");
@@ -272,7 +273,7 @@ fn a_sid_or_inbound_number_of_another_account_is_refused() {
         )
     };
     let mut stored = Vec::new();
-    carry_out(&mut stored, plan_of(&[], &[file(&account("a", "x", "01080001001"))], NO_FORCE));
+    execute(&mut stored, plan_of(&[], &[file(&account("a", "x", "01080001001"))], NO_FORCE));
     assert!(problems_of(&stored, &account("b", "y", "01080001002")).is_empty());
     let same = account("b", "x", "+86 10 8000 1001");
     assert_eq!(
@@ -284,7 +285,7 @@ fn a_sid_or_inbound_number_of_another_account_is_refused() {
     );
 
     // Duplicates that an earlier release stored do not keep a node from applying its files.
-    carry_out(&mut stored, plan_of(&[], &[file(&same)], NO_FORCE));
+    execute(&mut stored, plan_of(&[], &[file(&same)], NO_FORCE));
     assert!(problems_of(&stored, &same).is_empty());
     assert_eq!(problems_of(&stored, &same.replace("sid: x", "sid: x, name: new")).len(), 1);
 }

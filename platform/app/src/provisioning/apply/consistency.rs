@@ -1,16 +1,16 @@
 //! Rules across documents: application sids and inbound numbers are unique on the platform, and
 //! routing has no loop. A document that breaks one cannot be created or changed, but still loads.
 
-use super::compute::Id;
+use super::compute::ResourceId;
 use super::plan::{Action, Problem, Step, Write};
 use super::references::{self, Configuration};
 use crate::config::documents::{FlowDoc, ResourceKind, fields, immediate_hops};
 use crate::config::stored::StoredDoc;
 use std::collections::{HashMap, VecDeque};
 
-/// The rules that the created and changed documents break.
-pub(super) fn of_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {
-    let rules = Rules::of(&references::after(stored, steps));
+/// Returns the rule violations of created and changed documents.
+pub(super) fn check_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {
+    let rules = Rules::new(&references::config_after(stored, steps));
     let changed =
         steps.iter().filter(|step| matches!(step.action, Action::Create | Action::Change));
     changed
@@ -22,26 +22,26 @@ pub(super) fn of_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {
         .collect()
 }
 
-/// The unknown references and the routing loop that saving `flow` would cause, by field.
+/// Returns the unknown references and the routing loop that saving `flow` would cause, by field.
 pub(crate) fn check_flow(
     stored: &[StoredDoc],
     account: &str,
     flow: &FlowDoc,
 ) -> Vec<(String, String)> {
     let (id, fields) = ((ResourceKind::Flow, account, flow.name.as_str()), fields(flow));
-    let mut after = references::after(stored, &[]);
+    let mut after = references::config_after(stored, &[]);
     after.insert(id, &fields);
     flow.references_by_field()
         .into_iter()
         .filter(|(_, (kind, key))| !after.contains_key(&(*kind, account, key.as_str())))
-        .map(|(field, (kind, key))| (field.to_string(), references::missing(kind, &key)))
-        .chain(Rules::of(&after).check(id))
+        .map(|(field, (kind, key))| (field.to_string(), references::not_found_message(kind, &key)))
+        .chain(Rules::new(&after).check(id))
         .collect()
 }
 
 /// Logs the rules that stored documents break.
 pub(crate) fn warn_of_inconsistencies(stored: &[StoredDoc]) {
-    let rules = Rules::of(&references::after(stored, &[]));
+    let rules = Rules::new(&references::config_after(stored, &[]));
     for StoredDoc { kind, account, key, .. } in stored {
         if let Some((_, problem)) = rules.check((*kind, account, key)) {
             tracing::warn!(%kind, account, key, problem, "a stored resource is invalid: correct it");
@@ -52,18 +52,18 @@ pub(crate) fn warn_of_inconsistencies(stored: &[StoredDoc]) {
 #[derive(Default)]
 struct Rules<'a> {
     /// How many accounts have a resource of this kind and key.
-    owners: HashMap<(ResourceKind, &'a str), usize>,
-    hops: HashMap<Id<'a>, Vec<Id<'a>>>,
+    account_counts: HashMap<(ResourceKind, &'a str), usize>,
+    hops: HashMap<ResourceId<'a>, Vec<ResourceId<'a>>>,
     /// The step that makes each hop from a flow.
-    steps: HashMap<(Id<'a>, Id<'a>), String>,
+    steps: HashMap<(ResourceId<'a>, ResourceId<'a>), String>,
 }
 
 impl<'a> Rules<'a> {
-    fn of(configuration: &Configuration<'a>) -> Self {
+    fn new(configuration: &Configuration<'a>) -> Self {
         let mut rules = Self::default();
-        let ids: Vec<Id<'a>> = configuration.keys().copied().collect();
+        let ids: Vec<ResourceId<'a>> = configuration.keys().copied().collect();
         for (&(kind, account, key), fields) in configuration {
-            *rules.owners.entry((kind, key)).or_default() += 1;
+            *rules.account_counts.entry((kind, key)).or_default() += 1;
             for (step, (to_kind, to_key)) in immediate_hops(kind, fields) {
                 if let Ok(index) = ids.binary_search(&(to_kind, account, to_key.as_str())) {
                     rules.hops.entry((kind, account, key)).or_default().push(ids[index]);
@@ -74,10 +74,11 @@ impl<'a> Rules<'a> {
         rules
     }
 
-    /// The invalid field and the cause. Never names the other account.
-    fn check(&self, id: Id<'a>) -> Option<(String, String)> {
+    /// Returns the invalid field and the cause. Never names the other account.
+    fn check(&self, id: ResourceId<'a>) -> Option<(String, String)> {
         let (kind, _, key) = id;
-        let is_shared = self.owners.get(&(kind, key)).is_some_and(|owners| *owners > 1);
+        let is_shared =
+            self.account_counts.get(&(kind, key)).is_some_and(|account_counts| *account_counts > 1);
         let taken = |field: &str| {
             Some((field.to_owned(), format!("{field} {key:?} is used by another account")))
         };
@@ -104,13 +105,14 @@ impl<'a> Rules<'a> {
     }
 
     /// A path from `start` back to it, with `start` at both ends.
-    fn shortest_loop(&self, start: Id<'a>) -> Option<Vec<Id<'a>>> {
+    fn shortest_loop(&self, start: ResourceId<'a>) -> Option<Vec<ResourceId<'a>>> {
         let (mut came_from, mut queue) = (HashMap::new(), VecDeque::from([start]));
         while let Some(from) = queue.pop_front() {
             for &to in self.hops.get(&from).into_iter().flatten() {
                 if to == start {
                     let back = std::iter::successors(Some(from), |id| came_from.get(id).copied());
-                    let mut path: Vec<Id<'a>> = std::iter::once(start).chain(back).collect();
+                    let mut path: Vec<ResourceId<'a>> =
+                        std::iter::once(start).chain(back).collect();
                     path.reverse();
                     return Some(path);
                 }

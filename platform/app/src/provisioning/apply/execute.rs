@@ -1,44 +1,43 @@
-//! Making a plan from the database, and carrying it out in one transaction.
+//! Builds a plan from the database and executes it in one transaction.
 
-use super::compute::{Options, compute, removal};
+use super::compute::{PlanOptions, compute, compute_removal};
 use super::plan::{Action, Plan, Problem, Put, Step, Write};
-use super::report::{Minted, Report};
+use super::report::{ApplyReport, GeneratedSecret};
 use crate::accounts::rotate_token::token_credential;
 use crate::accounts::users;
 use crate::auth::Operator;
 use crate::config::directory::current_rows;
 use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName};
-use crate::config::stored::{SealedSecret, StoredSecret, seal_place};
+use crate::config::stored::{SealedSecret, StoredSecret, seal_context};
 use crate::media;
-use crate::secrets::{ApiKey, PasswordHash, Plain, WebhookSecret};
+use crate::secrets::{ApiKey, PasswordHash, PlainSecret, WebhookSecret};
 use crate::{App, AppError};
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::AuditEntry;
 use yunling_store::credentials::Credential;
-use yunling_store::idempotency::{self, KeptAnswer, Known};
+use yunling_store::idempotency::{self, KeyState, StoredResponse};
 use yunling_store::resources::NewResource;
 use yunling_store::{
     DatabaseTransaction, Lane, StoreError, audit, credentials, media_blobs, resources, trunk_states,
 };
 
-/// Somebody else may change the configuration between the plan and its transaction so often.
-const MOST_TRIES: u32 = 5;
+/// A concurrent change between planning and committing forces another try.
+const MAX_TRIES: u32 = 5;
 
-/// Applying did not come about. Nothing was changed.
+/// The apply failed, and nothing was changed.
 #[derive(Debug, thiserror::Error)]
 pub enum ApplyError {
-    /// Something stands in the way; the plan's problems say what and where.
+    /// The plan has problems, which it lists with their locations.
     #[error("nothing was applied:\n{0}")]
     Problems(Box<Plan>),
-    /// A token of a document is, or was, another account's.
+    /// A token in a document belongs, or belonged, to another account.
     #[error(
         "nothing was applied: an account token is already in use or was revoked: choose another"
     )]
     TokenUsed,
-    /// The configuration is being changed by somebody else all the time.
-    #[error("nothing was applied: the configuration changed concurrently {MOST_TRIES} times")]
-    Moving,
-    /// The database.
+    /// The configuration changed during every try.
+    #[error("nothing was applied: the configuration changed concurrently {MAX_TRIES} times")]
+    ConcurrentChange,
     #[error("nothing was applied: {0}")]
     Store(#[from] StoreError),
 }
@@ -50,47 +49,51 @@ impl From<ApplyError> for AppError {
             ApplyError::Problems(_) | ApplyError::TokenUsed => {
                 Self::new(BAD_PARAMETER).with_detail(error.to_string())
             }
-            ApplyError::Moving => Self::new(CONFLICT).with_detail(error.to_string()),
+            ApplyError::ConcurrentChange => Self::new(CONFLICT).with_detail(error.to_string()),
             ApplyError::Store(error) => error.into(),
         }
     }
 }
 
-/// What applying these files would do. Changes nothing.
+/// Computes the plan for these files, without changing anything.
 ///
 /// # Errors
-/// The database cannot be read. What is wrong with the files stands in the plan.
-pub async fn plan(app: &App, files: &[DocumentFile], options: Options) -> Result<Plan, StoreError> {
+/// The database cannot be read. Mistakes in the files are reported in the plan.
+pub async fn plan(
+    app: &App,
+    files: &[DocumentFile],
+    options: PlanOptions,
+) -> Result<Plan, StoreError> {
     let (version, rows) = current_rows(app).await?;
-    let mark = |secret: &Plain| app.keyring().fingerprint(secret);
-    let mut plan = compute(version, &rows, files, options, &mark);
-    plan.problems.extend(super::texts::of_changes(app, &plan.steps));
+    let fingerprint_of = |secret: &PlainSecret| app.keyring().fingerprint(secret);
+    let mut plan = compute(version, &rows, files, options, &fingerprint_of);
+    plan.problems.extend(super::texts::check_changed_texts(app, &plan.steps));
     encode_media(app, &mut plan).await?;
     Ok(plan)
 }
 
-/// Applies the files: one transaction, an audit row for each change, and a new directory (at once,
-/// or within a second where it cannot be read just then). An open
-/// conflict keeps what is stored and does not hold up the rest; a problem holds up everything.
+/// Applies the files in one transaction, with an audit row for each change, and reloads the
+/// directory (at once, or within a second if that read fails). An open conflict leaves its stored
+/// value and blocks nothing else; a problem blocks everything.
 ///
 /// # Errors
-/// [`ApplyError`]; nothing was changed then.
+/// [`ApplyError`]; nothing was changed.
 pub async fn apply(
     app: &App,
     operator: &Operator,
     files: &[DocumentFile],
-    options: Options,
-) -> Result<Report, ApplyError> {
-    for _ in 0..MOST_TRIES {
+    options: PlanOptions,
+) -> Result<ApplyReport, ApplyError> {
+    for _ in 0..MAX_TRIES {
         let planned_at = resources::config_version(app.store().reader()).await?;
         let plan = plan(app, files, options).await?;
         if !plan.problems.is_empty() {
             return Err(ApplyError::Problems(Box::new(plan)));
         }
         if plan.is_empty() {
-            return Ok(Report { plan, minted: Vec::new() });
+            return Ok(ApplyReport { plan, generated: Vec::new() });
         }
-        match carry_out(app, plan, operator.who(), None).await {
+        match execute_plan(app, plan, operator.actor(), None).await {
             Ok(Some(report)) => return Ok(report),
             Ok(None) => {}
             // Another node stored the same resources at the same moment.
@@ -99,38 +102,38 @@ pub async fn apply(
             Err(error) => return Err(error),
         }
     }
-    Err(ApplyError::Moving)
+    Err(ApplyError::ConcurrentChange)
 }
 
-/// What deleting one resource and what lies below it would do. Changes nothing.
+/// Computes the plan for deleting one resource and its children, without changing anything.
 pub(crate) async fn plan_removal(
     app: &App,
     (kind, account, key): (ResourceKind, &str, &str),
 ) -> Result<Plan, StoreError> {
     let (version, rows) = current_rows(app).await?;
-    Ok(removal(version, &rows, (kind, account, key)))
+    Ok(compute_removal(version, &rows, (kind, account, key)))
 }
 
-/// Carries a plan out, with the answer that an `Idempotency-Key` is to stand for, if any. Nothing,
-/// where the configuration has moved since the plan was made.
-pub(crate) async fn carry_out(
+/// Executes a plan, and stores the response for an `Idempotency-Key` if one is given. Returns
+/// `None` if the configuration has changed since the plan was made.
+pub(crate) async fn execute_plan(
     app: &App,
     mut plan: Plan,
-    who: &str,
-    answer: Option<KeptAnswer>,
-) -> Result<Option<Report>, ApplyError> {
+    actor: &str,
+    idempotent_response: Option<StoredResponse>,
+) -> Result<Option<ApplyReport>, ApplyError> {
     store_media(app, &mut plan).await?;
-    let prepared = prepare(app.clone(), plan, who.to_owned()).await?;
-    let committed = commit(app, prepared.version, prepared.operations, answer).await?;
+    let prepared = prepare(app.clone(), plan, actor.to_owned()).await?;
+    let committed = commit(app, prepared.version, prepared.operations, idempotent_response).await?;
     let Some(ended_sessions) = committed else { return Ok(None) };
     for session in ended_sessions {
-        app.sign_in_context().learn(&session, false, app.clock().now());
+        app.sign_in_context().cache_session(&session, false, app.clock().now());
     }
-    app.follow().await;
+    app.reload_after_commit().await;
     Ok(Some(prepared.report))
 }
 
-/// Takes in the media files that the database does not have; one that is no audio is a problem.
+/// Imports the audio files that the database lacks. An invalid file adds a problem to the plan.
 async fn encode_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
     for step in &mut plan.steps {
         let Some(Write::Put(put)) = &mut step.write else {
@@ -172,8 +175,8 @@ async fn encode_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Audio first, each in a transaction of its own: it lies there under its hash and harms nobody if
-/// the rest does not come about.
+/// Stores the audio first, each file in its own transaction. It is keyed by hash, so it is harmless
+/// if the rest of the apply fails.
 async fn store_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
     for step in &mut plan.steps {
         if let Some(Write::Put(put)) = &mut step.write
@@ -181,7 +184,7 @@ async fn store_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
         {
             app.store()
                 .writer()
-                .write_patiently(Lane::Bulk, move |tx| {
+                .write_with_backpressure(Lane::Bulk, move |tx| {
                     Box::pin(async move { media_blobs::put(tx, &stored_name, blob).await })
                 })
                 .await?;
@@ -190,7 +193,7 @@ async fn store_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// What the transaction writes.
+/// One write of the transaction.
 enum Change {
     Put { resource: Box<NewResource>, credential: Option<Box<Credential>> },
     Delete { kind: ResourceKind, account: String, key: String },
@@ -199,22 +202,22 @@ enum Change {
 struct Prepared {
     version: i64,
     operations: Vec<(Change, AuditEntry)>,
-    report: Report,
+    report: ApplyReport,
 }
 
-/// Hashes and seals on a thread of its own: argon2 takes its time.
-async fn prepare(app: App, mut plan: Plan, who: String) -> Result<Prepared, StoreError> {
+/// Hashes and seals secrets on a blocking thread, because argon2 is slow.
+async fn prepare(app: App, mut plan: Plan, actor: String) -> Result<Prepared, StoreError> {
     let work = move || {
         let now = app.clock().now();
         let version = plan.config_version;
-        let (mut operations, mut minted) = (Vec::new(), Vec::new());
+        let (mut operations, mut generated) = (Vec::new(), Vec::new());
         for step in &mut plan.steps {
             let Some(write) = step.write.take() else {
                 continue;
             };
-            let entry = audit_entry(step, &who, now);
+            let entry = audit_entry(step, &actor, now);
             let change = match write {
-                Write::Put(put) => sealed(&app, *put, now, &mut minted),
+                Write::Put(put) => seal_secrets(&app, *put, now, &mut generated),
                 Write::Delete => Change::Delete {
                     kind: step.kind,
                     account: step.account.clone(),
@@ -223,15 +226,15 @@ async fn prepare(app: App, mut plan: Plan, who: String) -> Result<Prepared, Stor
             };
             operations.push((change, entry));
         }
-        Prepared { version, operations, report: Report { plan, minted } }
+        Prepared { version, operations, report: ApplyReport { plan, generated } }
     };
     tokio::task::spawn_blocking(work).await.map_err(|error| StoreError::Panicked(error.to_string()))
 }
 
-fn sealed(app: &App, put: Put, now: Micros, minted: &mut Vec<Minted>) -> Change {
+fn seal_secrets(app: &App, put: Put, now: Micros, generated: &mut Vec<GeneratedSecret>) -> Change {
     let (mut row, mut credential) = (put.row, None);
     for (name, given) in put.new_secrets {
-        let is_minted = given.is_none();
+        let is_generated = given.is_none();
         let secret = given.unwrap_or_else(|| match name {
             SecretName::Token => ApiKey::mint_account_token(app.random()),
             SecretName::WebhookSecret | SecretName::Password | SecretName::SipPassword => {
@@ -242,7 +245,7 @@ fn sealed(app: &App, put: Put, now: Micros, minted: &mut Vec<Minted>) -> Change 
         let stored = match (row.kind, name) {
             (ResourceKind::User | ResourceKind::Agent, SecretName::Password) => {
                 StoredSecret::Password {
-                    hash: PasswordHash::of(&secret, app.random()),
+                    hash: PasswordHash::new(&secret, app.random()),
                     fingerprint,
                 }
             }
@@ -251,16 +254,16 @@ fn sealed(app: &App, put: Put, now: Micros, minted: &mut Vec<Minted>) -> Change 
                 StoredSecret::Token { fingerprint }
             }
             _ => {
-                let place = seal_place(row.kind, &row.account, &row.key, name);
-                let sealed = app.keyring().seal(&place, &secret, app.random());
+                let seal_context = seal_context(row.kind, &row.account, &row.key, name);
+                let sealed = app.keyring().seal(&seal_context, &secret, app.random());
                 StoredSecret::Sealed {
                     active: vec![SealedSecret { sealed, fingerprint, since: now }],
                 }
             }
         };
         row.secrets.insert(name, stored);
-        if is_minted {
-            minted.push(Minted {
+        if is_generated {
+            generated.push(GeneratedSecret {
                 kind: row.kind,
                 account: row.account.clone(),
                 key: row.key.clone(),
@@ -280,7 +283,7 @@ fn sealed(app: &App, put: Put, now: Micros, minted: &mut Vec<Minted>) -> Change 
     Change::Put { resource, credential }
 }
 
-fn audit_entry(step: &Step, who: &str, now: Micros) -> AuditEntry {
+fn audit_entry(step: &Step, actor: &str, now: Micros) -> AuditEntry {
     let action = match step.action {
         Action::Create => "resource.create",
         Action::Delete => "resource.delete",
@@ -290,38 +293,40 @@ fn audit_entry(step: &Step, who: &str, now: Micros) -> AuditEntry {
     AuditEntry {
         at: now,
         account: AccountId::new(step.account.as_str()),
-        who: who.to_owned(),
+        actor: actor.to_owned(),
         action: action.to_owned(),
         object: format!("{}/{}", step.kind, step.key),
         detail: serde_json::json!({ "set": step.set, "changes": step.changes, "secrets": step.secrets }),
     }
 }
 
-/// Writes everything, and gives the sessions that ended with it; nothing, where the configuration has
-/// moved since the plan was made: then nothing was written.
+/// Writes all changes and returns the sessions that they ended. Writes nothing and returns `None`
+/// if the configuration has changed since the plan was made.
 async fn commit(
     app: &App,
     version: i64,
     operations: Vec<(Change, AuditEntry)>,
-    answer: Option<KeptAnswer>,
+    idempotent_response: Option<StoredResponse>,
 ) -> Result<Option<Vec<String>>, ApplyError> {
     let now = app.clock().now();
     let written = app
         .store()
         .writer()
-        .write_patiently(Lane::Live, move |tx| {
+        .write_with_backpressure(Lane::Live, move |tx| {
             Box::pin(async move {
                 if resources::lock_config_version(tx).await? != version {
                     return Ok(None);
                 }
-                // Another request's by now: the next try finds its answer.
-                if idempotency::keep(tx, answer.as_ref(), now).await? != Known::New {
+                // Another request has taken the key; the next try finds its response.
+                if idempotency::store_response(tx, idempotent_response.as_ref(), now).await?
+                    != KeyState::New
+                {
                     return Ok(None);
                 }
                 let mut ended_sessions = Vec::new();
                 for (change, entry) in &operations {
-                    ended_sessions.extend(clear_for_user(tx, change, now).await?);
-                    write(tx, change, now).await?;
+                    ended_sessions.extend(invalidate_user_access(tx, change, now).await?);
+                    write_change(tx, change, now).await?;
                     audit::append(tx, entry).await?;
                 }
                 Ok(Some(ended_sessions))
@@ -330,16 +335,16 @@ async fn commit(
         .await;
     match written {
         Ok(done) => Ok(done),
-        Err(StoreError::Conflict(what)) if what.contains("credential") => {
+        Err(StoreError::Conflict(message)) if message.contains("credential") => {
             Err(ApplyError::TokenUsed)
         }
         Err(error) => Err(error.into()),
     }
 }
 
-/// Clears away what a change of a user overtakes, as one at the console does. Gives the sessions that
-/// ended.
-async fn clear_for_user(
+/// Clears whatever a change to a user invalidates, as a change in the console does. Returns the
+/// ended sessions.
+async fn invalidate_user_access(
     tx: &DatabaseTransaction,
     change: &Change,
     now: Micros,
@@ -351,10 +356,14 @@ async fn clear_for_user(
         Change::Delete { kind: ResourceKind::User, account, key } => (account, key, None),
         Change::Put { .. } | Change::Delete { .. } => return Ok(Vec::new()),
     };
-    users::clear_for_row(tx, (account, email), new, now).await
+    users::revoke_for_row(tx, (account, email), new, now).await
 }
 
-async fn write(tx: &DatabaseTransaction, change: &Change, now: Micros) -> Result<(), StoreError> {
+async fn write_change(
+    tx: &DatabaseTransaction,
+    change: &Change,
+    now: Micros,
+) -> Result<(), StoreError> {
     match change {
         Change::Put { resource, credential } => {
             resources::upsert(tx, resource, None, now).await?;
@@ -365,7 +374,7 @@ async fn write(tx: &DatabaseTransaction, change: &Change, now: Micros) -> Result
         Change::Delete { kind, account, key } => {
             resources::delete(tx, kind.as_str(), account, key).await?;
             if *kind == ResourceKind::Trunk {
-                // A later trunk of the same name is another one.
+                // A later trunk with the same name must not inherit this one's state.
                 trunk_states::resume(tx, key).await?;
             }
             if *kind == ResourceKind::Account {

@@ -5,7 +5,7 @@ use yunling_domain::{AccountId, ApplicationId};
 use yunling_store::{PageRequest, TimeRange};
 
 #[tokio::test]
-async fn applying_fills_the_directory_and_the_audit_and_again_does_nothing() {
+async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
     let world = World::open().await;
     let directory = world.app.directory();
     let (account, appid) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
@@ -28,37 +28,38 @@ async fn applying_fills_the_directory_and_the_audit_and_again_does_nothing() {
         .unwrap();
     assert_eq!(entries.rows.len(), 8, "account, user, two applications, two lines, two media");
     assert!(
-        entries.rows.iter().all(|entry| entry.who == "test" && entry.action == "resource.create")
+        entries.rows.iter().all(|entry| entry.actor == "test" && entry.action == "resource.create")
     );
-    let told = format!("{entries:?}");
+    let output = format!("{entries:?}");
     assert!(
-        !told.contains("change-me") && !told.contains("0123456789abcdef0123456789abcdef"),
+        !output.contains("change-me") && !output.contains("0123456789abcdef0123456789abcdef"),
         "no secret in audit rows"
     );
 
     let version = directory.version();
     let again = world.apply(TENANT).await.unwrap();
-    assert!(again.plan.is_empty() && again.minted.is_empty(), "{again}");
+    assert!(again.plan.is_empty() && again.generated.is_empty(), "{again}");
     assert_eq!(world.app.directory().version(), version);
 }
 
 #[tokio::test]
-async fn no_secret_lies_in_a_row_in_the_clear() {
+async fn no_secret_is_stored_in_plain_text() {
     let world = World::open().await;
     let rows = resources::load_all(world.app.store().reader()).await.unwrap();
-    let told: String = rows.iter().map(|row| format!("{} {:?}\n", row.doc, row.applied)).collect();
+    let output: String =
+        rows.iter().map(|row| format!("{} {:?}\n", row.doc, row.applied)).collect();
     for secret in
         ["trunk-pass", "change-me", crate::fakes::TOKEN, "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"]
     {
-        assert!(!told.contains(secret), "{secret} lies in the clear");
+        assert!(!output.contains(secret), "{secret} lies in the clear");
     }
-    assert!(told.contains("$argon2id$"));
+    assert!(output.contains("$argon2id$"));
 }
 
 #[tokio::test]
-async fn a_change_elsewhere_is_seen_by_its_version() {
+async fn external_change_is_detected_by_version() {
     let world = World::open().await;
-    assert!(!world.app.reload_if_moved().await.unwrap());
+    assert!(!world.app.reload_if_changed().await.unwrap());
     world
         .app
         .store()
@@ -68,22 +69,22 @@ async fn a_change_elsewhere_is_seen_by_its_version() {
         })
         .await
         .unwrap();
-    assert!(world.app.reload_if_moved().await.unwrap());
+    assert!(world.app.reload_if_changed().await.unwrap());
     assert!(world.app.directory().trunk("carrier-a").is_none());
 }
 
 #[tokio::test]
-async fn a_problem_holds_up_everything() {
+async fn a_problem_blocks_the_whole_apply() {
     let world = World::empty().await;
     std::fs::write(world.folder.path().join("noise.wav"), "no audio").unwrap();
     let text = "trunks: [{ name: t, uri: \"sip:x\" }]\n\
                 accounts: [{ sid: a, applications: [{ sid: x, media: [{ name: n, file: noise.wav }] }] }]\n";
     let error = world.apply(text).await.unwrap_err();
     assert!(matches!(&error, ApplyError::Problems(_)));
-    let told = error.to_string();
+    let output = error.to_string();
     assert!(
-        told.contains("tenant.yaml:2:55 accounts[0].applications[0].media[0].file: "),
-        "{told}"
+        output.contains("tenant.yaml:2:55 accounts[0].applications[0].media[0].file: "),
+        "{output}"
     );
     assert!(world.app.directory().trunk("t").is_none());
     assert_eq!(resources::load_all(world.app.store().reader()).await.unwrap(), []);
@@ -98,10 +99,10 @@ async fn two_accounts_cannot_share_a_token() {
 }
 
 #[tokio::test]
-async fn pruning_an_account_revokes_what_authenticates_it() {
+async fn pruning_an_account_revokes_its_credentials() {
     let world = World::open().await;
-    let operator = Operator::proven("test");
-    let options = Options { prune: true, ..Options::default() };
+    let operator = Operator::authenticated("test");
+    let options = PlanOptions { prune: true, ..PlanOptions::default() };
     let file = world.document("set: tenant.yaml\naccounts: []\n");
     let report = apply(&world.app, &operator, &[file], options).await.unwrap();
     assert_eq!(report.plan.count(Action::Delete), 12, "all but the database itself: {report}");
@@ -112,35 +113,35 @@ async fn pruning_an_account_revokes_what_authenticates_it() {
 }
 
 #[tokio::test]
-async fn minted_secrets_are_told_once_and_never_in_a_report() {
+async fn generated_secrets_are_shown_once_and_never_in_a_report() {
     let world = World::empty().await;
     let report = world.apply("accounts: [{ sid: a, applications: [{ sid: x }] }]\n").await.unwrap();
     let token = report
-        .minted
+        .generated
         .iter()
         .find(|minted| minted.name == SecretName::Token)
         .unwrap()
         .secret
         .clone();
-    assert_eq!(report.minted.len(), 2);
-    assert!(report.minted_text().contains(token.expose()));
+    assert_eq!(report.generated.len(), 2);
+    assert!(report.generated_text().contains(token.expose()));
     assert!(!format!("{report} {report:?}").contains(token.expose()));
     let hash = world.app.keyring().hash_token(&token);
     assert_eq!(world.app.directory().credential(&hash).unwrap().account, AccountId::new("a"));
 
-    let file = report.keep_minted(world.folder.path()).unwrap().unwrap();
-    assert_eq!(std::fs::read_to_string(&file).unwrap(), report.minted_text());
+    let file = report.save_generated(world.folder.path()).unwrap().unwrap();
+    assert_eq!(std::fs::read_to_string(&file).unwrap(), report.generated_text());
     let mode =
         std::os::unix::fs::PermissionsExt::mode(&std::fs::metadata(&file).unwrap().permissions());
     assert_eq!(mode & 0o777, 0o600);
     let again = world.apply("accounts: [{ sid: a, applications: [{ sid: x }] }]\n").await.unwrap();
-    assert!(again.minted.is_empty());
+    assert!(again.generated.is_empty());
 }
 
 #[tokio::test]
-async fn every_format_of_recordings_comes_by_documents_and_keeps_what_the_api_changed() {
+async fn documents_import_audio_and_preserve_api_uploads() {
     use crate::media;
-    use crate::media::upload::{Condition, Upload};
+    use crate::media::upload::{Precondition, Upload};
     let world = World::empty().await;
     let mp3: &[u8] = include_bytes!("../../../../assets/tests/fixtures/speech.mp3");
     std::fs::write(world.folder.path().join("hello.mp3"), mp3).unwrap();
@@ -157,27 +158,28 @@ async fn every_format_of_recordings_comes_by_documents_and_keeps_what_the_api_ch
     let report = world.apply(&document("file: hello.mp3")).await.unwrap();
     assert!(report.to_string().contains("2 channels were mixed"), "{report}");
     let normalised = sha256();
-    assert_eq!(normalised, media_blobs::content_name(mp3));
-    let said = world.apply(&document("file: hello.mp3, normalise: true")).await.unwrap();
-    assert!(said.plan.is_empty(), "what is so anyway is no change: {said}");
+    assert_eq!(normalised, media_blobs::content_hash(mp3));
+    let explicit_default =
+        world.apply(&document("file: hello.mp3, normalise: true")).await.unwrap();
+    assert!(explicit_default.plan.is_empty(), "what is so anyway is no change: {explicit_default}");
     world.apply(&document("file: hello.mp3, normalise: false")).await.unwrap();
     assert_ne!(sha256(), normalised, "the same file at another level is other audio");
 
-    // What is wrong with a file stands at its field.
+    // An invalid audio file is reported at its field.
     std::fs::write(world.folder.path().join("short.mp3"), &mp3[..5000]).unwrap();
     let error = world.apply(&document("file: short.mp3")).await.unwrap_err();
     let ApplyError::Problems(plan) = error else { panic!("the file is truncated") };
     assert!(plan.problems[0].at.ends_with("media[0].file"), "{plan}");
     assert!(plan.problems[0].problem.contains("truncated"), "{plan}");
 
-    // Changed by the API, it stays so for as long as the file does not change.
-    let caller = Operator::proven("test").in_account(AccountId::new("a"));
+    // An upload through the API stays in place until the document changes.
+    let caller = Operator::authenticated("test").in_account(AccountId::new("a"));
     let upload = Upload {
         application: ApplicationId::new("b"),
         name: "x".to_owned(),
         bytes: crate::fakes::tone_wav().into(),
-        level: yunling_assets::Level::Normalised,
-        condition: Condition::Whatever,
+        level: yunling_assets::LevelMode::Normalised,
+        condition: Precondition::Unconditional,
     };
     media::upload(&world.app, &caller, upload).await.unwrap();
     let uploaded = sha256();
@@ -185,28 +187,28 @@ async fn every_format_of_recordings_comes_by_documents_and_keeps_what_the_api_ch
     assert_eq!(sha256(), uploaded);
 }
 
-/// The manual with what it shows in comments below the account taken in.
-fn manual() -> String {
+/// `deploy/tenant.yaml`, with the commented examples under the account enabled.
+fn example_tenant() -> String {
     let manual = include_str!("../../../../../deploy/tenant.yaml");
     let is_yaml = |line: &str| {
         let key = line.split_once(':').map_or("", |(key, _)| key);
         line.starts_with("  ")
             || !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
     };
-    let (before, shown) = manual.split_at(manual.find("    # caller_id_pools:").unwrap());
-    let shown = shown.lines().filter_map(|line| line.strip_prefix("    # "));
-    let shown = shown.filter(|line| is_yaml(line)).map(|line| format!("    {line}\n"));
+    let (before, examples) = manual.split_at(manual.find("    # caller_id_pools:").unwrap());
+    let examples = examples.lines().filter_map(|line| line.strip_prefix("    # "));
+    let examples = examples.filter(|line| is_yaml(line)).map(|line| format!("    {line}\n"));
     let media = "        media: [{ name: prompt1.wav, file: ./prompt1.wav }]\n";
-    format!("{before}{media}{}", shown.collect::<String>())
+    format!("{before}{media}{}", examples.collect::<String>())
         .replace("token_env: YUNLING_DEMO_TOKEN", "token: 0123456789abcdef0123456789abcdef")
         .replace("password_env: AGENT_1001_PASSWORD", "password: change-me")
         .replace("numbers: [\"01080001001\", \"01080001002\"]", "numbers: [\"01080001001\"]")
 }
 
 #[tokio::test]
-async fn the_manuals_contact_centre_can_be_applied_as_it_stands() {
+async fn example_contact_centre_applies_unchanged() {
     let world = World::empty().await;
-    let report = world.apply(&manual()).await.unwrap();
+    let report = world.apply(&example_tenant()).await.unwrap();
     for kind in [
         ResourceKind::CallerIdPool,
         ResourceKind::Pronunciation,
@@ -221,12 +223,12 @@ async fn the_manuals_contact_centre_can_be_applied_as_it_stands() {
     }
     let rows = resources::load_all(world.app.store().reader()).await.unwrap();
     assert!(rows.iter().all(|row| !row.doc.to_string().contains("change-me")));
-    let again = world.apply(&manual()).await.unwrap();
+    let again = world.apply(&example_tenant()).await.unwrap();
     assert!(again.plan.is_empty(), "{again}");
 }
 
 #[tokio::test]
-async fn an_existing_account_gets_more_from_another_file() {
+async fn another_file_can_extend_an_existing_account() {
     let world = World::open().await;
     let more = |fields: &str| {
         format!(

@@ -1,5 +1,5 @@
-//! The three-way merge of one document, as pure data: what the file set applied last (`base`), what
-//! is stored now (`stored`) and what the file says today (`file`).
+//! A pure three-way merge of one document: the version last applied (`base`), the stored version
+//! (`stored`) and the file's current version (`file`).
 
 use crate::config::documents::Fields;
 use serde_json::Value;
@@ -7,62 +7,61 @@ use serde_json::Value;
 /// One field that a merge sets, changes or removes.
 #[derive(Debug, Clone, PartialEq, serde::Serialize)]
 pub struct FieldChange {
-    /// `limits.max_calls`
+    /// The field's path, such as `limits.max_calls`.
     pub field: String,
-    /// What is stored; absent: nothing.
+    /// The stored value, if any.
     pub old: Option<Value>,
-    /// What will be stored; absent: the field goes.
+    /// The new value; `None` removes the field.
     pub new: Option<Value>,
 }
 
 /// One field that was changed on both sides since the file was last applied.
 #[derive(Debug, Clone, PartialEq, serde::Serialize)]
 pub struct FieldConflict {
-    /// `notice_url`
+    /// The field's path, such as `notice_url`.
     pub field: String,
-    /// What the file applied last.
+    /// The value last applied from the file.
     pub base: Option<Value>,
-    /// What somebody stored since.
+    /// The value stored since.
     pub stored: Option<Value>,
-    /// What the file says now.
+    /// The file's current value.
     pub file: Option<Value>,
-    /// Whether the file's value is taken (`force`).
+    /// Whether the file's value wins (`force`).
     pub taken: bool,
 }
 
-/// What comes of a merge.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Merged {
+pub struct MergeResult {
     /// The document to store.
     pub doc: Fields,
-    /// The base of the next merge: the file's fields, except that an open conflict keeps its old
-    /// base, so that it stays one until somebody settles it.
+    /// The base of the next merge: the file's fields, except that an open conflict retains its old
+    /// base, so that it stays a conflict until resolved.
     pub base: Fields,
-    /// What differs from the stored document.
+    /// Differences from the stored document.
     pub changes: Vec<FieldChange>,
-    /// What was changed on both sides.
+    /// Fields changed on both sides.
     pub conflicts: Vec<FieldConflict>,
 }
 
-/// Merges field by field, into objects; a list is one value.
+/// Merges field by field, recursing into objects. A list is a single value.
 ///
-/// A field that the file left alone keeps what is stored. One that only the file changed takes the
-/// file's value. One that both changed, to different values, is a conflict: it keeps what is stored
-/// unless `force`.
-pub fn merge(base: &Fields, stored: &Fields, file: &Fields, force: bool) -> Merged {
-    let mut merged = Merged::default();
-    walk(&mut merged, "", Three { base, stored, file }, force);
+/// A field unchanged in the file retains its stored value. A field changed only in the file takes
+/// the file's value. A field changed differently on both sides is a conflict, and retains its
+/// stored value unless `force` is set.
+pub fn merge(base: &Fields, stored: &Fields, file: &Fields, force: bool) -> MergeResult {
+    let mut merged = MergeResult::default();
+    merge_object(&mut merged, "", Sides { base, stored, file }, force);
     merged
 }
 
 #[derive(Clone, Copy)]
-struct Three<'a> {
+struct Sides<'a> {
     base: &'a Fields,
     stored: &'a Fields,
     file: &'a Fields,
 }
 
-impl<'a> Three<'a> {
+impl<'a> Sides<'a> {
     fn names(&self) -> Vec<&'a str> {
         let mut names: Vec<&str> = [self.stored, self.file, self.base]
             .iter()
@@ -75,30 +74,31 @@ impl<'a> Three<'a> {
     }
 }
 
-fn walk(merged: &mut Merged, above: &str, three: Three<'_>, force: bool) {
+fn merge_object(merged: &mut MergeResult, parent_path: &str, sides: Sides<'_>, force: bool) {
     let (mut doc, mut next_base) = (Fields::new(), Fields::new());
-    for name in three.names() {
-        let field = if above.is_empty() { name.to_owned() } else { format!("{above}.{name}") };
+    for name in sides.names() {
+        let field =
+            if parent_path.is_empty() { name.to_owned() } else { format!("{parent_path}.{name}") };
         let (base, stored, file) =
-            (three.base.get(name), three.stored.get(name), three.file.get(name));
-        let (kept, kept_base) = match (as_object(base), stored, file) {
+            (sides.base.get(name), sides.stored.get(name), sides.file.get(name));
+        let (merged_value, merged_base) = match (as_object(base), stored, file) {
             (Some(base), Some(Value::Object(stored)), Some(Value::Object(file))) => {
-                let mut inner = Merged::default();
-                walk(&mut inner, &field, Three { base, stored, file }, force);
+                let mut inner = MergeResult::default();
+                merge_object(&mut inner, &field, Sides { base, stored, file }, force);
                 merged.changes.append(&mut inner.changes);
                 merged.conflicts.append(&mut inner.conflicts);
                 (Some(Value::Object(inner.doc)), Some(Value::Object(inner.base)))
             }
-            _ => one(merged, field, (base, stored, file), force),
+            _ => merge_value(merged, field, (base, stored, file), force),
         };
-        doc.extend(kept.map(|value| (name.to_owned(), value)));
-        next_base.extend(kept_base.map(|value| (name.to_owned(), value)));
+        doc.extend(merged_value.map(|value| (name.to_owned(), value)));
+        next_base.extend(merged_base.map(|value| (name.to_owned(), value)));
     }
     merged.doc = doc;
     merged.base = next_base;
 }
 
-/// An absent base is an empty object to objects that both sides have.
+/// Treats an absent base as an empty object, so that objects added on both sides are merged.
 fn as_object(base: Option<&Value>) -> Option<&Fields> {
     static EMPTY: std::sync::LazyLock<Fields> = std::sync::LazyLock::new(Fields::new);
     match base {
@@ -108,9 +108,9 @@ fn as_object(base: Option<&Value>) -> Option<&Fields> {
     }
 }
 
-/// The rule for one value. Gives back what to store and the next base.
-fn one(
-    merged: &mut Merged,
+/// Merges a single value. Returns the value to store and the next base.
+fn merge_value(
+    merged: &mut MergeResult,
     field: String,
     (base, stored, file): (Option<&Value>, Option<&Value>, Option<&Value>),
     force: bool,
@@ -148,8 +148,8 @@ mod tests {
     }
 
     #[test]
-    fn every_way_in_which_three_sides_can_differ() {
-        // (what, base, stored, file) → (doc, next base, changed fields, conflicting fields)
+    fn merges_every_combination_of_changes() {
+        // (case, base, stored, file) → (doc, next base, changed fields, conflicting fields)
         let cases = [
             (
                 "new",
@@ -312,26 +312,26 @@ mod tests {
                 "",
             ),
         ];
-        for (what, base, stored, file, doc, next, changed, conflicting) in cases {
+        for (case, base, stored, file, doc, next, changed, conflicting) in cases {
             let merged = merge(&fields(base), &fields(stored), &fields(file), false);
-            assert_eq!(Value::Object(merged.doc), doc, "{what}: document");
-            assert_eq!(Value::Object(merged.base), next, "{what}: next base");
+            assert_eq!(Value::Object(merged.doc), doc, "{case}: document");
+            assert_eq!(Value::Object(merged.base), next, "{case}: next base");
             let names = |fields: Vec<String>| fields.join(",");
             assert_eq!(
                 names(merged.changes.into_iter().map(|c| c.field).collect()),
                 changed,
-                "{what}: changes"
+                "{case}: changes"
             );
             assert_eq!(
                 names(merged.conflicts.into_iter().map(|c| c.field).collect()),
                 conflicting,
-                "{what}: conflicts"
+                "{case}: conflicts"
             );
         }
     }
 
     #[test]
-    fn force_takes_the_files_side_and_settles_the_conflict() {
+    fn force_resolves_a_conflict_with_the_files_value() {
         let (base, stored, file) =
             (json!({"a": 1, "b": 1}), json!({"a": 9, "b": 9}), json!({"a": 2, "b": 1}));
         let merged = merge(&fields(base), &fields(stored), &fields(file), true);
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn an_open_conflict_stays_one_until_it_is_settled() {
+    fn open_conflict_persists_until_resolved() {
         let file = fields(json!({"a": 2}));
         let first = merge(&fields(json!({"a": 1})), &fields(json!({"a": 9})), &file, false);
         let second = merge(&first.base, &first.doc, &file, false);

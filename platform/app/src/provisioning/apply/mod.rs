@@ -1,8 +1,9 @@
-//! Config as code. `plan` shows what applying documents would do, `apply` does it. Every resource
-//! remembers who owns it (a named file set, or the console) and what its file set applied last, so
-//! that applying is a three-way merge: an unchanged file does nothing, what the console changed
-//! stays, a field changed on both sides is a conflict. Tokens, users' passwords and webhook secrets
-//! are initial values only.
+//! Configuration as code. `plan` shows what applying documents would do, and `apply` does it.
+//!
+//! Each resource stores its owner (a named file set, or the console) and what its file set last
+//! applied. Applying is therefore a three-way merge: an unchanged file does nothing, console
+//! changes stay, and a field changed on both sides is a conflict. Tokens, user passwords and
+//! webhook secrets are initial values only.
 
 mod compute;
 mod consistency;
@@ -15,12 +16,12 @@ mod report;
 mod secret_rule;
 mod texts;
 
-pub use compute::Options;
+pub use compute::PlanOptions;
 pub(crate) use consistency::{check_flow, warn_of_inconsistencies};
 pub use execute::{ApplyError, apply, plan};
-pub(crate) use execute::{carry_out, plan_removal};
-pub use merge::{FieldChange, FieldConflict, Merged, merge};
+pub(crate) use execute::{execute_plan, plan_removal};
+pub use merge::{FieldChange, FieldConflict, MergeResult, merge};
 pub(crate) use plan::Write;
 pub use plan::{Action, Plan, Problem, SecretChange, SecretEffect, Step};
-pub use report::{Minted, Report};
+pub use report::{ApplyReport, GeneratedSecret};
 pub(crate) use texts::check_texts;

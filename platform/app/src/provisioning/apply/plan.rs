@@ -1,37 +1,34 @@
-//! What applying would do, as data: printed for people, or given out as JSON.
+//! The plan of an apply, which is printed as text or returned as JSON.
 
 use super::merge::{FieldChange, FieldConflict};
 use crate::config::documents::{Origin, ResourceKind, SecretName};
 use crate::config::stored::StoredDoc;
-use crate::secrets::{Fingerprint, Plain};
+use crate::secrets::{Fingerprint, PlainSecret};
 use serde::Serialize;
 use std::sync::Arc;
 use yunling_store::media_blobs::MediaBlob;
 
-/// What applying would do.
+/// The changes that an apply would make.
 #[derive(Debug, Serialize)]
 pub struct Plan {
-    /// The configuration's version that the plan was made from.
+    /// The configuration version that the plan is based on.
     pub config_version: i64,
-    /// One step a resource, those with nothing to do too.
+    /// One step per resource, including unchanged ones.
     pub steps: Vec<Step>,
-    /// What stands in the way: as long as there is one, nothing is applied.
+    /// Any problem blocks the whole apply.
     pub problems: Vec<Problem>,
 }
 
-/// What happens to one resource.
+/// The planned change to one resource.
 #[derive(Debug, Serialize)]
 pub struct Step {
-    /// The file set that it belongs to.
+    /// The file set that the resource belongs to.
     pub set: String,
-    /// What it is.
     pub kind: ResourceKind,
-    /// Whose it is; empty for the platform's own.
+    /// Empty for platform resources.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub account: String,
-    /// Its name.
     pub key: String,
-    /// What happens.
     pub action: Action,
     /// Fields that are set, changed or removed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -39,93 +36,81 @@ pub struct Step {
     /// Fields that were changed on both sides.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub conflicts: Vec<FieldConflict>,
-    /// What happens to its secrets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub secrets: Vec<SecretChange>,
-    /// What else there is to know.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
-    /// What is written; absent where nothing is.
+    /// `None` if nothing is written.
     #[serde(skip)]
     pub(crate) write: Option<Write>,
 }
 
-/// What happens to a resource.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Action {
-    /// It is made.
     Create,
-    /// Fields or secrets of it change.
+    /// Some of its fields or secrets change.
     Change,
-    /// It was made at the console; from now on the file manages it.
+    /// The file set takes over a resource that had another owner, such as the console.
     Adopt,
-    /// It goes: its own file set does not name it any more (`prune`).
+    /// Its file set no longer lists it (`prune`).
     Delete,
     /// Nothing can be done without `force`.
     Conflict,
-    /// Nothing.
     Unchanged,
 }
 
-/// What happens to one secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct SecretChange {
-    /// Which.
     pub name: SecretName,
-    /// What happens.
     pub effect: SecretEffect,
-    /// The mark of the new one.
+    /// The new secret's fingerprint.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fingerprint: Option<Fingerprint>,
 }
 
-/// What happens to a secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SecretEffect {
-    /// The file's is stored.
+    /// The file's secret is stored.
     Set,
-    /// One is made, and told once.
+    /// A secret is generated and shown once.
     Mint,
-    /// The stored one goes.
     Remove,
-    /// Changed on both sides; the stored one stays.
+    /// Changed on both sides; the stored secret stays.
     Conflict,
 }
 
-/// Something that stands in the way.
+/// An error that blocks the apply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Problem {
-    /// Where: `tenant.yaml:7:12 accounts[0].caller_ids[0]`, or the stored resource.
+    /// The location: `tenant.yaml:7:12 accounts[0].caller_ids[0]`, or the stored resource.
     pub at: String,
     /// The invalid field, if the problem is a value and not a missing resource.
     #[serde(skip)]
     pub field: Option<String>,
-    /// What is wrong and what was expected.
+    /// The error, and what was expected.
     pub problem: String,
 }
 
-/// What a step writes.
+/// A step's database write.
 #[derive(Debug)]
 pub(crate) enum Write {
-    /// The row as it will be, but for its new secrets.
+    /// The new row, without its new secrets.
     Put(Box<Put>),
-    /// The row goes.
     Delete,
 }
 
 #[derive(Debug)]
 pub(crate) struct Put {
     pub(crate) row: StoredDoc,
-    /// Secrets that are to be hashed or sealed on the way in; `None` is minted.
-    pub(crate) new_secrets: Vec<(SecretName, Option<Plain>)>,
+    /// Secrets to hash or seal before storing; `None` means generate one.
+    pub(crate) new_secrets: Vec<(SecretName, Option<PlainSecret>)>,
     /// The bytes of a media file.
     pub(crate) blob: Option<Arc<[u8]>>,
-    /// The same, taken in, and under which name it is to be stored; absent where the database has it
-    /// already.
+    /// The imported audio and its storage name; `None` if the database already has it.
     pub(crate) media: Option<(String, MediaBlob)>,
-    /// Where it was written.
+    /// The resource's location in its file.
     pub(crate) origin: Origin,
 }
 
@@ -135,24 +120,24 @@ impl Plan {
         self.steps.iter().all(|step| step.write.is_none())
     }
 
-    /// Whether a field or a secret was changed on both sides and the file's is not taken.
+    /// Whether any field or secret has an unresolved conflict.
     pub fn has_open_conflicts(&self) -> bool {
         self.steps.iter().any(Step::has_open_conflict)
     }
 
-    /// Who refers to what a deletion would take away, if anybody.
+    /// For a deletion plan, the first resource that still refers to a deleted one.
     pub(crate) fn in_use_by(&self) -> Option<&str> {
         self.problems.first().map(|first| first.at.trim_start_matches("stored "))
     }
 
-    /// How many steps do this.
+    /// Counts the steps with this action.
     pub fn count(&self, action: Action) -> usize {
         self.steps.iter().filter(|step| step.action == action).count()
     }
 }
 
 impl Step {
-    /// Whether something of it was changed on both sides and the file's is not taken.
+    /// Whether any of its fields or secrets has an unresolved conflict.
     pub fn has_open_conflict(&self) -> bool {
         self.conflicts.iter().any(|conflict| !conflict.taken)
             || self.secrets.iter().any(|secret| secret.effect == SecretEffect::Conflict)

@@ -1,4 +1,4 @@
-//! A plan for people.
+//! Formats a plan as text.
 
 use super::plan::{Action, Plan, SecretEffect, Step};
 use serde_json::Value;
@@ -7,7 +7,7 @@ use std::fmt;
 impl fmt::Display for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut set = None;
-        for step in self.steps.iter().filter(|step| step.is_worth_telling()) {
+        for step in self.steps.iter().filter(|step| step.should_print()) {
             if set != Some(&step.set) {
                 writeln!(f, "{}", step.set)?;
                 set = Some(&step.set);
@@ -35,7 +35,7 @@ impl fmt::Display for Plan {
 }
 
 impl Step {
-    fn is_worth_telling(&self) -> bool {
+    fn should_print(&self) -> bool {
         self.action != Action::Unchanged || !self.notes.is_empty() || !self.conflicts.is_empty()
     }
 
@@ -60,21 +60,21 @@ impl fmt::Display for Step {
         for change in &self.changes {
             write!(f, "      {}: ", change.field)?;
             match (&change.old, &change.new) {
-                (None, Some(new)) => writeln!(f, "{}", Short(new))?,
-                (Some(old), Some(new)) => writeln!(f, "{} → {}", Short(old), Short(new))?,
-                (Some(old), None) => writeln!(f, "{} → absent", Short(old))?,
+                (None, Some(new)) => writeln!(f, "{}", Truncated(new))?,
+                (Some(old), Some(new)) => writeln!(f, "{} → {}", Truncated(old), Truncated(new))?,
+                (Some(old), None) => writeln!(f, "{} → absent", Truncated(old))?,
                 (None, None) => writeln!(f, "absent")?,
             }
         }
         for secret in &self.secrets {
             let name = secret.name.as_str();
-            let mark = secret
+            let fingerprint = secret
                 .fingerprint
                 .as_ref()
-                .map(|mark| format!(" (fingerprint {mark})"))
+                .map(|fingerprint| format!(" (fingerprint {fingerprint})"))
                 .unwrap_or_default();
             match secret.effect {
-                SecretEffect::Set => writeln!(f, "      {name}: set{mark}")?,
+                SecretEffect::Set => writeln!(f, "      {name}: set{fingerprint}")?,
                 SecretEffect::Mint => writeln!(f, "      {name}: generated, shown once")?,
                 SecretEffect::Remove => writeln!(f, "      {name}: removed")?,
                 SecretEffect::Conflict => {
@@ -87,7 +87,8 @@ impl fmt::Display for Step {
         }
         for conflict in &self.conflicts {
             let absent = Value::String("(absent)".to_owned());
-            let side = |value: &Option<Value>| Short(value.as_ref().unwrap_or(&absent)).to_string();
+            let side =
+                |value: &Option<Value>| Truncated(value.as_ref().unwrap_or(&absent)).to_string();
             writeln!(
                 f,
                 "    ! {}: changed on both sides: applied {}, stored {}, file {}; {}",
@@ -109,14 +110,14 @@ impl fmt::Display for Step {
     }
 }
 
-/// A value as JSON, cut where it is long.
-struct Short<'a>(&'a Value);
+/// Displays a value as JSON, truncated if long.
+struct Truncated<'a>(&'a Value);
 
-impl fmt::Display for Short<'_> {
+impl fmt::Display for Truncated<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const MOST: usize = 80;
+        const MAX_CHARS: usize = 80;
         let text = self.0.to_string();
-        match text.char_indices().nth(MOST) {
+        match text.char_indices().nth(MAX_CHARS) {
             Some((cut, _)) => write!(f, "{}…", &text[..cut]),
             None => f.write_str(&text),
         }

@@ -1,12 +1,13 @@
-//! What refers to something that is not there once the plan has been carried out.
+//! Finds references that would dangle once a plan is executed.
 
-use super::compute::Id;
+use super::compute::ResourceId;
 use super::plan::{Problem, Step, Write};
 use crate::config::documents::{DocumentFile, ResourceKind, references};
 use crate::config::stored::StoredDoc;
 use std::collections::{BTreeMap, HashMap};
 
-/// What dangles because of the plan. What did before is no fault of whoever changes something else.
+/// Returns the references that this plan breaks. Those already broken do not block an unrelated
+/// change.
 pub(super) fn newly_dangling(
     stored: &[StoredDoc],
     files: &[DocumentFile],
@@ -19,10 +20,10 @@ pub(super) fn newly_dangling(
 }
 
 /// Every document by kind, account and key.
-pub(super) type Configuration<'a> = BTreeMap<Id<'a>, &'a crate::config::documents::Fields>;
+pub(super) type Configuration<'a> = BTreeMap<ResourceId<'a>, &'a crate::config::documents::Fields>;
 
-/// The configuration as the steps leave it.
-pub(super) fn after<'a>(stored: &'a [StoredDoc], steps: &'a [Step]) -> Configuration<'a> {
+/// Returns the configuration that results from the steps.
+pub(super) fn config_after<'a>(stored: &'a [StoredDoc], steps: &'a [Step]) -> Configuration<'a> {
     let mut after: Configuration<'a> = stored
         .iter()
         .map(|row| ((row.kind, row.account.as_str(), row.key.as_str()), &row.fields))
@@ -39,8 +40,8 @@ pub(super) fn after<'a>(stored: &'a [StoredDoc], steps: &'a [Step]) -> Configura
 }
 
 fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec<Problem> {
-    let after = after(stored, steps);
-    let places: HashMap<(ResourceKind, &str, &str), String> = files
+    let after = config_after(stored, steps);
+    let origins: HashMap<(ResourceKind, &str, &str), String> = files
         .iter()
         .flat_map(|file| &file.resources)
         .map(|resource| {
@@ -51,37 +52,39 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
         })
         .collect();
     let mut problems = Vec::new();
-    let place = |id: &(ResourceKind, &str, &str)| {
-        places.get(id).cloned().unwrap_or_else(|| format!("stored {} {}", id.0, id.2))
+    let origin_of = |id: &(ResourceKind, &str, &str)| {
+        origins.get(id).cloned().unwrap_or_else(|| format!("stored {} {}", id.0, id.2))
     };
     for (id @ (kind, account, key), fields) in &after {
-        let mut needs = |wanted: ResourceKind, of: &str, name: &str| {
-            if !after.contains_key(&(wanted, of, name)) {
+        let mut require = |wanted: ResourceKind, owner: &str, name: &str| {
+            if !after.contains_key(&(wanted, owner, name)) {
                 problems.push(Problem {
-                    at: place(id),
+                    at: origin_of(id),
                     field: None,
-                    problem: missing(wanted, name),
+                    problem: not_found_message(wanted, name),
                 });
             }
         };
         if !account.is_empty() && *kind != ResourceKind::Account {
-            needs(ResourceKind::Account, account, account);
+            require(ResourceKind::Account, account, account);
         }
         if *kind == ResourceKind::Media {
             let sid = key.split_once('/').map_or(*key, |(sid, _)| sid);
-            needs(ResourceKind::Application, account, sid);
+            require(ResourceKind::Application, account, sid);
         }
         for (wanted, name) in references(*kind, fields) {
-            let of = if wanted == ResourceKind::Trunk { "" } else { account };
-            needs(wanted, of, &name);
+            let owner = if wanted == ResourceKind::Trunk { "" } else { account };
+            require(wanted, owner, &name);
         }
         if *kind == ResourceKind::Account
             && let Some(parent) = fields.get("parent").and_then(serde_json::Value::as_str)
         {
-            needs(ResourceKind::Account, parent, parent);
-            let above = after.get(&(ResourceKind::Account, parent, parent));
-            if parent == *key || above.is_some_and(|above| above.contains_key("parent")) {
-                let at = place(id);
+            require(ResourceKind::Account, parent, parent);
+            let parent_fields = after.get(&(ResourceKind::Account, parent, parent));
+            if parent == *key
+                || parent_fields.is_some_and(|parent_fields| parent_fields.contains_key("parent"))
+            {
+                let at = origin_of(id);
                 let problem = format!(
                     "parent: {parent:?} is a sub-account, and sub-accounts cannot be nested"
                 );
@@ -92,7 +95,7 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
     problems
 }
 
-pub(super) fn missing(kind: ResourceKind, name: &str) -> String {
+pub(super) fn not_found_message(kind: ResourceKind, name: &str) -> String {
     match kind {
         ResourceKind::Trunk => {
             format!("trunk {name:?} not found: add it, or correct the name")

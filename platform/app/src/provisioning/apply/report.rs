@@ -1,54 +1,47 @@
-//! What applying came to, and the secrets that were minted on the way.
+//! The result of an apply, including the secrets that it generated.
 
 use super::plan::Plan;
 use crate::config::documents::{ResourceKind, SecretName};
-use crate::secrets::Plain;
+use crate::secrets::PlainSecret;
 use std::fmt::{self, Write as _};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-/// What was done.
 #[derive(Debug)]
-pub struct Report {
-    /// The plan that was carried out.
+pub struct ApplyReport {
+    /// The executed plan.
     pub plan: Plan,
-    /// Secrets that were minted: this is the only time that anybody sees them.
-    pub minted: Vec<Minted>,
+    /// Generated secrets, which are shown only this once.
+    pub generated: Vec<GeneratedSecret>,
 }
 
-/// A secret that was minted.
 #[derive(Debug)]
-pub struct Minted {
-    /// Of what.
+pub struct GeneratedSecret {
     pub kind: ResourceKind,
-    /// Of whose.
     pub account: String,
-    /// Of which.
     pub key: String,
-    /// Which secret.
     pub name: SecretName,
-    /// The secret.
-    pub secret: Plain,
+    pub secret: PlainSecret,
 }
 
-impl Report {
-    /// The minted secrets for the eyes of whoever applied, one a line; empty where there are none.
-    pub fn minted_text(&self) -> String {
+impl ApplyReport {
+    /// Formats the generated secrets for display, one per line; empty if there are none.
+    pub fn generated_text(&self) -> String {
         let mut text = String::new();
-        for Minted { kind, key, name, secret, .. } in &self.minted {
+        for GeneratedSecret { kind, key, name, secret, .. } in &self.generated {
             writeln!(text, "{kind} {key}: {} {}", name.as_str(), secret.expose())
                 .expect("a text takes every line");
         }
         text
     }
 
-    /// Appends the minted secrets to `minted-secrets.txt` in a folder, readable by its owner only:
-    /// for a start, where nobody watches. Gives the file, or none where nothing was minted.
+    /// Appends the generated secrets to `minted-secrets.txt` in `folder`, readable only by its
+    /// owner, for an unattended start. Returns the path, or `None` if no secret was generated.
     ///
     /// # Errors
     /// The file cannot be written.
-    pub fn keep_minted(&self, folder: &Path) -> std::io::Result<Option<PathBuf>> {
-        if self.minted.is_empty() {
+    pub fn save_generated(&self, folder: &Path) -> std::io::Result<Option<PathBuf>> {
+        if self.generated.is_empty() {
             return Ok(None);
         }
         let path = folder.join("minted-secrets.txt");
@@ -57,14 +50,14 @@ impl Report {
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
         let mut file = options.open(&path)?;
-        file.write_all(self.minted_text().as_bytes())?;
+        file.write_all(self.generated_text().as_bytes())?;
         file.sync_all()?;
         Ok(Some(path))
     }
 }
 
-/// The plan alone: a report may go into a log, a secret never.
-impl fmt::Display for Report {
+/// Shows only the plan, because a report may be logged and secrets must not be.
+impl fmt::Display for ApplyReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.plan.fmt(f)
     }

@@ -1,31 +1,35 @@
-//! What applying does to a secret, decided by marks alone.
+//! Decides what an apply does to a secret, from fingerprints alone.
 
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::secrets::Fingerprint;
 
-/// How a secret of a document is treated after the first time.
+/// The treatment of a document's secret after the first apply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Rule {
-    /// The file gives the first value only; where it gives none, one is minted if `minted`. What
-    /// was rotated since is never overwritten.
+pub(super) enum SecretRule {
+    /// The file gives only the initial value. A secret that has since been rotated is never
+    /// overwritten.
     Initial {
-        /// Whether we make one where the file gives none.
-        minted: bool,
+        /// Whether to generate a secret if the file gives none.
+        generated: bool,
     },
-    /// Merged as a field is: a trunk's password is the carrier's, and the file is where it changes.
+    /// Merged like any field: a trunk's password comes from the carrier, and is changed in the
+    /// file.
     Merged,
 }
 
-/// The secrets that a resource of a kind has.
-pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Rule)] {
+/// Returns the secrets of a resource kind.
+pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, SecretRule)] {
     match kind {
-        ResourceKind::Trunk => &[(SecretName::Password, Rule::Merged)],
-        ResourceKind::Account => &[(SecretName::Token, Rule::Initial { minted: true })],
-        ResourceKind::User => &[(SecretName::Password, Rule::Initial { minted: false })],
-        ResourceKind::Application => &[(SecretName::WebhookSecret, Rule::Initial { minted: true })],
-        ResourceKind::Agent => {
-            &[(SecretName::Password, Rule::Merged), (SecretName::SipPassword, Rule::Merged)]
+        ResourceKind::Trunk => &[(SecretName::Password, SecretRule::Merged)],
+        ResourceKind::Account => &[(SecretName::Token, SecretRule::Initial { generated: true })],
+        ResourceKind::User => &[(SecretName::Password, SecretRule::Initial { generated: false })],
+        ResourceKind::Application => {
+            &[(SecretName::WebhookSecret, SecretRule::Initial { generated: true })]
         }
+        ResourceKind::Agent => &[
+            (SecretName::Password, SecretRule::Merged),
+            (SecretName::SipPassword, SecretRule::Merged),
+        ],
         ResourceKind::Route
         | ResourceKind::CallerId
         | ResourceKind::CallerIdPool
@@ -39,50 +43,49 @@ pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Rul
     }
 }
 
-/// The marks of the three sides.
+/// A secret's fingerprints on the three sides of the merge.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Marks<'a> {
-    /// Of what the file gave when it was last applied.
+pub(super) struct Fingerprints<'a> {
+    /// From the file when it was last applied.
     pub(super) base: Option<&'a Fingerprint>,
-    /// Of what is stored.
     pub(super) stored: Option<&'a Fingerprint>,
-    /// Of what the file gives now.
+    /// From the current file.
     pub(super) file: Option<&'a Fingerprint>,
 }
 
-/// What is to be done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Verdict {
-    /// Nothing.
+pub(super) enum SecretAction {
     Keep,
-    /// Nothing, but the file's value differs from the stored one and is not taken: say so.
-    KeepAndSay,
-    /// Store the file's.
+    /// Leaves the stored secret, and reports that the file's differing value is ignored.
+    KeepAndWarn,
+    /// Stores the file's secret.
     Set,
-    /// Make one and store it.
-    Mint,
-    /// Remove the stored one.
+    Generate,
     Remove,
-    /// Changed on both sides; the file's is taken only by force.
+    /// Changed on both sides; the file's value wins only with `force`.
     Conflict,
 }
 
-pub(super) fn judge(rule: Rule, marks: Marks<'_>, force: bool) -> Verdict {
-    let Marks { base, stored, file } = marks;
+pub(super) fn decide_secret(
+    rule: SecretRule,
+    fingerprints: Fingerprints<'_>,
+    force: bool,
+) -> SecretAction {
+    let Fingerprints { base, stored, file } = fingerprints;
     match rule {
-        Rule::Initial { minted } => match (stored, file) {
-            (None, Some(_)) => Verdict::Set,
-            (None, None) if minted => Verdict::Mint,
-            (Some(stored), Some(new)) if stored != new && file != base => Verdict::KeepAndSay,
-            _ => Verdict::Keep,
+        SecretRule::Initial { generated } => match (stored, file) {
+            (None, Some(_)) => SecretAction::Set,
+            (None, None) if generated => SecretAction::Generate,
+            (Some(stored), Some(new)) if stored != new && file != base => SecretAction::KeepAndWarn,
+            _ => SecretAction::Keep,
         },
-        Rule::Merged if file == base || file == stored => Verdict::Keep,
-        Rule::Merged => match (stored == base || stored.is_none(), file) {
-            (true, Some(_)) => Verdict::Set,
-            (true, None) => Verdict::Remove,
-            (false, Some(_)) if force => Verdict::Set,
-            (false, None) if force => Verdict::Remove,
-            (false, _) => Verdict::Conflict,
+        SecretRule::Merged if file == base || file == stored => SecretAction::Keep,
+        SecretRule::Merged => match (stored == base || stored.is_none(), file) {
+            (true, Some(_)) => SecretAction::Set,
+            (true, None) => SecretAction::Remove,
+            (false, Some(_)) if force => SecretAction::Set,
+            (false, None) if force => SecretAction::Remove,
+            (false, _) => SecretAction::Conflict,
         },
     }
 }
@@ -92,37 +95,46 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_way_in_which_a_secret_can_differ() {
-        use Verdict::{Conflict, Keep, KeepAndSay, Mint, Remove, Set};
-        let minted = Rule::Initial { minted: true };
-        let given = Rule::Initial { minted: false };
+    fn decides_every_combination_of_fingerprints() {
+        use SecretAction::{Conflict, Generate, Keep, KeepAndWarn, Remove, Set};
+        let generated = SecretRule::Initial { generated: true };
+        let given = SecretRule::Initial { generated: false };
         // (rule, base, stored, file, without force, with force); "" is absent
         let cases = [
-            (minted, "", "", "", Mint, Mint),
+            (generated, "", "", "", Generate, Generate),
             (given, "", "", "", Keep, Keep),
-            (minted, "", "", "a", Set, Set),
-            (minted, "a", "a", "a", Keep, Keep),
-            (minted, "a", "r", "a", Keep, Keep),
-            (minted, "a", "a", "b", KeepAndSay, KeepAndSay),
-            (minted, "a", "r", "b", KeepAndSay, KeepAndSay),
-            (minted, "a", "r", "r", Keep, Keep),
-            (minted, "a", "a", "", Keep, Keep),
-            (Rule::Merged, "", "", "", Keep, Keep),
-            (Rule::Merged, "", "", "a", Set, Set),
-            (Rule::Merged, "a", "a", "a", Keep, Keep),
-            (Rule::Merged, "a", "r", "a", Keep, Keep),
-            (Rule::Merged, "a", "a", "b", Set, Set),
-            (Rule::Merged, "a", "a", "", Remove, Remove),
-            (Rule::Merged, "a", "r", "b", Conflict, Set),
-            (Rule::Merged, "a", "r", "", Conflict, Remove),
-            (Rule::Merged, "a", "b", "b", Keep, Keep),
+            (generated, "", "", "a", Set, Set),
+            (generated, "a", "a", "a", Keep, Keep),
+            (generated, "a", "r", "a", Keep, Keep),
+            (generated, "a", "a", "b", KeepAndWarn, KeepAndWarn),
+            (generated, "a", "r", "b", KeepAndWarn, KeepAndWarn),
+            (generated, "a", "r", "r", Keep, Keep),
+            (generated, "a", "a", "", Keep, Keep),
+            (SecretRule::Merged, "", "", "", Keep, Keep),
+            (SecretRule::Merged, "", "", "a", Set, Set),
+            (SecretRule::Merged, "a", "a", "a", Keep, Keep),
+            (SecretRule::Merged, "a", "r", "a", Keep, Keep),
+            (SecretRule::Merged, "a", "a", "b", Set, Set),
+            (SecretRule::Merged, "a", "a", "", Remove, Remove),
+            (SecretRule::Merged, "a", "r", "b", Conflict, Set),
+            (SecretRule::Merged, "a", "r", "", Conflict, Remove),
+            (SecretRule::Merged, "a", "b", "b", Keep, Keep),
         ];
-        for (rule, base, stored, file, plain, forced) in cases {
-            let mark = |text: &str| (!text.is_empty()).then(|| Fingerprint::of_text(text));
-            let (base, stored, file) = (mark(base), mark(stored), mark(file));
-            let marks = Marks { base: base.as_ref(), stored: stored.as_ref(), file: file.as_ref() };
-            assert_eq!(judge(rule, marks, false), plain, "{rule:?} {marks:?}");
-            assert_eq!(judge(rule, marks, true), forced, "{rule:?} {marks:?} by force");
+        for (rule, base, stored, file, unforced, forced) in cases {
+            let fingerprint = |text: &str| (!text.is_empty()).then(|| Fingerprint::from_text(text));
+            let (base, stored, file) = (fingerprint(base), fingerprint(stored), fingerprint(file));
+            let fingerprints =
+                Fingerprints { base: base.as_ref(), stored: stored.as_ref(), file: file.as_ref() };
+            assert_eq!(
+                decide_secret(rule, fingerprints, false),
+                unforced,
+                "{rule:?} {fingerprints:?}"
+            );
+            assert_eq!(
+                decide_secret(rule, fingerprints, true),
+                forced,
+                "{rule:?} {fingerprints:?} by force"
+            );
         }
     }
 }

@@ -7,8 +7,8 @@ use crate::config::yaml::FieldPath;
 use crate::media::speech;
 use serde_json::Value;
 
-/// The created and changed documents that need a provider which is not there.
-pub(super) fn of_changes(app: &App, steps: &[Step]) -> Vec<Problem> {
+/// Returns a problem for each created or changed document that needs the missing provider.
+pub(super) fn check_changed_texts(app: &App, steps: &[Step]) -> Vec<Problem> {
     let changed =
         steps.iter().filter(|step| matches!(step.action, Action::Create | Action::Change));
     changed
@@ -20,21 +20,21 @@ pub(super) fn of_changes(app: &App, steps: &[Step]) -> Vec<Problem> {
         .collect()
 }
 
-/// The field and the problem, if a document has a `text` that cannot be spoken here.
+/// Returns the field and the problem if a document has a `text` that cannot be spoken here.
 pub(crate) fn check_texts(app: &App, fields: &Fields) -> Option<(String, String)> {
-    let refusal = speech::require_provider(app, "type").err()?;
-    Some((in_fields(fields, &FieldPath::root())?.to_string(), refusal.detail.clone()))
+    let error = speech::require_provider(app, "type").err()?;
+    Some((find_text_item(fields, &FieldPath::root())?.to_string(), error.detail.clone()))
 }
 
-fn in_fields(fields: &Fields, at: &FieldPath) -> Option<FieldPath> {
+fn find_text_item(fields: &Fields, at: &FieldPath) -> Option<FieldPath> {
     fields.iter().find_map(|(name, value)| match value {
-        Value::Object(inner) => in_fields(inner, &at.key(name)),
+        Value::Object(inner) => find_text_item(inner, &at.key(name)),
         Value::Array(items) => items.iter().enumerate().find_map(|(index, item)| {
             let at = at.key(name).index(index);
             if item["type"] == "text" {
                 Some(at.key("type"))
             } else {
-                in_fields(item.as_object()?, &at)
+                find_text_item(item.as_object()?, &at)
             }
         }),
         _ => None,

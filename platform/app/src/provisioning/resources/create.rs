@@ -1,42 +1,42 @@
-use super::put::put_answering;
-use super::{Editor, Put, Sent, get, moving};
+use super::put::put_idempotent;
+use super::{PutOutcome, ResourceEditor, SubmittedDocument, concurrent_change, get};
 use crate::config::documents::ResourceKind;
-use crate::requests::condition::Condition;
-use crate::requests::idempotency::{Idempotency, earlier_answer};
+use crate::requests::condition::Precondition;
+use crate::requests::idempotency::{Idempotency, find_response};
 use crate::{App, AppError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use yunling_domain::AccountId;
 use yunling_domain::error_code::BAD_PARAMETER;
 
-/// What a POST has made.
+/// The result of a POST.
 #[derive(Debug)]
-pub struct Created {
-    /// The resource, and its secrets; none of them where it was made earlier.
-    pub put: Put,
-    /// Whether an earlier request with the same `Idempotency-Key` made it.
+pub struct CreateOutcome {
+    /// The resource and its generated secrets. A replay has no secrets.
+    pub put: PutOutcome,
+    /// Whether an earlier request with the same `Idempotency-Key` created it.
     pub replayed: bool,
 }
 
-/// What an `Idempotency-Key` stands for: no secret is kept with it.
+/// The response stored for an `Idempotency-Key`. It holds no secret.
 #[derive(Serialize, Deserialize)]
-struct Minted {
+struct CreatedSid {
     sid: String,
 }
 
-/// Makes an application or an account and mints its identifier.
+/// Creates an application or an account with a generated sid.
 ///
 /// # Errors
-/// As of a PUT, and those of the `Idempotency-Key`.
+/// As for a PUT, plus `Idempotency-Key` errors.
 pub async fn create(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     kind: ResourceKind,
     mut document: Map<String, Value>,
     idempotency: Option<Idempotency>,
-) -> Result<Created, AppError> {
+) -> Result<CreateOutcome, AppError> {
     if let Some(idempotency) = &idempotency
-        && let Some(earlier) = earlier(app, editor, kind, idempotency).await?
+        && let Some(earlier) = find_replay(app, editor, kind, idempotency).await?
     {
         return Ok(earlier);
     }
@@ -50,32 +50,33 @@ pub async fn create(
     let sid = hex::encode(bytes);
     document.insert("sid".to_owned(), Value::String(sid.clone()));
     let account = AccountId::new(editor.reader.account.as_str());
-    let answer = idempotency
+    let response = idempotency
         .clone()
-        .map(|given| given.answered_by(&account, kind.list(), &Minted { sid: sid.clone() }));
-    let sent = Sent::Json(document);
-    let put = put_answering(app, editor, (kind, &sid), sent, Condition::Nothing, answer).await?;
+        .map(|key| key.with_response(&account, kind.list_name(), &CreatedSid { sid: sid.clone() }));
+    let sent = SubmittedDocument::Json(document);
+    let put = put_idempotent(app, editor, (kind, &sid), sent, Precondition::MustNotExist, response)
+        .await?;
     match (put, &idempotency) {
-        (Some(put), _) => Ok(Created { put, replayed: false }),
-        // The same request came twice at once, and the other one was first.
+        (Some(put), _) => Ok(CreateOutcome { put, replayed: false }),
+        // A concurrent duplicate of this request committed first.
         (None, Some(idempotency)) => {
-            earlier(app, editor, kind, idempotency).await?.ok_or_else(moving)
+            find_replay(app, editor, kind, idempotency).await?.ok_or_else(concurrent_change)
         }
-        (None, None) => Err(moving()),
+        (None, None) => Err(concurrent_change()),
     }
 }
 
-/// What an earlier request with the same key has made, if there was one.
-async fn earlier(
+/// Returns the resource created by an earlier request with the same key, if any.
+async fn find_replay(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     kind: ResourceKind,
     idempotency: &Idempotency,
-) -> Result<Option<Created>, AppError> {
+) -> Result<Option<CreateOutcome>, AppError> {
     let account = AccountId::new(editor.reader.account.as_str());
-    let known = earlier_answer(app, &account, kind.list(), idempotency).await?;
-    let Some(Minted { sid }) = known else { return Ok(None) };
+    let previous = find_response(app, &account, kind.list_name(), idempotency).await?;
+    let Some(CreatedSid { sid }) = previous else { return Ok(None) };
     let resource = get(app, &editor.reader, kind, &sid).await?;
-    let put = Put { resource, is_new: true, minted: Vec::new() };
-    Ok(Some(Created { put, replayed: true }))
+    let put = PutOutcome { resource, is_new: true, generated: Vec::new() };
+    Ok(Some(CreateOutcome { put, replayed: true }))
 }

@@ -1,5 +1,5 @@
-use super::view::stored;
-use super::{Editor, ResourceView, get, rights};
+use super::view::parse_stored;
+use super::{ResourceEditor, ResourceView, get, permissions};
 use crate::accounts::users;
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
@@ -10,26 +10,27 @@ use yunling_store::audit::{self, AuditEntry};
 use yunling_store::resources::{self, NewResource};
 use yunling_store::{Lane, StoreError};
 
-/// Takes a resource out of the hands of the file set that manages it: from now on the console does,
-/// and the file's `--prune` leaves it. A file that still names it takes it back when it is applied.
+/// Transfers a resource from its file set to the console, so that `--prune` leaves it. A file that
+/// still lists it takes it back when applied.
 ///
 /// # Errors
-/// `NOT_FOUND`; `OPERATORS_SETTING`; `SCOPE_MISSING` for a user who may do more than the editor;
-/// `CONFLICT` where somebody changes it at the same moment.
+/// `NOT_FOUND`; `OPERATORS_SETTING`; `SCOPE_MISSING` for a user with more scopes than the editor;
+/// `CONFLICT` on a concurrent change.
 pub async fn detach(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     kind: ResourceKind,
     key: &str,
 ) -> Result<ResourceView, AppError> {
-    let row = editor.reader.row(app, kind, key).await?;
+    let row = editor.reader.load_row(app, kind, key).await?;
     let row = row.ok_or_else(|| editor.reader.not_found(kind, key))?;
-    // A file that gives numbers would else be told of a conflict in place of being obeyed.
-    rights::may_take_away(editor, kind)?;
+    // Otherwise the operator's file that assigns numbers would report a conflict instead of taking
+    // effect.
+    permissions::check_removal(editor, kind)?;
     let version = row.version;
-    let doc = stored(row)?;
+    let doc = parse_stored(row)?;
     if kind == ResourceKind::User {
-        users::may_detach(&editor.scopes, &doc)?;
+        users::authorise_detach(&editor.scopes, &doc)?;
     }
     if doc.owner == Owner::Console {
         return get(app, &editor.reader, kind, key).await;
@@ -38,7 +39,7 @@ pub async fn detach(
     let entry = AuditEntry {
         at: now,
         account: AccountId::new(doc.account.as_str()),
-        who: editor.who.to_string(),
+        actor: editor.actor.to_string(),
         action: "resource.detach".to_owned(),
         object: format!("{kind}/{key}"),
         detail: json!({ "owner": doc.owner.to_string() }),
@@ -61,6 +62,6 @@ pub async fn detach(
             })
         })
         .await?;
-    app.follow().await;
+    app.reload_after_commit().await;
     get(app, &editor.reader, kind, key).await
 }

@@ -1,28 +1,29 @@
-//! Configuration by the API and the console: the same documents as in files, one at a time. A change
-//! here replaces the stored document and leaves its owner, so that the next `apply` of a file merges
-//! three ways: what was changed here stays, what was changed on both sides is a conflict.
+//! Configuration through the API and the console: the same documents as in files, one at a time.
+//!
+//! A change here replaces the stored document but not its owner, so a file's next `apply` merges
+//! three ways: the change stays, unless the file changed the same field, which is a conflict.
 
+mod audio_file;
 mod create;
 mod delete;
 mod detach;
-mod family;
 mod get;
 mod list;
+mod permissions;
 mod put;
-mod recording;
-mod rights;
-mod room;
-mod sent;
+mod quota;
+mod sub_accounts;
+mod submitted;
 mod view;
 mod yaml;
 
-pub use create::{Created, create};
+pub use create::{CreateOutcome, create};
 pub use delete::delete;
 pub use detach::detach;
 pub use get::get;
 pub use list::list;
-pub use put::{Put, plan, put};
-pub use sent::Sent;
+pub use put::{PutOutcome, plan, put};
+pub use submitted::SubmittedDocument;
 pub use view::ResourceView;
 
 use crate::auth::{
@@ -35,34 +36,34 @@ use std::sync::Arc;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_store::resources::Resource;
 
-/// Somebody else may change the configuration between our reading and our writing so often.
-const MOST_TRIES: u32 = 5;
+/// A concurrent change between the read and the write forces another try.
+const MAX_TRIES: u32 = 5;
 
-/// Somebody who may look at the resources of one account, or at the platform's own.
+/// A principal that may read one account's resources, or the platform's.
 #[derive(Debug, Clone)]
-pub struct Reader {
-    /// Empty for the platform's own.
+pub struct ResourceReader {
+    /// Empty for platform resources.
     account: String,
     area: Area,
 }
 
-/// What somebody's scope opens to him.
+/// The resources that a scope gives access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Area {
     /// Accounts, trunks and routes.
     Platform,
-    /// What lies below an account.
+    /// An account's other resources.
     Account,
     /// An account's sub-accounts.
     SubAccounts,
     /// An account's users.
     Users,
-    /// An account's recordings.
+    /// An account's audio files.
     Media,
 }
 
 impl Area {
-    const fn holds(self, kind: ResourceKind) -> bool {
+    const fn contains(self, kind: ResourceKind) -> bool {
         match kind {
             ResourceKind::Account => matches!(self, Self::Platform | Self::SubAccounts),
             ResourceKind::Trunk | ResourceKind::Route => matches!(self, Self::Platform),
@@ -73,123 +74,119 @@ impl Area {
     }
 }
 
-/// Somebody who may change them.
+/// A principal that may change resources.
 #[derive(Debug, Clone)]
-pub struct Editor {
-    reader: Reader,
-    who: Arc<str>,
+pub struct ResourceEditor {
+    reader: ResourceReader,
+    actor: Arc<str>,
     is_operator: bool,
-    /// Everything that he may do: nobody gives a user more than that.
+    /// The editor's own scopes, which limit those it can grant to a user.
     scopes: Scopes,
 }
 
-impl From<&Granted<ReadSettings>> for Reader {
+impl From<&Granted<ReadSettings>> for ResourceReader {
     fn from(caller: &Granted<ReadSettings>) -> Self {
         Self { account: caller.account().to_string(), area: Area::Account }
     }
 }
 
-impl From<&Operator> for Reader {
+impl From<&Operator> for ResourceReader {
     fn from(_: &Operator) -> Self {
         Self { account: String::new(), area: Area::Platform }
     }
 }
 
-/// Whoever may manage an account's sub-accounts sees those accounts.
-impl From<&Granted<ManageAccounts>> for Reader {
+impl From<&Granted<ManageAccounts>> for ResourceReader {
     fn from(caller: &Granted<ManageAccounts>) -> Self {
         Self { account: caller.account().to_string(), area: Area::SubAccounts }
     }
 }
 
-/// Whoever may manage users sees their documents.
-impl From<&Granted<ManageUsers>> for Reader {
+impl From<&Granted<ManageUsers>> for ResourceReader {
     fn from(caller: &Granted<ManageUsers>) -> Self {
         Self { account: caller.account().to_string(), area: Area::Users }
     }
 }
 
-/// Whoever may read media libraries sees the documents of their recordings.
-impl From<&Granted<ReadMedia>> for Reader {
+impl From<&Granted<ReadMedia>> for ResourceReader {
     fn from(caller: &Granted<ReadMedia>) -> Self {
         Self { account: caller.account().to_string(), area: Area::Media }
     }
 }
 
-impl From<&Granted<WriteSettings>> for Editor {
+impl From<&Granted<WriteSettings>> for ResourceEditor {
     fn from(caller: &Granted<WriteSettings>) -> Self {
-        Self::acting(caller, Area::Account)
+        Self::new(caller, Area::Account)
     }
 }
 
-/// Whoever may manage an account's sub-accounts changes those accounts.
-impl From<&Granted<ManageAccounts>> for Editor {
+impl From<&Granted<ManageAccounts>> for ResourceEditor {
     fn from(caller: &Granted<ManageAccounts>) -> Self {
-        Self::acting(caller, Area::SubAccounts)
+        Self::new(caller, Area::SubAccounts)
     }
 }
 
-/// Whoever may manage users changes their documents, as far as [`users`](crate::accounts::users) lets him.
-impl From<&Granted<ManageUsers>> for Editor {
+/// Changes to users are further restricted by [`users`](crate::accounts::users).
+impl From<&Granted<ManageUsers>> for ResourceEditor {
     fn from(caller: &Granted<ManageUsers>) -> Self {
-        Self::acting(caller, Area::Users)
+        Self::new(caller, Area::Users)
     }
 }
 
-/// Whoever may put recordings into media libraries changes their documents.
-impl From<&Granted<WriteMedia>> for Editor {
+impl From<&Granted<WriteMedia>> for ResourceEditor {
     fn from(caller: &Granted<WriteMedia>) -> Self {
-        Self::acting(caller, Area::Media)
+        Self::new(caller, Area::Media)
     }
 }
 
-impl Editor {
-    fn acting<S: ScopeKind>(caller: &Granted<S>, area: Area) -> Self {
+impl ResourceEditor {
+    fn new<S: ScopeKind>(caller: &Granted<S>, area: Area) -> Self {
         Self {
-            reader: Reader { account: caller.account().to_string(), area },
-            who: caller.who().into(),
+            reader: ResourceReader { account: caller.account().to_string(), area },
+            actor: caller.actor().into(),
             is_operator: caller.is_operator(),
             scopes: caller.scopes().clone(),
         }
     }
 }
 
-impl From<&Operator> for Editor {
+impl From<&Operator> for ResourceEditor {
     fn from(operator: &Operator) -> Self {
         Self {
             reader: operator.into(),
-            who: operator.who().into(),
+            actor: operator.actor().into(),
             is_operator: true,
             scopes: Scopes::All,
         }
     }
 }
 
-impl Reader {
-    /// Under which account a resource lies: an account lies under itself.
+impl ResourceReader {
+    /// Returns the account that a resource is stored under. An account is stored under itself.
     fn account_of<'a>(&'a self, kind: ResourceKind, key: &'a str) -> &'a str {
         if kind == ResourceKind::Account { key } else { &self.account }
     }
 
     /// # Errors
-    /// `NOT_FOUND` for a kind that is not the reader's, and for an account that is there and not below
-    /// the reader's.
-    async fn row(
+    /// `NOT_FOUND` for a kind outside the reader's area, and for an existing account that is not
+    /// the reader's sub-account.
+    async fn load_row(
         &self,
         app: &App,
         kind: ResourceKind,
         key: &str,
     ) -> Result<Option<Resource>, AppError> {
-        if !self.area.holds(kind) {
+        if !self.area.contains(kind) {
             return Err(self.not_found(kind, key));
         }
         let account = self.account_of(kind, key);
         let reader = app.store().reader();
         let row = yunling_store::resources::get(reader, kind.as_str(), account, key).await?;
         match &row {
-            // Not as if there were none: a PUT would then take it.
+            // Not `Ok(None)`, or a PUT would take the account over.
             Some(row)
-                if self.area == Area::SubAccounts && !family::is_below(row, &self.account) =>
+                if self.area == Area::SubAccounts
+                    && !sub_accounts::is_sub_account_of(row, &self.account) =>
             {
                 Err(self.not_found(kind, key))
             }
@@ -197,8 +194,7 @@ impl Reader {
         }
     }
 
-    /// What is not there. Whoever asks for a sub-account is not told whether another has the sid, had
-    /// it, or nobody ever did.
+    /// For a sub-account, the error does not reveal whether the sid is, or ever was, in use.
     fn not_found(&self, kind: ResourceKind, key: &str) -> AppError {
         let detail = match self.area {
             Area::SubAccounts => format!("sub-account {key:?} not found; a sid cannot be reused"),
@@ -210,7 +206,7 @@ impl Reader {
     }
 }
 
-fn moving() -> AppError {
+fn concurrent_change() -> AppError {
     AppError::new(CONFLICT)
         .with_detail("the configuration is being changed by other requests: try again")
 }

@@ -1,57 +1,60 @@
-use super::{Area, Editor, MOST_TRIES, ResourceView, Sent, get, moving, recording, rights, room};
+use super::{
+    Area, MAX_TRIES, ResourceEditor, ResourceView, SubmittedDocument, audio_file,
+    concurrent_change, get, permissions, quota,
+};
 use crate::accounts::users;
 use crate::config::directory;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, SecretName};
 use crate::provisioning::apply;
-use crate::provisioning::apply::{Action, ApplyError, Options, Plan, Step};
-use crate::requests::condition::Condition;
-use crate::secrets::Plain;
+use crate::provisioning::apply::{Action, ApplyError, Plan, PlanOptions, Step};
+use crate::requests::condition::Precondition;
+use crate::secrets::PlainSecret;
 use crate::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
 use yunling_store::StoreError;
-use yunling_store::idempotency::{KeptAnswer, Known, lookup};
+use yunling_store::idempotency::{KeyState, StoredResponse, lookup};
 
-/// What a PUT has done.
+/// The result of a PUT.
 #[derive(Debug)]
-pub struct Put {
-    /// The resource as it is now.
+pub struct PutOutcome {
+    /// The resource after the change.
     pub resource: ResourceView,
-    /// Whether there was none of that name.
     pub is_new: bool,
-    /// Secrets that were minted: this is the only time that anybody sees them.
-    pub minted: Vec<(SecretName, Plain)>,
+    /// Generated secrets, which are shown only this once.
+    pub generated: Vec<(SecretName, PlainSecret)>,
 }
 
-/// Puts a document in the place of the one that has its name, or where there is none. The same again
-/// changes nothing.
+/// Creates or replaces a resource. Sending the same document again changes nothing.
 ///
 /// # Errors
-/// `BAD_PARAMETER`, `UNKNOWN_REFERENCE` for the document; `OPERATORS_SETTING` for a field that is not
-/// the caller's; `ALREADY_EXISTS`, `NOT_FOUND`, `CONFLICT` where the condition does not hold. For a user
-/// those of `users::change` too.
+/// `BAD_PARAMETER` or `UNKNOWN_REFERENCE` for the document; `OPERATORS_SETTING` for a field that
+/// only the operator may set; `ALREADY_EXISTS`, `NOT_FOUND` or `CONFLICT` if the precondition
+/// fails. For a user, also the errors of `users::change`.
 pub async fn put(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     kind: ResourceKind,
     key: &str,
-    sent: Sent,
-    condition: Condition,
-) -> Result<Put, AppError> {
-    put_answering(app, editor, (kind, key), sent, condition, None).await?.ok_or_else(moving)
+    submitted: SubmittedDocument,
+    condition: Precondition,
+) -> Result<PutOutcome, AppError> {
+    put_idempotent(app, editor, (kind, key), submitted, condition, None)
+        .await?
+        .ok_or_else(concurrent_change)
 }
 
-/// The same with the answer that an `Idempotency-Key` is to stand for. Nothing, where another request
-/// has taken the key in the meantime: then nothing was changed.
-pub(super) async fn put_answering(
+/// As [`put()`], and stores the response for an `Idempotency-Key`. Changes nothing and returns
+/// `None` if another request has taken the key meanwhile.
+pub(super) async fn put_idempotent(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     (kind, key): (ResourceKind, &str),
-    sent: Sent,
-    condition: Condition,
-    answer: Option<KeptAnswer>,
-) -> Result<Option<Put>, AppError> {
-    for _ in 0..MOST_TRIES {
-        let plan = plan(app, editor, kind, key, sent.clone(), condition).await?;
+    submitted: SubmittedDocument,
+    condition: Precondition,
+    idempotent_response: Option<StoredResponse>,
+) -> Result<Option<PutOutcome>, AppError> {
+    for _ in 0..MAX_TRIES {
+        let plan = plan(app, editor, kind, key, submitted.clone(), condition).await?;
         if let Some(first) = plan.problems.first() {
             if let Some(field) = &first.field {
                 return Err(AppError::field(BAD_PARAMETER, field, &first.problem));
@@ -62,87 +65,104 @@ pub(super) async fn put_answering(
             return Err(AppError::new(UNKNOWN_REFERENCE).with_detail(detail));
         }
         let is_new = plan.count(Action::Create) > 0;
-        let minted = if plan.is_empty() {
+        let generated = if plan.is_empty() {
             Vec::new()
         } else {
-            let done = match apply::carry_out(app, plan, &editor.who, answer.clone()).await {
-                // PostgreSQL says so where another request takes the key at the very same moment.
-                Err(ApplyError::Store(StoreError::Conflict(_))) if answer.is_some() => None,
-                done => done?,
-            };
-            let Some(report) = done else {
-                if is_taken(app, answer.as_ref()).await? {
+            let executed =
+                match apply::execute_plan(app, plan, &editor.actor, idempotent_response.clone())
+                    .await
+                {
+                    // PostgreSQL reports a conflict if another request takes the key concurrently.
+                    Err(ApplyError::Store(StoreError::Conflict(_)))
+                        if idempotent_response.is_some() =>
+                    {
+                        None
+                    }
+                    executed => executed?,
+                };
+            let Some(report) = executed else {
+                if is_key_taken(app, idempotent_response.as_ref()).await? {
                     return Ok(None);
                 }
                 continue;
             };
-            report.minted
+            report.generated
         };
-        let minted = minted.into_iter().map(|minted| (minted.name, minted.secret)).collect();
+        let generated =
+            generated.into_iter().map(|generated| (generated.name, generated.secret)).collect();
         let resource = get(app, &editor.reader, kind, key).await?;
-        return Ok(Some(Put { resource, is_new, minted }));
+        return Ok(Some(PutOutcome { resource, is_new, generated }));
     }
-    Err(moving())
+    Err(concurrent_change())
 }
 
-/// Whether the key of an answer stands for another one by now.
-async fn is_taken(app: &App, answer: Option<&KeptAnswer>) -> Result<bool, StoreError> {
-    let Some(KeptAnswer { key, body_sha, .. }) = answer else { return Ok(false) };
-    Ok(lookup(app.store().reader(), key, body_sha).await? != Known::New)
+/// Whether another request has stored a response under the same key.
+async fn is_key_taken(
+    app: &App,
+    idempotent_response: Option<&StoredResponse>,
+) -> Result<bool, StoreError> {
+    let Some(StoredResponse { key, body_sha, .. }) = idempotent_response else { return Ok(false) };
+    Ok(lookup(app.store().reader(), key, body_sha).await? != KeyState::New)
 }
 
-/// What a PUT would change. Changes nothing; what stands in the way is told in the plan.
+/// Computes the plan for a PUT, without changing anything. Problems are reported in the plan.
 ///
 /// # Errors
-/// As of [`put`], but for `UNKNOWN_REFERENCE`.
+/// As [`put`], except `UNKNOWN_REFERENCE`.
 pub async fn plan(
     app: &App,
-    editor: &Editor,
+    editor: &ResourceEditor,
     kind: ResourceKind,
     key: &str,
-    sent: Sent,
-    condition: Condition,
+    submitted: SubmittedDocument,
+    condition: Precondition,
 ) -> Result<Plan, AppError> {
-    for _ in 0..MOST_TRIES {
+    for _ in 0..MAX_TRIES {
         let version = directory::stored_version(app).await?;
-        let stored = match editor.reader.row(app, kind, key).await? {
-            Some(row) => Some(ResourceView::of(row)?),
+        let stored = match editor.reader.load_row(app, kind, key).await? {
+            Some(row) => Some(ResourceView::from_row(row)?),
             None => None,
         };
         condition.check(stored.as_ref().map(|stored| stored.version))?;
-        let mut file: DocumentFile = sent.clone().read(editor, kind, key, stored.as_ref())?;
-        // Held until the plan is made, which takes recordings in.
-        let mut places = Vec::new();
+        let mut file: DocumentFile = submitted.clone().parse(editor, kind, key, stored.as_ref())?;
+        // Held through planning, which imports the audio files.
+        let mut upload_permits = Vec::new();
         for resource in &mut file.resources {
-            keeps_what_is_there(resource, stored.as_ref())?;
+            require_stored_secrets(resource, stored.as_ref())?;
             match editor.reader.area {
-                Area::Users => users::may_put(app, &editor.scopes, resource).await?,
-                Area::Media => places.extend(recording::find(app, resource).await?),
+                Area::Users => users::authorise_put(app, &editor.scopes, resource).await?,
+                Area::Media => {
+                    upload_permits.extend(audio_file::load_original(app, resource).await?)
+                }
                 Area::Platform | Area::Account | Area::SubAccounts => {}
             }
         }
-        let plan = apply::plan(app, &[file], Options::default()).await?;
-        // Else the condition was of another configuration than the plan.
+        let plan = apply::plan(app, &[file], PlanOptions::default()).await?;
+        // Otherwise the precondition was checked against a different configuration version.
         if plan.config_version == version {
             for step in &plan.steps {
-                rights::may_change(app, editor, step, stored.as_ref())?;
-                refuse_rotation(step)?;
+                permissions::check_change(app, editor, step, stored.as_ref())?;
+                reject_rotation(step)?;
             }
             if stored.is_none() {
-                room::may_make(app, editor, kind, key).await?;
+                quota::check_create(app, editor, kind, key).await?;
             }
             return Ok(plan);
         }
     }
-    Err(moving())
+    Err(concurrent_change())
 }
 
-/// `{set: true}` stands for the stored secret. Where there is none, the file of another resource was
-/// sent: what is made of it would have no password, and nobody would be told.
-fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result<(), AppError> {
-    let is_merged = matches!(sent.kind, ResourceKind::Agent | ResourceKind::Trunk);
-    let has = |name: SecretName| stored.is_some_and(|stored| stored.secrets.contains_key(&name));
-    match sent.kept.iter().find(|name| is_merged && !has(**name)) {
+/// `{set: true}` refers to the stored secret. If there is none, the document came from another
+/// resource, and the new one would silently have no password.
+fn require_stored_secrets(
+    submitted: &Resource,
+    stored: Option<&ResourceView>,
+) -> Result<(), AppError> {
+    let is_merged = matches!(submitted.kind, ResourceKind::Agent | ResourceKind::Trunk);
+    let has_secret =
+        |name: SecretName| stored.is_some_and(|stored| stored.secrets.contains_key(&name));
+    match submitted.unchanged_secrets.iter().find(|name| is_merged && !has_secret(**name)) {
         Some(name) => {
             let detail = "there is no stored secret to keep: provide one, or omit the field";
             Err(AppError::field(BAD_PARAMETER, name.as_str(), detail))
@@ -151,9 +171,10 @@ fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result
     }
 }
 
-/// Another value of a secret that is an initial value only: a file's is noted and left, a person's
-/// would seem to be taken. What is noted of a recording is about its sound.
-fn refuse_rotation(step: &Step) -> Result<(), AppError> {
+/// Rejects a new value for a secret that is an initial value only. A file just gets a note, but an
+/// API user would assume that the value was accepted. Notes on an audio file are audio warnings,
+/// and are ignored.
+fn reject_rotation(step: &Step) -> Result<(), AppError> {
     match step.notes.first().filter(|_| step.kind != ResourceKind::Media) {
         Some(note) => {
             let (field, detail) = note.split_once(": ").unwrap_or(("", note));

@@ -8,37 +8,40 @@ use yunling_domain::Micros;
 use yunling_domain::error_code::INTERNAL;
 use yunling_store::resources::Resource;
 
-/// A resource as it is shown.
+/// A resource as the API shows it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ResourceView {
-    /// What it is.
     pub kind: ResourceKind,
-    /// Whose it is; empty for the platform's own.
+    /// Empty for platform resources.
     pub account: String,
-    /// Its name among its account's resources of this kind.
+    /// Unique among the account's resources of this kind.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the name of a file set.
+    /// `console`, or `file:` followed by a file set's name.
     pub owner: String,
-    /// One more with every change.
+    /// Incremented by every change.
     pub version: i64,
-    /// When it was changed last.
     pub updated_at: Micros,
     /// The document, without its secrets.
     pub document: Fields,
-    /// The marks of its secrets; none of a user, whose password others could guess by them.
+    /// The fingerprints of its secrets. Empty for a user, because they could help to guess the
+    /// password.
     pub secrets: BTreeMap<SecretName, Fingerprint>,
 }
 
 impl ResourceView {
-    pub(super) fn of(row: Resource) -> Result<Self, AppError> {
+    pub(super) fn from_row(row: Resource) -> Result<Self, AppError> {
         let (version, updated_at) = (row.version, row.updated_at);
-        let doc = stored(row)?;
+        let doc = parse_stored(row)?;
         Ok(Self {
             kind: doc.kind,
             owner: doc.owner.to_string(),
             version,
             updated_at,
-            secrets: if doc.kind == ResourceKind::User { BTreeMap::new() } else { doc.marks() },
+            secrets: if doc.kind == ResourceKind::User {
+                BTreeMap::new()
+            } else {
+                doc.fingerprints()
+            },
             account: doc.account,
             key: doc.key,
             document: doc.fields,
@@ -46,8 +49,8 @@ impl ResourceView {
     }
 }
 
-/// A row's document; one that this release cannot read is told in the log.
-pub(crate) fn stored(row: Resource) -> Result<StoredDoc, AppError> {
+/// Parses a row's document, and logs one that this release cannot read.
+pub(crate) fn parse_stored(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
         tracing::error!(%error, "failed to read or update a stored resource");

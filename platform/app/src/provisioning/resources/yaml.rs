@@ -1,50 +1,50 @@
-//! A resource as the file that `apply` takes.
+//! Exports a resource as a file for `apply`.
 
 use super::ResourceView;
 use crate::AppError;
-use crate::config::documents::{ResourceKind, in_order};
+use crate::config::documents::{ResourceKind, to_ordered_mapping};
 use crate::config::stored::CONSOLE;
 use serde_yaml::{Mapping, Value};
 use yunling_domain::error_code::INTERNAL;
 
 impl ResourceView {
-    /// The file, with a comment that says who manages it. Applying it changes nothing; changed, it
-    /// does what a PUT does.
+    /// Returns the file, with a comment that names the resource's owner. Applying it unchanged does
+    /// nothing; applying an edited copy acts like a PUT.
     ///
     /// # Errors
-    /// `INTERNAL`: this release cannot read the document; the log says why.
+    /// `INTERNAL` if this release cannot read the document; the cause is logged.
     pub fn to_yaml(&self) -> Result<String, AppError> {
         let failed = |error: String| {
             tracing::error!(kind = %self.kind, key = %self.key, error, "failed to read a stored resource");
             AppError::new(INTERNAL)
         };
-        let mut document = in_order(self.kind, &self.document).map_err(failed)?;
-        for (name, mark) in &self.secrets {
-            let shown = [("set", Value::Bool(true)), ("fingerprint", mark.as_str().into())];
+        let mut document = to_ordered_mapping(self.kind, &self.document).map_err(failed)?;
+        for (name, fingerprint) in &self.secrets {
+            let shown = [("set", Value::Bool(true)), ("fingerprint", fingerprint.as_str().into())];
             document.insert(name.as_str().into(), mapping(shown).into());
         }
-        let one = Value::Sequence(vec![document.into()]);
-        let (list, one) = match (self.kind, self.key.split_once('/')) {
+        let entries = Value::Sequence(vec![document.into()]);
+        let (list, entries) = match (self.kind, self.key.split_once('/')) {
             (ResourceKind::Media, Some((appid, _))) => {
                 let application = [
                     ("sid", appid.into()),
                     ("existing", Value::Bool(true)),
-                    (self.kind.list(), one),
+                    (self.kind.list_name(), entries),
                 ];
-                let one = Value::Sequence(vec![mapping(application).into()]);
-                (ResourceKind::Application.list(), one)
+                let entries = Value::Sequence(vec![mapping(application).into()]);
+                (ResourceKind::Application.list_name(), entries)
             }
-            _ => (self.kind.list(), one),
+            _ => (self.kind.list_name(), entries),
         };
         let lists = match self.kind {
-            ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => (list, one),
+            ResourceKind::Trunk | ResourceKind::Route | ResourceKind::Account => (list, entries),
             _ => {
                 let account = [
                     ("sid", self.account.as_str().into()),
                     ("existing", Value::Bool(true)),
-                    (list, one),
+                    (list, entries),
                 ];
-                (ResourceKind::Account.list(), Value::Sequence(vec![mapping(account).into()]))
+                (ResourceKind::Account.list_name(), Value::Sequence(vec![mapping(account).into()]))
             }
         };
         let file = mapping([("set", CONSOLE.into()), lists]);

@@ -1,49 +1,47 @@
-//! Requests of the admin API that happen once: whoever repeats one with the same `Idempotency-Key` gets
-//! the very answer of the first, with its secrets. That is why all of these answers lie sealed.
+//! Idempotent admin API requests. A repeat with the same `Idempotency-Key` gets exactly the first
+//! response, including its secrets, so all of these responses are stored sealed.
 
-use super::{Idempotency, answer_of_another, earlier_answer, sha256};
+use super::{Idempotency, competing_response, find_response, sha256};
 use crate::auth::{Granted, ScopeKind};
-use crate::secrets::{Plain, Sealed};
+use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::pin::Pin;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::idempotency::{Known, keep};
+use yunling_store::idempotency::{KeyState, store_response};
 use yunling_store::{DatabaseTransaction, Lane, StoreError};
 
-/// What a request came to that happens once.
+/// The result of an idempotent request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Once<T> {
-    /// What it came to.
+pub struct IdempotentOutcome<T> {
     pub outcome: T,
-    /// Whether an earlier request with the same `Idempotency-Key` did it.
+    /// Whether the outcome is that of an earlier request with the same `Idempotency-Key`.
     pub replayed: bool,
 }
 
-impl<T> Once<T> {
-    /// The same in another form.
-    pub fn map<U>(self, into: impl FnOnce(T) -> U) -> Once<U> {
-        Once { outcome: into(self.outcome), replayed: self.replayed }
+impl<T> IdempotentOutcome<T> {
+    pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> IdempotentOutcome<U> {
+        IdempotentOutcome { outcome: convert(self.outcome), replayed: self.replayed }
     }
 }
 
-/// What a transaction does besides keeping the answer.
+/// The transaction's work, apart from storing the response.
 type Work<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
 
 /// A request that may be a repeat.
-pub(crate) struct Repeatable {
+pub(crate) struct IdempotentRequest {
     app: App,
     account: AccountId,
-    /// The operation, as keys are stored for it.
+    /// The operation name under which keys are stored.
     route: &'static str,
     idempotency: Option<Idempotency>,
 }
 
-impl Repeatable {
-    /// Another caller's request with the same key is another request: the answer may hold what only the
-    /// first one may know.
+impl IdempotentRequest {
+    /// The same key from another caller counts as a different request, because the response may
+    /// hold secrets meant only for the first.
     pub(crate) fn new<S: ScopeKind>(
         app: &App,
         caller: &Granted<S>,
@@ -51,98 +49,108 @@ impl Repeatable {
         idempotency: Option<Idempotency>,
     ) -> Self {
         let idempotency = idempotency.map(|Idempotency { key, body_sha }| {
-            let body_sha = sha256(format!("{body_sha} {}", caller.who()).as_bytes());
+            let body_sha = sha256(format!("{body_sha} {}", caller.actor()).as_bytes());
             Idempotency { key, body_sha }
         });
         Self { app: app.clone(), account: caller.account().clone(), route, idempotency }
     }
 
-    /// What the request came to the first time, if it is a repeat.
+    /// Returns the original outcome if this request is a repeat.
     ///
     /// # Errors
-    /// `IDEMPOTENCY_CONFLICT`: the key stands for another request.
-    pub(crate) async fn earlier<T: DeserializeOwned>(&self) -> Result<Option<Once<T>>, AppError> {
+    /// `IDEMPOTENCY_CONFLICT` if the key belongs to a different request.
+    pub(crate) async fn find_replay<T: DeserializeOwned>(
+        &self,
+    ) -> Result<Option<IdempotentOutcome<T>>, AppError> {
         let Some(idempotency) = &self.idempotency else { return Ok(None) };
-        let sealed: Option<Sealed> =
-            earlier_answer(&self.app, &self.account, self.route, idempotency).await?;
-        sealed.map(|sealed| self.unsealed(&sealed)).transpose()
+        let sealed: Option<SealedValue> =
+            find_response(&self.app, &self.account, self.route, idempotency).await?;
+        sealed.map(|sealed| self.unseal(&sealed)).transpose()
     }
 
-    /// Does the work, and keeps what it came to in the same transaction. Where another request has
-    /// taken the key in the meantime nothing is done, and that one's outcome comes back.
+    /// Runs `work` and stores the outcome in the same transaction. If another request has taken the
+    /// key meanwhile, does nothing and returns that request's outcome.
     ///
     /// # Errors
-    /// Those of the work, and of a key that stands for another request.
-    pub(crate) async fn write<T, F>(self, outcome: T, work: F) -> Result<Once<T>, AppError>
+    /// `work` failed, or the key belongs to a different request.
+    pub(crate) async fn write<T, F>(
+        self,
+        outcome: T,
+        work: F,
+    ) -> Result<IdempotentOutcome<T>, AppError>
     where
         T: Serialize + DeserializeOwned,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> Work<'t> + Send + 'static,
     {
         let now = self.app.clock().now();
         let given = self.idempotency.clone();
-        let answer =
-            given.map(|it| it.answered_by(&self.account, self.route, &self.sealed(&outcome)));
+        let stored_response = given.map(|idempotency_key| {
+            idempotency_key.with_response(&self.account, self.route, &self.seal(&outcome))
+        });
         let written = self
             .app
             .store()
             .writer()
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
-                    let known = keep(tx, answer.as_ref(), now).await?;
-                    if known == Known::New {
+                    let key_state = store_response(tx, stored_response.as_ref(), now).await?;
+                    if key_state == KeyState::New {
                         work(tx).await?;
                     }
-                    Ok::<_, StoreError>(known)
+                    Ok::<_, StoreError>(key_state)
                 })
             })
             .await;
         match written {
-            Ok(Known::New) => Ok(Once { outcome, replayed: false }),
-            Ok(taken) => self.unsealed(&answer_of_another(taken)?),
+            Ok(KeyState::New) => Ok(IdempotentOutcome { outcome, replayed: false }),
+            Ok(taken) => self.unseal(&competing_response(taken)?),
             // The work may conflict with that of an earlier request with the same key.
-            Err(StoreError::Conflict(what)) => {
-                self.earlier().await?.ok_or_else(|| StoreError::Conflict(what).into())
+            Err(StoreError::Conflict(message)) => {
+                self.find_replay().await?.ok_or_else(|| StoreError::Conflict(message).into())
             }
             Err(error) => Err(error.into()),
         }
     }
 
-    /// Keeps what a request came to that writes no row, or many in turns: in a transaction of its own,
-    /// behind the work. Of repeats at the same moment each does it, and all are told the same.
+    /// Stores the outcome in its own transaction, after work that writes no rows or uses several
+    /// transactions. Concurrent duplicates each do the work, but all get the same outcome.
     ///
     /// # Errors
-    /// As of [`write`](Self::write).
-    pub(crate) async fn remember<T>(self, outcome: T) -> Result<Once<T>, AppError>
+    /// As [`write`](Self::write).
+    pub(crate) async fn store_outcome<T>(self, outcome: T) -> Result<IdempotentOutcome<T>, AppError>
     where
         T: Serialize + DeserializeOwned,
     {
         if self.idempotency.is_none() {
-            return Ok(Once { outcome, replayed: false });
+            return Ok(IdempotentOutcome { outcome, replayed: false });
         }
         self.write(outcome, |_| Box::pin(async { Ok(()) })).await
     }
 
-    fn sealed(&self, outcome: &impl Serialize) -> Sealed {
+    fn seal(&self, outcome: &impl Serialize) -> SealedValue {
         let text = serde_json::to_string(outcome)
             .expect("an outcome is a few texts and numbers, which become JSON");
-        self.app.keyring().seal(&self.place(), &Plain::new(text), self.app.random())
+        self.app.keyring().seal(&self.seal_context(), &PlainSecret::new(text), self.app.random())
     }
 
-    fn unsealed<T: DeserializeOwned>(&self, sealed: &Sealed) -> Result<Once<T>, AppError> {
-        let text = self.app.keyring().unseal(&self.place(), sealed).map_err(|error| {
+    fn unseal<T: DeserializeOwned>(
+        &self,
+        sealed: &SealedValue,
+    ) -> Result<IdempotentOutcome<T>, AppError> {
+        let text = self.app.keyring().unseal(&self.seal_context(), sealed).map_err(|error| {
             tracing::error!(%error, "failed to decrypt a stored idempotent response");
             AppError::new(INTERNAL)
         })?;
         let outcome = serde_json::from_str(text.expose()).map_err(|_| {
-            // The error's own words may quote a secret.
+            // The parse error could quote a secret.
             tracing::error!(route = self.route, "invalid stored idempotent response");
             AppError::new(INTERNAL)
         })?;
-        Ok(Once { outcome, replayed: true })
+        Ok(IdempotentOutcome { outcome, replayed: true })
     }
 
-    /// Where a sealed answer belongs: copied to another key it does not open.
-    fn place(&self) -> String {
+    /// Binds a sealed response to its key, so that it cannot be unsealed if copied to another.
+    fn seal_context(&self) -> String {
         let key = self.idempotency.as_ref().map_or("", |given| given.key.as_str());
         format!("idempotency/{}/{}/{key}", self.account, self.route)
     }
@@ -157,39 +165,42 @@ mod tests {
     use yunling_domain::error_code::{IDEMPOTENCY_CONFLICT, NOT_FOUND};
     use yunling_store::idempotency::lookup;
 
-    fn asked(world: &World, who: &str) -> Repeatable {
-        let caller = Operator::proven(who).in_account::<ManageKeys>(AccountId::new(ACCOUNT));
+    fn request_by(world: &World, actor: &str) -> IdempotentRequest {
+        let caller =
+            Operator::authenticated(actor).in_account::<ManageKeys>(AccountId::new(ACCOUNT));
         let idempotency = Idempotency::new("k", b"{}").unwrap();
-        Repeatable::new(&world.app, &caller, "test", Some(idempotency))
+        IdempotentRequest::new(&world.app, &caller, "test", Some(idempotency))
     }
 
     #[tokio::test]
-    async fn an_answer_comes_back_whole_to_its_caller_and_lies_sealed() {
+    async fn response_is_replayed_to_the_same_caller_and_stored_sealed() {
         let world = World::open().await;
-        let first = asked(&world, "a").remember("secret".to_owned()).await.unwrap();
-        assert_eq!(first, Once { outcome: "secret".to_owned(), replayed: false });
-        let late = asked(&world, "a").remember("another".to_owned()).await.unwrap();
-        assert_eq!(late, Once { outcome: "secret".to_owned(), replayed: true });
-        let again = asked(&world, "a");
-        assert_eq!(again.earlier::<String>().await.unwrap(), Some(late));
-        let refusal = asked(&world, "b").earlier::<String>().await.unwrap_err();
-        assert_eq!(refusal.code, IDEMPOTENCY_CONFLICT);
+        let first = request_by(&world, "a").store_outcome("secret".to_owned()).await.unwrap();
+        assert_eq!(first, IdempotentOutcome { outcome: "secret".to_owned(), replayed: false });
+        let late = request_by(&world, "a").store_outcome("another".to_owned()).await.unwrap();
+        assert_eq!(late, IdempotentOutcome { outcome: "secret".to_owned(), replayed: true });
+        let again = request_by(&world, "a");
+        assert_eq!(again.find_replay::<String>().await.unwrap(), Some(late));
+        let error = request_by(&world, "b").find_replay::<String>().await.unwrap_err();
+        assert_eq!(error.code, IDEMPOTENCY_CONFLICT);
 
         let given = again.idempotency.as_ref().unwrap();
         let key = given.stored_key(&again.account, again.route);
         match lookup(world.app.store().reader(), &key, &given.body_sha).await.unwrap() {
-            Known::Answered { response, .. } => assert!(!response.contains("secret"), "{response}"),
-            known => panic!("{known:?}"),
+            KeyState::Completed { response, .. } => {
+                assert!(!response.contains("secret"), "{response}")
+            }
+            key_state => panic!("{key_state:?}"),
         }
     }
 
     #[tokio::test]
-    async fn what_failed_is_not_remembered() {
+    async fn failed_request_is_not_stored() {
         let world = World::open().await;
-        let failing = asked(&world, "a")
+        let failing = request_by(&world, "a")
             .write(1, |_| Box::pin(async { Err(StoreError::NotFound("row")) }))
             .await;
         assert_eq!(failing.unwrap_err().code, NOT_FOUND);
-        assert_eq!(asked(&world, "a").earlier::<i32>().await.unwrap(), None);
+        assert_eq!(request_by(&world, "a").find_replay::<i32>().await.unwrap(), None);
     }
 }

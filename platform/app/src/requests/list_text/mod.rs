@@ -1,12 +1,12 @@
-//! The text of a list of numbers as people's spreadsheets save it: UTF-8; GB18030 (GBK), which is what
-//! Excel on a Chinese Windows makes of "CSV"; or UTF-16. An .xlsx workbook becomes CSV.
+//! Decodes an uploaded number list as spreadsheets save it: UTF-8, GB18030 (GBK, Excel's "CSV" on
+//! Chinese Windows) or UTF-16. An .xlsx workbook is converted to CSV.
 
 mod preview;
 #[cfg(test)]
 mod properties;
 mod workbook;
 
-pub use preview::Preview;
+pub use preview::ImportPreview;
 pub(crate) use preview::{PREVIEW_REASONS, PREVIEW_ROWS};
 
 use super::multipart;
@@ -38,42 +38,47 @@ impl From<Vec<u8>> for ListFile {
 }
 
 impl ListFile {
-    /// Its text, as [`read`] gives it.
+    /// Returns the decoded text; see [`decode`].
     pub(crate) fn text(&self) -> Result<Cow<'_, str>, AppError> {
-        let file = multipart::file(&self.bytes)?;
-        let declared = self.charset.as_deref().and_then(|charset| as_declared(file, charset));
-        declared.map_or_else(|| read(file), Ok)
+        let file = multipart::extract_file(&self.bytes)?;
+        let declared = self.charset.as_deref().and_then(|charset| decode_declared(file, charset));
+        declared.map_or_else(|| decode(file), Ok)
     }
 }
 
-/// Short GBK text can be valid UTF-8 too, and only the declared charset tells. HTTP libraries also
-/// declare defaults such as ISO-8859-1, so a charset counts only where the bytes support it.
-fn as_declared<'a>(file: &'a [u8], charset: &str) -> Option<Cow<'a, str>> {
+/// Short GBK text can also be valid UTF-8, and only the declared charset distinguishes them. HTTP
+/// libraries also declare defaults such as ISO-8859-1, so a charset counts only if the bytes
+/// support it.
+fn decode_declared<'a>(file: &'a [u8], charset: &str) -> Option<Cow<'a, str>> {
     let encoding = Encoding::for_label(charset.as_bytes())?;
     let is_chinese = |text: &str| text.contains(|c| matches!(c, '\u{4e00}'..='\u{9fff}'));
-    let is_other = encoding.is_single_byte()
+    let is_doubtful = encoding.is_single_byte()
         || !encoding.is_ascii_compatible()
         || Encoding::for_bom(file).is_some()
         // Workbooks and UTF-16.
         || file.contains(&0)
         || str::from_utf8(file).is_ok_and(is_chinese);
-    if is_other { None } else { encoding.decode_without_bom_handling_and_without_replacement(file) }
+    if is_doubtful {
+        None
+    } else {
+        encoding.decode_without_bom_handling_and_without_replacement(file)
+    }
 }
 
-/// UTF-16 without a byte order mark: every digit has a zero byte.
-fn unmarked_utf16(file: &[u8]) -> Option<&'static Encoding> {
+/// Detects UTF-16 without a byte order mark, in which every digit has a zero byte.
+fn detect_utf16(file: &[u8]) -> Option<&'static Encoding> {
     let start = &file[..file.len().min(4_096)];
     let zeros = |from| start.iter().skip(from).step_by(2).filter(|byte| **byte == 0).count();
     let (even, odd) = (zeros(0), zeros(1));
     (even.max(odd) > 4 + start.len() / 16).then_some(if odd > even { UTF_16LE } else { UTF_16BE })
 }
 
-/// Reads a file whole, without its byte order mark. What is not UTF-8 already becomes a text of its
-/// own, at most half as long again as the file; whoever calls bounds the file.
+/// Decodes a whole file, dropping any byte order mark. Other encodings than UTF-8 allocate up to
+/// 1.5 times the file's size; the caller must bound the file.
 ///
 /// # Errors
-/// `BAD_PARAMETER` for bytes that are a text in none of the encodings.
-fn read(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
+/// `BAD_PARAMETER` if the bytes are invalid in every supported encoding.
+fn decode(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
     let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
     if file.starts_with(b"PK\x03\x04") {
         let mut text = workbook::to_csv(file).map_err(|problem| invalid(&problem))?;
@@ -86,11 +91,11 @@ fn read(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
             "this is an .xls or password-protected workbook: save it as .xlsx or CSV",
         ));
     }
-    let text = match Encoding::for_bom(file).or_else(|| Some((unmarked_utf16(file)?, 0))) {
-        Some((encoding, mark_bytes)) => {
-            encoding.decode_without_bom_handling_and_without_replacement(&file[mark_bytes..])
+    let text = match Encoding::for_bom(file).or_else(|| Some((detect_utf16(file)?, 0))) {
+        Some((encoding, bom_bytes)) => {
+            encoding.decode_without_bom_handling_and_without_replacement(&file[bom_bytes..])
         }
-        // In this order: Chinese in UTF-8 often is GB18030 too, of other characters.
+        // UTF-8 first: Chinese in UTF-8 is often valid GB18030 too, as different characters.
         None => UTF_8
             .decode_without_bom_handling_and_without_replacement(file)
             .or_else(|| GB18030.decode_without_bom_handling_and_without_replacement(file)),
@@ -108,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_is_read_as_spreadsheets_save_it() {
+    fn decodes_spreadsheet_encodings() {
         let text = "号码,金额\n";
         let utf16 = |bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
             "\u{feff}号码,金额\n".encode_utf16().flat_map(bytes).collect()
@@ -121,10 +126,10 @@ mod tests {
             ("UTF-16BE", utf16(u16::to_be_bytes)),
         ];
         for (name, file) in cases {
-            assert_eq!(read(&file).unwrap(), text, "{name}");
+            assert_eq!(decode(&file).unwrap(), text, "{name}");
         }
-        // A character that GBK does not have: four bytes.
-        assert_eq!(read(b"\x95\x32\x82\x36,1").unwrap(), "\u{20000},1");
+        // A four-byte character, which GBK lacks.
+        assert_eq!(decode(b"\x95\x32\x82\x36,1").unwrap(), "\u{20000},1");
     }
 
     #[test]
@@ -143,12 +148,12 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_no_text_are_refused() {
+    fn undecodable_bytes_are_rejected() {
         let cases =
             [&b"number\n\xff\n"[..], b"number\n\xba", b"\xef\xbb\xbf\xba\xc5", b"\xff\xfea"];
         for file in cases {
-            let refusal = read(file).unwrap_err();
-            assert_eq!((refusal.code, refusal.field.as_deref()), (BAD_PARAMETER, Some("body")));
+            let error = decode(file).unwrap_err();
+            assert_eq!((error.code, error.field.as_deref()), (BAD_PARAMETER, Some("body")));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What an import would do with a file.
+//! A preview of a list import.
 
 use yunling_domain::campaign::{Entry, Roster};
 use yunling_domain::csv::Column;
@@ -8,9 +8,9 @@ pub(crate) const PREVIEW_ROWS: usize = 5;
 /// How many rejected rows a preview shows.
 pub(crate) const PREVIEW_REASONS: usize = 100;
 
-/// A file as an import would read it. The list that it would join is not consulted.
+/// A file as an import would read it. The target list is not consulted.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Preview {
+pub struct ImportPreview {
     /// The detected columns; none for a do-not-call file without a header.
     pub columns: Vec<Column>,
     /// The first numbers in national form, each with its spoken contents or its note.
@@ -21,13 +21,13 @@ pub struct Preview {
     pub duplicates: u64,
     /// Rejected rows.
     pub rejected: u64,
-    /// The first of them: line and reason.
+    /// The line and reason of the first rejected rows.
     pub reasons: Vec<(u32, String)>,
 }
 
-impl Preview {
-    /// `texts` gives what is shown beside a number.
-    pub(crate) fn of_roster(roster: Roster, texts: impl Fn(&Entry) -> Vec<String>) -> Self {
+impl ImportPreview {
+    /// `texts` returns the values to show beside a number.
+    pub(crate) fn from_roster(roster: Roster, texts: impl Fn(&Entry) -> Vec<String>) -> Self {
         let row = |entry: &Entry| (entry.number.national().to_owned(), texts(entry));
         let reasons = roster.rejected.iter().take(PREVIEW_REASONS);
         Self {

@@ -29,15 +29,15 @@ fn roster(file: &ListFile) -> Roster {
     read_roster(&file.text().unwrap(), &contents, |_| true, 100_000).unwrap()
 }
 
-fn encoded(text: &str, encoding: &str) -> ListFile {
-    let marked = format!("\u{feff}{text}");
+fn encode(text: &str, encoding: &str) -> ListFile {
+    let with_bom = format!("\u{feff}{text}");
     let bytes: Vec<u8> = match encoding {
         "utf-8" => text.into(),
-        "utf-8 marked" => marked.into(),
+        "utf-8 marked" => with_bom.into(),
         "gbk" => GB18030.encode(text).0.into_owned(),
         "utf-16le" => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        "utf-16le marked" => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        _ => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        "utf-16le marked" => with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        _ => with_bom.encode_utf16().flat_map(u16::to_be_bytes).collect(),
     };
     bytes.into()
 }
@@ -64,7 +64,7 @@ fn rows() -> impl Strategy<Value = Vec<Row>> {
     let row = (0_u8..10, select(amounts), select(notes), any::<bool>(), select(ends)).prop_map(
         |(callee, amount, note, quotes_all, end)| Row { callee, amount, note, quotes_all, end },
     );
-    // After a stray quote, nothing tells where a cell of several lines ends.
+    // After a stray quote, the end of a multi-line cell is ambiguous.
     prop::collection::vec(row, 1..12).prop_map(|mut rows| {
         let stray = rows.iter().position(|row| STRAY_QUOTES.contains(&row.note));
         for row in rows.iter_mut().skip(stray.unwrap_or(usize::MAX)) {
@@ -74,7 +74,7 @@ fn rows() -> impl Strategy<Value = Vec<Row>> {
     })
 }
 
-fn written(rows: &[Row], separator: &str) -> String {
+fn to_text(rows: &[Row], separator: &str) -> String {
     let mut text = ["手机号", "金额", "备注\r\n"].join(separator);
     for row in rows {
         let cell = |cell: &str| match row.quotes_all || cell.contains(separator) {
@@ -103,7 +103,7 @@ proptest! {
             "utf-8", "utf-8 marked", "gbk", "utf-16le", "utf-16le marked", "utf-16be marked",
         ]),
     ) {
-        let file = encoded(&written(&rows, separator), encoding);
+        let file = encode(&to_text(&rows, separator), encoding);
         let read = roster(&file);
         let counted = read.entries.len() + read.duplicates as usize + read.rejected.len();
         prop_assert_eq!(counted, rows.len());
@@ -145,7 +145,7 @@ fn untidy_list(rows: usize) -> ListFile {
         3 => format!("138{n:08},1,234.50\r\n"),
         _ => format!("138{n:08},¥8.50,乙\r\n"),
     };
-    encoded(&format!("号码,金额,姓名\r\n{}", (0..rows).map(row).collect::<String>()), "gbk")
+    encode(&format!("号码,金额,姓名\r\n{}", (0..rows).map(row).collect::<String>()), "gbk")
 }
 
 fn campaign_rows(file: &ListFile) -> usize {

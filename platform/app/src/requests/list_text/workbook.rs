@@ -15,7 +15,8 @@ const MAX_SHEETS: usize = 20;
 
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
-/// The one sheet that has data. Picking among several would drop numbers or call the wrong ones.
+/// Converts the only worksheet that has data. Choosing among several could drop numbers or call the
+/// wrong ones.
 pub(super) fn to_csv(file: &[u8]) -> Result<String, String> {
     check_unpacked_size(file)?;
     let mut workbook = Workbook::new(Cursor::new(file)).map_err(unreadable)?;
@@ -25,7 +26,7 @@ pub(super) fn to_csv(file: &[u8]) -> Result<String, String> {
     }
     let mut found: Option<(String, String)> = None;
     for name in names {
-        let text = sheet(&mut workbook, &name)?;
+        let text = sheet_to_csv(&mut workbook, &name)?;
         if let (Some((first, _)), false) = (&found, text.is_empty()) {
             return Err(format!(
                 "the sheets {first:?} and {name:?} both have data: upload each as its own file"
@@ -54,14 +55,14 @@ fn check_unpacked_size(file: &[u8]) -> Result<(), String> {
     Ok(())
 }
 
-fn sheet(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {
+fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {
     let mut cells = match workbook.worksheet_cells_reader(name) {
         Err(XlsxError::NotAWorksheet(_)) => return Ok(String::new()),
         cells => cells.map_err(unreadable)?,
     };
     let (mut text, mut last) = (String::new(), None);
     while let Some(cell) = cells.next_cell().map_err(unreadable)? {
-        let value = shown(cell.get_value()).replace(['\r', '\n'], " ");
+        let value = cell_text(cell.get_value()).replace(['\r', '\n'], " ");
         if value.trim().is_empty() {
             continue;
         }
@@ -82,7 +83,7 @@ fn sheet(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {
     Ok(text)
 }
 
-fn shown(value: &DataRef<'_>) -> String {
+fn cell_text(value: &DataRef<'_>) -> String {
     match value {
         DataRef::Empty => String::new(),
         DataRef::SharedString(text) => (*text).to_owned(),
@@ -149,7 +150,7 @@ pub(super) mod tests {
         <row r="3"><c r="B3" t="inlineStr"><is><t>a,b</t></is></c></row>"#;
 
     #[test]
-    fn cells_keep_their_row_column_and_shown_value() {
+    fn cells_preserve_their_position_and_displayed_value() {
         assert_eq!(to_csv(&workbook(&[b"", ROWS, b""])).unwrap(), "\n13800100001,,0.3\n,\"a,b\"");
         let text = to_csv(include_bytes!("../../../fixtures/list-workbook.xlsx")).unwrap();
         assert!(text.contains(",1234.5,2026-01-05\n") && text.ends_with(",8,2026-11-30"), "{text}");
@@ -174,12 +175,12 @@ pub(super) mod tests {
     fn any_sheet_is_read_or_refused() {
         let target = Target {
             name: "workbooks",
-            run_by: "xtask test unit --filter any_sheet",
+            cargo_args: "xtask test unit --filter any_sheet",
             seeds: vec![ROWS.into()],
-            words: &[
+            dictionary: &[
                 "<row>", "</row>", "<c>", " t=\"s\"", " t=\"d\"", " s=\"9\"", "XFD", "1048576",
             ],
-            longest: 1_024,
+            max_len: 1_024,
             limits: Limits { cpu_ms: 2_000, fixed_bytes: 16 << 20, bytes_per_byte: 1_024 },
         };
         target.run(|rows| {

@@ -1,4 +1,4 @@
-//! The tar file itself: written and read as a stream, a hash for each entry.
+//! Writes and reads the tar archive as a stream, hashing each entry.
 
 use std::collections::HashSet;
 use std::fs::{self, File};
@@ -8,29 +8,26 @@ use std::path::{Component, Path, PathBuf};
 use aws_lc_rs::digest::{Context, SHA256};
 use tar::{Archive, Builder, EntryType, Header};
 
-use super::manifest::{Entry, Manifest};
-use super::{BackupError, Progress, readable};
+use super::manifest::{Manifest, ManifestEntry};
+use super::{BackupError, Progress, format_size};
 
-/// Bytes between two words of progress.
-const TELL_EVERY: u64 = 1_000_000_000;
-/// A manifest that is longer is none: a million files make some 200 MB.
-const LONGEST_MANIFEST: u64 = 512 << 20;
+const PROGRESS_INTERVAL_BYTES: u64 = 1_000_000_000;
+/// A longer manifest is invalid. A million files need about 200 MB.
+const MAX_MANIFEST_BYTES: u64 = 512 << 20;
 
-/// An archive that is being written.
-pub(super) struct Writer<W: Write> {
+pub(super) struct ArchiveWriter<W: Write> {
     tar: Builder<W>,
     manifest: Manifest,
     progress: Progress,
-    untold: u64,
+    unreported_bytes: u64,
 }
 
-impl<W: Write> Writer<W> {
-    pub(super) fn new(into: W, manifest: Manifest, progress: Progress) -> Self {
-        Self { tar: Builder::new(into), manifest, progress, untold: 0 }
+impl<W: Write> ArchiveWriter<W> {
+    pub(super) fn new(destination: W, manifest: Manifest, progress: Progress) -> Self {
+        Self { tar: Builder::new(destination), manifest, progress, unreported_bytes: 0 }
     }
 
-    /// Adds a file. What is written to it from now on is left out; where it is gone, nothing is
-    /// added.
+    /// Adds a file, ignoring data appended after it is opened. A missing file is skipped.
     pub(super) fn add(&mut self, name: &str, file: &Path) -> Result<(), BackupError> {
         let mut open = match File::open(file) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
@@ -39,7 +36,7 @@ impl<W: Write> Writer<W> {
         let meta = open.metadata().map_err(BackupError::io("cannot read", file))?;
         let bytes = meta.len();
         let mut header = self.header(bytes);
-        let mut content = Hashed::new((&mut open).take(bytes));
+        let mut content = HashingReader::new((&mut open).take(bytes));
         self.tar
             .append_data(&mut header, name, &mut content)
             .map_err(BackupError::io("cannot archive", file))?;
@@ -48,16 +45,16 @@ impl<W: Write> Writer<W> {
             return Err(BackupError::io("cannot archive", file)(shrunk));
         }
         let sha256 = content.finish();
-        self.manifest.entries.push(Entry { path: name.to_owned(), bytes, sha256 });
-        self.untold += bytes;
-        if self.untold >= TELL_EVERY {
-            self.untold = 0;
-            (self.progress)(&format!("{} so far", readable(self.manifest.bytes())));
+        self.manifest.entries.push(ManifestEntry { path: name.to_owned(), bytes, sha256 });
+        self.unreported_bytes += bytes;
+        if self.unreported_bytes >= PROGRESS_INTERVAL_BYTES {
+            self.unreported_bytes = 0;
+            (self.progress)(&format!("{} so far", format_size(self.manifest.total_bytes())));
         }
         Ok(())
     }
 
-    /// Readable by its owner only, whoever unpacks it.
+    /// Builds a header whose file is readable only by its owner once unpacked.
     fn header(&self, bytes: u64) -> Header {
         let mut header = Header::new_gnu();
         header.set_size(bytes);
@@ -67,21 +64,22 @@ impl<W: Write> Writer<W> {
         header
     }
 
-    /// Notes that a file is not in it on purpose.
-    pub(super) fn leave_out(&mut self, name: &str) {
+    /// Records that a file was deliberately omitted.
+    pub(super) fn record_omitted(&mut self, name: &str) {
         self.manifest.left_out.push(name.to_owned());
     }
 
     /// Adds the manifest and closes the archive.
     pub(super) fn finish(mut self, path: &Path) -> Result<(W, Manifest), BackupError> {
-        let cannot = || BackupError::io("cannot write", path);
-        let text =
-            serde_json::to_vec_pretty(&self.manifest).map_err(io::Error::other).map_err(cannot())?;
+        let io_error = || BackupError::io("cannot write", path);
+        let text = serde_json::to_vec_pretty(&self.manifest)
+            .map_err(io::Error::other)
+            .map_err(io_error())?;
         let mut header = self.header(text.len() as u64);
-        self.tar.append_data(&mut header, Manifest::NAME, &text[..]).map_err(cannot())?;
-        let mut into = self.tar.into_inner().map_err(cannot())?;
-        into.flush().map_err(cannot())?;
-        Ok((into, self.manifest))
+        self.tar.append_data(&mut header, Manifest::NAME, &text[..]).map_err(io_error())?;
+        let mut destination = self.tar.into_inner().map_err(io_error())?;
+        destination.flush().map_err(io_error())?;
+        Ok((destination, self.manifest))
     }
 }
 
@@ -93,39 +91,39 @@ pub fn verify(file: &Path) -> Result<Manifest, BackupError> {
     read(file, None)
 }
 
-/// As [`verify`], and puts the files into `into` under their names in the archive.
-pub(super) fn unpack(file: &Path, into: &Path) -> Result<Manifest, BackupError> {
-    read(file, Some(into))
+/// As [`verify`], and extracts the files into `destination`.
+pub(super) fn unpack(file: &Path, destination: &Path) -> Result<Manifest, BackupError> {
+    read(file, Some(destination))
 }
 
-fn read(file: &Path, into: Option<&Path>) -> Result<Manifest, BackupError> {
+fn read(file: &Path, destination: Option<&Path>) -> Result<Manifest, BackupError> {
     let open = File::open(file).map_err(BackupError::io("cannot read", file))?;
     let mut archive = Archive::new(io::BufReader::with_capacity(1 << 20, open));
-    let broken = |error: io::Error| BackupError::Damaged(format!("{}: {error}", file.display()));
+    let damaged = |error: io::Error| BackupError::Damaged(format!("{}: {error}", file.display()));
     let mut found = Vec::new();
     let mut manifest: Option<Manifest> = None;
-    for entry in archive.entries().map_err(broken)? {
-        let mut entry = entry.map_err(broken)?;
+    for entry in archive.entries().map_err(damaged)? {
+        let mut entry = entry.map_err(damaged)?;
         if manifest.is_some() {
             return Err(BackupError::Damaged("unexpected data after the manifest".to_owned()));
         }
-        let name = safe_name(&entry.path().map_err(broken)?)?;
+        let name = safe_name(&entry.path().map_err(damaged)?)?;
         if entry.header().entry_type() != EntryType::Regular {
             return Err(BackupError::Damaged(format!("{name} is not a file")));
         }
         if name == Manifest::NAME {
             let mut text = Vec::new();
-            entry.by_ref().take(LONGEST_MANIFEST).read_to_end(&mut text).map_err(broken)?;
-            manifest = Some(Manifest::read(&text)?);
+            entry.by_ref().take(MAX_MANIFEST_BYTES).read_to_end(&mut text).map_err(damaged)?;
+            manifest = Some(Manifest::parse(&text)?);
             continue;
         }
-        let mut content = Hashed::new(&mut entry);
-        match into {
-            None => io::copy(&mut content, &mut io::sink()).map(drop).map_err(broken)?,
-            Some(into) => write_out(&mut content, &into.join(&name))?,
+        let mut content = HashingReader::new(&mut entry);
+        match destination {
+            None => io::copy(&mut content, &mut io::sink()).map(drop).map_err(damaged)?,
+            Some(destination) => write_out(&mut content, &destination.join(&name))?,
         }
         let bytes = content.bytes;
-        found.push(Entry { path: name, bytes, sha256: content.finish() });
+        found.push(ManifestEntry { path: name, bytes, sha256: content.finish() });
     }
     let manifest = manifest.ok_or_else(|| {
         BackupError::Damaged(format!("{} is missing: the archive is truncated", Manifest::NAME))
@@ -135,20 +133,20 @@ fn read(file: &Path, into: Option<&Path>) -> Result<Manifest, BackupError> {
 }
 
 fn write_out(content: &mut impl Read, to: &Path) -> Result<(), BackupError> {
-    let cannot = || BackupError::io("cannot unpack", to);
+    let io_error = || BackupError::io("cannot unpack", to);
     if let Some(folder) = to.parent() {
-        fs::create_dir_all(folder).map_err(cannot())?;
+        fs::create_dir_all(folder).map_err(io_error())?;
     }
     let mut options = fs::OpenOptions::new();
     options.write(true).create_new(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(to).map_err(cannot())?;
-    io::copy(content, &mut file).map_err(cannot())?;
-    file.sync_all().map_err(cannot())
+    let mut file = options.open(to).map_err(io_error())?;
+    io::copy(content, &mut file).map_err(io_error())?;
+    file.sync_all().map_err(io_error())
 }
 
-fn compare(found: &[Entry], manifest: &Manifest) -> Result<(), BackupError> {
+fn compare(found: &[ManifestEntry], manifest: &Manifest) -> Result<(), BackupError> {
     for (found, listed) in found.iter().zip(&manifest.entries) {
         if found != listed {
             return Err(BackupError::Damaged(format!(
@@ -171,23 +169,23 @@ fn compare(found: &[Entry], manifest: &Manifest) -> Result<(), BackupError> {
     Ok(())
 }
 
-/// A name that stays within the folder that it is unpacked into.
+/// Rejects a path that would escape the extraction directory.
 fn safe_name(path: &Path) -> Result<String, BackupError> {
-    let is_plain = path.components().all(|part| matches!(part, Component::Normal(_)));
+    let is_plain = path.components().all(|component| matches!(component, Component::Normal(_)));
     match path.to_str() {
         Some(name) if is_plain && !name.is_empty() => Ok(name.to_owned()),
         _ => Err(BackupError::Damaged(format!("the path {path:?} leaves the target folder"))),
     }
 }
 
-/// Hashes what is read through it.
-struct Hashed<R> {
+/// Hashes the data read through it.
+struct HashingReader<R> {
     inner: R,
     hash: Context,
     bytes: u64,
 }
 
-impl<R: Read> Hashed<R> {
+impl<R: Read> HashingReader<R> {
     fn new(inner: R) -> Self {
         Self { inner, hash: Context::new(&SHA256), bytes: 0 }
     }
@@ -197,7 +195,7 @@ impl<R: Read> Hashed<R> {
     }
 }
 
-impl<R: Read> Read for Hashed<R> {
+impl<R: Read> Read for HashingReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = self.inner.read(buffer)?;
         self.hash.update(&buffer[..count]);
@@ -206,25 +204,25 @@ impl<R: Read> Read for Hashed<R> {
     }
 }
 
-/// A file that is removed again unless it is kept: no half archive stays behind.
-pub(super) struct Draft {
+/// A file that is deleted on drop unless persisted, so that no partial archive is left.
+pub(super) struct TempArchive {
     file: Option<File>,
     path: PathBuf,
-    kept: bool,
+    is_persisted: bool,
 }
 
-impl Draft {
+impl TempArchive {
     pub(super) fn create(path: PathBuf) -> Result<Self, BackupError> {
         let mut options = fs::OpenOptions::new();
         options.write(true).create(true).truncate(true);
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
         let file = options.open(&path).map_err(BackupError::io("cannot write", &path))?;
-        Ok(Self { file: Some(file), path, kept: false })
+        Ok(Self { file: Some(file), path, is_persisted: false })
     }
 
-    /// The file, once.
-    pub(super) fn writer(&mut self) -> File {
+    /// Takes the open file. Panics if called twice.
+    pub(super) fn take_file(&mut self) -> File {
         self.file.take().expect("the file of a draft is taken once, right after it was made")
     }
 
@@ -232,23 +230,23 @@ impl Draft {
         &self.path
     }
 
-    /// Gives it its name.
-    pub(super) fn keep_as(mut self, path: &Path) -> Result<(), BackupError> {
+    /// Renames the file to its final name.
+    pub(super) fn persist(mut self, path: &Path) -> Result<(), BackupError> {
         fs::rename(&self.path, path).map_err(BackupError::io("cannot write", path))?;
-        self.kept = true;
+        self.is_persisted = true;
         if let Some(folder) = path.parent()
             && let Ok(folder) = File::open(folder)
         {
-            // A folder that cannot be synced (some network file systems) has the name all the same.
+            // Some network file systems cannot sync a directory; the rename still holds.
             let _ = folder.sync_all();
         }
         Ok(())
     }
 }
 
-impl Drop for Draft {
+impl Drop for TempArchive {
     fn drop(&mut self) {
-        if !self.kept {
+        if !self.is_persisted {
             let _ = fs::remove_file(&self.path);
         }
     }

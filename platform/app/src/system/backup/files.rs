@@ -1,46 +1,50 @@
-//! Which files of a data folder belong into a backup.
+//! Selects the files of a data directory to back up.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::BackupError;
-use crate::config::settings::{BACKUPS, UNSTORED_ANSWERS};
+use crate::config::settings::{BACKUPS_DIR, UNSTORED_ANSWERS_DIR};
 use crate::secrets::Keyring;
 
-/// With these whoever has the backup can read the sealed secrets, and is the node's operator.
+/// With these files, a backup gives access to the sealed secrets and to the operator's role.
 pub(super) const SECRETS: [&str; 3] = [Keyring::FILE_NAME, "operator.token", "minted-secrets.txt"];
-/// What a restore leaves of the time before it.
+/// The prefix of directories that hold the data replaced by a restore.
 pub(super) const BEFORE_RESTORE: &str = "before-restore-";
-/// Where an archive is unpacked; left only by a restore that was killed.
+/// The prefix of the directory that an archive is unpacked into. Only a killed restore leaves one
+/// behind.
 pub(super) const RESTORING: &str = "restoring-";
 
 /// A file and its name in the archive.
 #[derive(Debug)]
-pub(super) struct Found {
+pub(super) struct BackupFile {
     pub(super) name: String,
     pub(super) path: PathBuf,
 }
 
-/// Every regular file of the data folder but the database (`sqlite`, which is copied otherwise), its
-/// lock files, earlier copies and secrets.
-pub(super) fn of_data_dir(
+/// Lists the data directory's regular files, except the database (`sqlite`, which is copied
+/// separately), lock files, earlier copies and secrets.
+pub(super) fn list_files(
     data_dir: &Path,
     sqlite: Option<&Path>,
-) -> Result<Vec<Found>, BackupError> {
+) -> Result<Vec<BackupFile>, BackupError> {
     let mut found = Vec::new();
     let mut unvisited = vec![PathBuf::new()];
     while let Some(folder) = unvisited.pop() {
-        let whole = data_dir.join(&folder);
-        let entries = fs::read_dir(&whole).map_err(BackupError::io("cannot read", &whole))?;
+        let full_path = data_dir.join(&folder);
+        let entries =
+            fs::read_dir(&full_path).map_err(BackupError::io("cannot read", &full_path))?;
         for entry in entries {
-            let entry = entry.map_err(BackupError::io("cannot read", &whole))?;
+            let entry = entry.map_err(BackupError::io("cannot read", &full_path))?;
             let (kind, path) = (entry.file_type(), entry.path());
             let kind = kind.map_err(BackupError::io("cannot read", &path))?;
             let relative = folder.join(entry.file_name());
-            if folder.as_os_str().is_empty() && stays(&relative) || is_of(sqlite, &path) {
+            if folder.as_os_str().is_empty() && is_excluded(&relative)
+                || is_database_file(sqlite, &path)
+            {
                 continue;
             }
-            // A recording that grows: its size and its sum would not be those in the manifest.
+            // A recording in progress, whose size and hash would not match the manifest.
             if relative.to_str().is_some_and(|name| name.ends_with(".wav.part")) {
                 continue;
             }
@@ -48,10 +52,10 @@ pub(super) fn of_data_dir(
                 unvisited.push(relative);
             } else if kind.is_file() {
                 let Some(name) = relative.to_str() else {
-                    let no_text = std::io::Error::other("the file name is not UTF-8");
-                    return Err(BackupError::io("cannot archive", &path)(no_text));
+                    let not_utf8 = std::io::Error::other("the file name is not UTF-8");
+                    return Err(BackupError::io("cannot archive", &path)(not_utf8));
                 };
-                found.push(Found { name: format!("data/{name}"), path });
+                found.push(BackupFile { name: format!("data/{name}"), path });
             } else {
                 tracing::warn!(path = %path.display(), "skipped a backup entry that is not a file or folder");
             }
@@ -61,33 +65,33 @@ pub(super) fn of_data_dir(
     Ok(found)
 }
 
-/// Whether something at the top of the data folder is never part of a backup.
-fn stays(name: &Path) -> bool {
+/// Whether a top-level entry of the data directory is excluded from the listing.
+fn is_excluded(name: &Path) -> bool {
     let Some(name) = name.to_str() else { return false };
-    name == BACKUPS
-        || name == UNSTORED_ANSWERS
+    name == BACKUPS_DIR
+        || name == UNSTORED_ANSWERS_DIR
         || SECRETS.contains(&name)
-        // Its draft, while it is being written.
+        // The key's temporary file.
         || name.starts_with(Keyring::FILE_NAME)
         || name.starts_with(BEFORE_RESTORE)
         || name.starts_with(RESTORING)
         || name.starts_with("node-") && name.ends_with(".lock")
 }
 
-/// Whether a path is the database or one of the files beside it (`-wal`, `-shm`, lock files).
-fn is_of(sqlite: Option<&Path>, path: &Path) -> bool {
+/// Whether a path is the database or one of its companion files (`-wal`, `-shm`, lock files).
+fn is_database_file(sqlite: Option<&Path>, path: &Path) -> bool {
     let Some(database) = sqlite else { return false };
     let same_folder = match (path.parent(), database.parent()) {
-        (Some(one), Some(other)) => one == other || same(one, other),
+        (Some(one), Some(other)) => one == other || is_same_path(one, other),
         _ => false,
     };
-    let (Some(name), Some(of)) = (
+    let (Some(name), Some(database_name)) = (
         path.file_name().and_then(|name| name.to_str()),
         database.file_name().and_then(|name| name.to_str()),
     ) else {
         return false;
     };
-    let rest = name.strip_prefix(of);
+    let rest = name.strip_prefix(database_name);
     same_folder
         && rest.is_some_and(|rest| {
             matches!(rest, "" | "-wal" | "-shm" | "-journal")
@@ -95,7 +99,7 @@ fn is_of(sqlite: Option<&Path>, path: &Path) -> bool {
         })
 }
 
-fn same(one: &Path, other: &Path) -> bool {
+fn is_same_path(one: &Path, other: &Path) -> bool {
     matches!((one.canonicalize(), other.canonicalize()), (Ok(one), Ok(other)) if one == other)
 }
 
@@ -105,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_follows_from_the_rest_or_is_secret_stays() {
+    fn excludes_derived_files_and_secrets() {
         let folder = tempfile::tempdir().unwrap();
         for name in [
             "yunling.db",
@@ -131,7 +135,7 @@ mod tests {
         }
         std::os::unix::fs::symlink("/etc", folder.path().join("elsewhere")).unwrap();
         let database = folder.path().join("./yunling.db");
-        let found = of_data_dir(folder.path(), Some(&database)).unwrap();
+        let found = list_files(folder.path(), Some(&database)).unwrap();
         let names: Vec<&str> = found.iter().map(|found| found.name.as_str()).collect();
         assert_eq!(
             names,

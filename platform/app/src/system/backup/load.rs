@@ -11,26 +11,27 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use yunling_domain::{Micros, NodeNumber};
 use yunling_store::restore_target;
 
-use super::server::{self, Address};
+use super::pg_tools::{self, DatabaseAddress};
 use super::{BackupError, dump_contents};
 
 /// A dump that is loaded but not committed. Dropping it rolls everything back.
-pub(super) struct Load {
+pub(super) struct PendingLoad {
     psql: Client,
     input: ChildStdin,
-    /// How many queued numbers will not be dialled.
+    /// The number of queued calls that will not be dialled.
     pub(super) held: u64,
 }
 
-impl Load {
-    /// Loads `dump`, with scratch files beside it. `hold` is that of [`restore_target::settle_sql`].
+impl PendingLoad {
+    /// Loads `dump`, with scratch files beside it. For `hold`, see
+    /// [`restore_target::post_restore_sql`].
     pub(super) async fn begin(
         url: &str,
         dump: &Path,
         hold: Option<(NodeNumber, Micros)>,
     ) -> Result<Self, BackupError> {
-        let address = Address::of(url);
-        let by_hand = format!(
+        let address = DatabaseAddress::parse(url);
+        let manual_command = format!(
             "tar -xf ARCHIVE database/yunling.pgdump && pg_restore --no-owner --no-privileges \
              --single-transaction --dbname='{}' database/yunling.pgdump`",
             address.url
@@ -38,7 +39,7 @@ impl Load {
         // This also proves that the program is installed and new enough for the dump.
         let mut command = address.command("pg_restore");
         command.args(["--list", "--verbose"]).arg(dump);
-        let listing = server::run("pg_restore", command, &by_hand).await?;
+        let listing = pg_tools::run("pg_restore", command, &manual_command).await?;
         let list = dump.with_extension("list");
         let selected = dump_contents::select(&String::from_utf8_lossy(&listing));
         tokio::fs::write(&list, selected).await.map_err(BackupError::io("cannot write", &list))?;
@@ -48,23 +49,23 @@ impl Load {
             .args(["--no-owner", "--no-privileges", "--file=-", "--use-list"])
             .arg(list)
             .arg(dump);
-        let mut script = Client::start("pg_restore", command, dump, &by_hand)?;
+        let mut script = Client::start("pg_restore", command, dump, &manual_command)?;
         let mut command = address.command("psql");
         command.args(["--no-psqlrc", "--quiet", "--no-align", "--tuples-only"]);
         command.args(["--set=ON_ERROR_STOP=1", "--dbname", &address.url]).stdin(Stdio::piped());
-        let mut psql = Client::start("psql", command, dump, &by_hand)?;
+        let mut psql = Client::start("psql", command, dump, &manual_command)?;
         let mut input = psql.child.stdin.take().expect("standard input is piped");
 
         let mut held = None;
         if send_dump(&mut script.output, &mut input).await.is_ok() {
             script.wait().await?;
-            held = settle(&mut input, &mut psql.output, hold).await;
+            held = finalise(&mut input, &mut psql.output, hold).await;
         }
         let Some(held) = held else {
             drop(input);
             psql.wait().await?;
-            let said = "exited before the dump was loaded".to_owned();
-            return Err(BackupError::Tool { program: "psql", said });
+            let message = "exited before the dump was loaded".to_owned();
+            return Err(BackupError::Tool { program: "psql", message });
         };
         Ok(Self { psql, input, held })
     }
@@ -74,7 +75,7 @@ impl Load {
         let sent = input.write_all(b"COMMIT;\n").await;
         drop(input);
         psql.wait().await?;
-        sent.map_err(|error| BackupError::Tool { program: "psql", said: error.to_string() })
+        sent.map_err(|error| BackupError::Tool { program: "psql", message: error.to_string() })
     }
 }
 
@@ -98,12 +99,15 @@ async fn send_dump(script: &mut BufReader<ChildStdout>, psql: &mut ChildStdin) -
 }
 
 /// Returns once the server has run every statement; `None` if one failed.
-async fn settle(
+async fn finalise(
     input: &mut ChildStdin,
     output: &mut BufReader<ChildStdout>,
     hold: Option<(NodeNumber, Micros)>,
 ) -> Option<u64> {
-    input.write_all(format!("{}\n", restore_target::settle_sql(hold)).as_bytes()).await.ok()?;
+    input
+        .write_all(format!("{}\n", restore_target::post_restore_sql(hold)).as_bytes())
+        .await
+        .ok()?;
     let mut lines = output.lines();
     loop {
         if let Some(held) = lines.next_line().await.ok()??.strip_prefix("held|") {
@@ -117,7 +121,7 @@ struct Client {
     program: &'static str,
     child: Child,
     output: BufReader<ChildStdout>,
-    /// Its standard error: a file cannot fill up and block it.
+    /// Its standard error goes to a file, because a full pipe would block it.
     log: PathBuf,
 }
 
@@ -126,12 +130,13 @@ impl Client {
         program: &'static str,
         mut command: Command,
         dump: &Path,
-        by_hand: &str,
+        manual_command: &str,
     ) -> Result<Self, BackupError> {
         let log = dump.with_extension(program);
         let errors = std::fs::File::create(&log).map_err(BackupError::io("cannot write", &log))?;
         let child = command.stdout(Stdio::piped()).stderr(errors).kill_on_drop(true).spawn();
-        let mut child = child.map_err(|error| server::not_started(program, &error, by_hand))?;
+        let mut child =
+            child.map_err(|error| pg_tools::not_started(program, &error, manual_command))?;
         let output = BufReader::new(child.stdout.take().expect("standard output is piped"));
         Ok(Self { program, child, output, log })
     }
@@ -143,7 +148,7 @@ impl Client {
             Err(error) => error.to_string(),
         };
         let errors = tokio::fs::read(&self.log).await.unwrap_or_default();
-        let said = format!("{status}: {}", String::from_utf8_lossy(&errors).trim());
-        Err(BackupError::Tool { program: self.program, said })
+        let message = format!("{status}: {}", String::from_utf8_lossy(&errors).trim());
+        Err(BackupError::Tool { program: self.program, message })
     }
 }

@@ -2,53 +2,48 @@ use serde::{Deserialize, Serialize};
 
 use super::BackupError;
 
-/// The archive's own version: raised when an older release could not read a newer archive.
+/// The archive format's version. Raise it when an older release could not read a newer archive.
 const FORMAT: u32 = 1;
 
-/// What an archive holds. The last entry of each.
+/// An archive's table of contents, stored as its last entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// The archive's own version.
+    /// The archive format's version.
     pub format: u32,
     /// The release that wrote it.
     pub release: String,
-    /// The node that it was taken of.
+    /// The node that was backed up.
     pub node: String,
     /// When the database was copied, microseconds UTC.
     pub taken_at: i64,
-    /// Which database it was.
     pub database: DatabaseKind,
     /// The migrations that were applied.
     pub schema: Vec<String>,
-    /// Files of the data folder that were left out, because whoever has them can read the secrets.
+    /// Files omitted from the data directory because they give access to secrets.
     pub left_out: Vec<String>,
-    /// Every other entry of the archive, in its order.
-    pub entries: Vec<Entry>,
+    /// All other entries, in archive order.
+    pub entries: Vec<ManifestEntry>,
 }
 
-/// The database's kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum DatabaseKind {
-    /// A file.
     Sqlite,
     /// A dump in PostgreSQL's custom format.
     Postgres,
 }
 
-/// One file.
+/// A file in the archive.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
-    /// Its name in the archive.
+pub struct ManifestEntry {
     pub path: String,
-    /// Its size.
     pub bytes: u64,
-    /// Its hash, hex.
+    /// In hex.
     pub sha256: String,
 }
 
 impl Manifest {
-    /// Its name in the archive.
+    /// The manifest's name in the archive.
     pub(super) const NAME: &str = "manifest.json";
 
     pub(super) fn new(
@@ -69,8 +64,8 @@ impl Manifest {
         }
     }
 
-    pub(super) fn read(text: &[u8]) -> Result<Self, BackupError> {
-        /// What every version has.
+    pub(super) fn parse(text: &[u8]) -> Result<Self, BackupError> {
+        /// The fields common to every format version.
         #[derive(Deserialize)]
         struct Head {
             format: u32,
@@ -85,15 +80,14 @@ impl Manifest {
         serde_json::from_slice(text).map_err(damaged)
     }
 
-    /// All bytes of all files.
-    pub fn bytes(&self) -> u64 {
+    pub fn total_bytes(&self) -> u64 {
         self.entries.iter().map(|entry| entry.bytes).sum()
     }
 }
 
 impl DatabaseKind {
-    /// Its name in the archive.
-    pub(super) fn entry(self) -> &'static str {
+    /// The database's path in the archive.
+    pub(super) fn archive_path(self) -> &'static str {
         match self {
             Self::Sqlite => "database/yunling.db",
             Self::Postgres => "database/yunling.pgdump",

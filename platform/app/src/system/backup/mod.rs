@@ -1,34 +1,34 @@
-//! Backup and restore of a node: its database as it is at one moment, the files of its data folder,
-//! and a manifest that tells what there has to be, in one tar archive that any machine can open.
+//! Backup and restore of a node. A backup is a standard tar archive with a snapshot of the
+//! database, the data directory's files, and a manifest.
 //!
 //! ```text
-//! database/yunling.db        or database/yunling.pgdump
-//! data/…                     the data folder, without what follows from the rest
-//! manifest.json              the last entry: an archive that was cut short has none
+//! database/yunling.db    or database/yunling.pgdump
+//! data/…                 the data directory, without derived files
+//! manifest.json          the last entry, so a truncated archive has none
 //! ```
 
 mod archive;
+mod create;
 mod dump_contents;
 mod error;
 mod files;
 mod load;
 mod manifest;
-mod place;
+mod mover;
+mod pg_tools;
 mod restore;
-mod server;
-mod take;
 
 pub use archive::verify;
+pub use create::{BackupOptions, BackupSecrets, BackupTarget, create_backup};
 pub use error::BackupError;
-pub use manifest::{DatabaseKind, Entry, Manifest};
-pub use restore::{Queued, Restore, Restored, restore};
-pub use take::{Backup, Secrets, Target, take};
+pub use manifest::{DatabaseKind, Manifest, ManifestEntry};
+pub use restore::{QueuedCalls, RestoreOptions, RestoreReport, restore};
 
-/// Hears what is being done, a line at a time.
+/// Receives progress messages, one line at a time.
 pub type Progress = std::sync::Arc<dyn Fn(&str) + Send + Sync>;
 
-/// A file size as people read it.
-fn readable(bytes: u64) -> String {
+/// Formats a file size for display.
+fn format_size(bytes: u64) -> String {
     const UNITS: [&str; 4] = ["kB", "MB", "GB", "TB"];
     if bytes < 1_000 {
         return format!("{bytes} bytes");

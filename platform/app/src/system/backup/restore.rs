@@ -1,5 +1,5 @@
-//! Restoring a node from an archive. Everything is unpacked and checked beside the data first;
-//! nothing is replaced before, and what is replaced is kept.
+//! Restores a node from an archive. Nothing is replaced until everything has been unpacked and
+//! verified beside the data, and replaced data is set aside.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,65 +9,61 @@ use yunling_store::{Lane, OpenOptions, SchemaState, Store, backup, lease, restor
 
 use super::archive;
 use super::files::RESTORING;
-use super::load::Load;
-use super::place::Mover;
+use super::load::PendingLoad;
+use super::mover::Mover;
 use super::{BackupError, DatabaseKind, Manifest, Progress};
 use crate::config::settings::Settings;
 use crate::secrets::Keyring;
 
-/// What becomes of numbers that waited for a line when the copy was taken.
+/// The treatment of calls that were queued when the backup was taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Queued {
-    /// They are closed as interrupted: the node went on after the copy, and may have rung them.
+pub enum QueuedCalls {
+    /// Close them as interrupted, because the node may have dialled them after the backup.
     Hold,
-    /// They are dialled: whoever says so knows that the node did not.
+    /// Dial them; the operator knows that the node did not.
     Dial,
 }
 
-/// What is to be done.
 #[derive(Debug, Clone)]
-pub struct Restore {
+pub struct RestoreOptions {
     /// The archive.
     pub from: PathBuf,
-    /// Whether existing data may be replaced; it is kept aside.
-    pub over_existing: bool,
-    /// What waited for a line.
-    pub queued: Queued,
-    /// The time.
+    /// Whether existing data may be replaced; it is set aside.
+    pub overwrite: bool,
+    pub queued: QueuedCalls,
     pub now: Micros,
 }
 
-/// What was done.
 #[derive(Debug)]
-pub struct Restored {
-    /// What the archive said of itself.
+pub struct RestoreReport {
     pub manifest: Manifest,
-    /// Numbers that are not dialled any more.
+    /// The number of queued calls that will not be dialled.
     pub held: u64,
-    /// Folders that keep what was replaced.
+    /// Directories that hold the replaced data.
     pub aside: Vec<PathBuf>,
-    /// The key file is neither in the archive nor in the data folder: it is to be put there.
+    /// The key file is in neither the archive nor the data directory, so the operator must supply
+    /// it.
     pub key_is_missing: bool,
 }
 
 /// Restores an archive.
 ///
 /// # Errors
-/// [`BackupError`]. The database and the files are then as they were.
+/// [`BackupError`]. The database and the files are then unchanged.
 pub async fn restore(
     settings: &Settings,
-    wanted: Restore,
+    options: RestoreOptions,
     progress: Progress,
-) -> Result<Restored, BackupError> {
+) -> Result<RestoreReport, BackupError> {
     let url = &settings.database.url;
     let target = backup::sqlite_file(url)?;
     refuse_running(settings, target.as_deref())?;
     progress("unpacking and verifying");
     let (stage, manifest) = {
-        let (data_dir, from) = (settings.data_dir.clone(), wanted.from.clone());
-        let now = wanted.now;
+        let (data_dir, from) = (settings.data_dir.clone(), options.from.clone());
+        let now = options.now;
         let unpacked = tokio::task::spawn_blocking(move || {
-            let stage = Stage::make(&data_dir, now)?;
+            let stage = StagingDir::create(&data_dir, now)?;
             let manifest = archive::unpack(&from, stage.path())?;
             Ok::<_, BackupError>((stage, manifest))
         });
@@ -75,45 +71,45 @@ pub async fn restore(
             BackupError::Damaged(format!("the archive reader panicked: {panic}"))
         })??
     };
-    SchemaState::of_history(manifest.schema.clone())?;
+    SchemaState::from_history(manifest.schema.clone())?;
     let configured = match target {
         Some(_) => DatabaseKind::Sqlite,
         None => DatabaseKind::Postgres,
     };
     if manifest.database != configured {
-        return Err(BackupError::OtherDatabase {
+        return Err(BackupError::DatabaseMismatch {
             archived: manifest.database.name(),
             configured: configured.name(),
         });
     }
-    let files = Files::of(&stage, settings)?;
-    if !wanted.over_existing {
+    let files = StagedFiles::new(&stage, settings)?;
+    if !options.overwrite {
         files.refuse_existing()?;
-        refuse_existing_database(url, target.as_deref(), wanted.now).await?;
+        refuse_existing_database(url, target.as_deref(), options.now).await?;
     }
-    let copy = stage.path().join(configured.entry());
+    let copy = stage.path().join(configured.archive_path());
     let damaged = |_| BackupError::Damaged(format!("invalid node number {:?}", manifest.node));
     let node: NodeNumber = manifest.node.parse().map_err(damaged)?;
-    let hold = (wanted.queued == Queued::Hold).then_some((node, Micros(manifest.taken_at)));
+    let hold = (options.queued == QueuedCalls::Hold).then_some((node, Micros(manifest.taken_at)));
     let (held, load) = match &target {
         Some(_) => {
             backup::check_sqlite(&copy).await?;
-            let held = settle(&format!("sqlite://{}", copy.display()), hold).await?;
-            backup::fold_log(&copy).await?;
+            let held = finalise_sqlite(&format!("sqlite://{}", copy.display()), hold).await?;
+            backup::checkpoint_wal(&copy).await?;
             (held, None)
         }
         None => {
             progress("restoring the database");
-            let there = restore_target::look(url, wanted.now).await?;
-            if !there.live_nodes.is_empty() {
-                return Err(BackupError::NodesRun(there.live_nodes));
+            let existing = restore_target::inspect(url, options.now).await?;
+            if !existing.live_nodes.is_empty() {
+                return Err(BackupError::NodesRunning(existing.live_nodes));
             }
-            let load = Load::begin(url, &copy, hold).await?;
+            let load = PendingLoad::begin(url, &copy, hold).await?;
             (load.held, Some(load))
         }
     };
     progress("moving files into place");
-    let mut mover = Mover::new(wanted.now.0);
+    let mut mover = Mover::new(options.now.0);
     for (from, to) in &files.moves {
         mover.put(from, to)?;
     }
@@ -130,20 +126,24 @@ pub async fn restore(
             progress(&format!("restored, but not migrated ({error}): run `yunling migrate`"));
         }
     }
-    // The other secrets are made anew where they are missing.
+    // The other secrets are regenerated if missing.
     let key = settings.data_dir.join(Keyring::FILE_NAME);
     let key_is_missing = !key.exists();
-    Ok(Restored { held, aside: mover.finish(), key_is_missing, manifest })
+    Ok(RestoreReport { held, aside: mover.finish(), key_is_missing, manifest })
 }
 
-/// Brings the restored database up to date, and keeps it from ringing anybody a second time.
-async fn settle(url: &str, hold: Option<(NodeNumber, Micros)>) -> Result<u64, BackupError> {
+/// Migrates the restored database and clears its leases. With `hold`, also prevents queued calls
+/// from being dialled twice.
+async fn finalise_sqlite(
+    url: &str,
+    hold: Option<(NodeNumber, Micros)>,
+) -> Result<u64, BackupError> {
     let store = Store::open(url, OpenOptions::default()).await?;
     let held = store
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                lease::forget_all(tx).await?;
+                lease::delete_all(tx).await?;
                 match hold {
                     Some((node, taken_at)) => backup::hold_queued(tx, node, taken_at).await,
                     None => Ok(0),
@@ -156,9 +156,10 @@ async fn settle(url: &str, hold: Option<(NodeNumber, Micros)>) -> Result<u64, Ba
 }
 
 fn refuse_running(settings: &Settings, database: Option<&Path>) -> Result<(), BackupError> {
-    let beside = database.and_then(Path::parent);
-    for folder in [Some(settings.data_dir.as_path()), beside].into_iter().flatten() {
-        let locked = lease::locked_in(folder).map_err(BackupError::io("cannot read", folder))?;
+    let database_dir = database.and_then(Path::parent);
+    for folder in [Some(settings.data_dir.as_path()), database_dir].into_iter().flatten() {
+        let locked =
+            lease::find_held_lock(folder).map_err(BackupError::io("cannot read", folder))?;
         if let Some(lock) = locked {
             return Err(BackupError::Running(lock));
         }
@@ -166,7 +167,8 @@ fn refuse_running(settings: &Settings, database: Option<&Path>) -> Result<(), Ba
     Ok(())
 }
 
-const EMPTY: &str = "restore into an empty folder, or add --force (existing data is moved aside)";
+const EMPTY_TARGET_HINT: &str =
+    "restore into an empty folder, or add --force (existing data is moved aside)";
 
 async fn refuse_existing_database(
     url: &str,
@@ -175,10 +177,10 @@ async fn refuse_existing_database(
 ) -> Result<(), BackupError> {
     match file {
         Some(file) if file.exists() => {
-            Err(BackupError::Exists(format!("the database {}", file.display()), EMPTY))
+            Err(BackupError::Exists(format!("the database {}", file.display()), EMPTY_TARGET_HINT))
         }
         Some(_) => Ok(()),
-        None if !restore_target::look(url, now).await?.has_tables => Ok(()),
+        None if !restore_target::inspect(url, now).await?.has_tables => Ok(()),
         None => Err(BackupError::Exists(
             "a database with tables".to_owned(),
             "restore into an empty database, or add --force (Yunling's tables are replaced)",
@@ -186,13 +188,13 @@ async fn refuse_existing_database(
     }
 }
 
-/// What moves from the stage into the data folder.
-struct Files {
+/// The files to move from the staging directory into the data directory.
+struct StagedFiles {
     moves: Vec<(PathBuf, PathBuf)>,
 }
 
-impl Files {
-    fn of(stage: &Stage, settings: &Settings) -> Result<Self, BackupError> {
+impl StagedFiles {
+    fn new(stage: &StagingDir, settings: &Settings) -> Result<Self, BackupError> {
         let data = stage.path().join("data");
         if !data.exists() {
             return Ok(Self { moves: Vec::new() });
@@ -208,7 +210,7 @@ impl Files {
 
     fn refuse_existing(&self) -> Result<(), BackupError> {
         match self.moves.iter().find(|(_, to)| to.exists()) {
-            Some((_, to)) => Err(BackupError::Exists(to.display().to_string(), EMPTY)),
+            Some((_, to)) => Err(BackupError::Exists(to.display().to_string(), EMPTY_TARGET_HINT)),
             None => Ok(()),
         }
     }
@@ -220,12 +222,12 @@ fn with_suffix(file: &Path, suffix: &str) -> PathBuf {
     file.with_file_name(name)
 }
 
-/// Where the archive is unpacked: in the data folder, so that its files only change their names.
-/// Removed when dropped, and by the next restore if this one is killed.
-struct Stage(PathBuf);
+/// The directory that the archive is unpacked into. It is inside the data directory, so that files
+/// need only be renamed. It is removed on drop, or by the next restore if this one is killed.
+struct StagingDir(PathBuf);
 
-impl Stage {
-    fn make(data_dir: &Path, now: Micros) -> Result<Self, BackupError> {
+impl StagingDir {
+    fn create(data_dir: &Path, now: Micros) -> Result<Self, BackupError> {
         fs::create_dir_all(data_dir).map_err(BackupError::io("cannot create", data_dir))?;
         let entries = fs::read_dir(data_dir).map_err(BackupError::io("cannot read", data_dir))?;
         for entry in entries.flatten() {
@@ -243,7 +245,7 @@ impl Stage {
     }
 }
 
-impl Drop for Stage {
+impl Drop for StagingDir {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
     }

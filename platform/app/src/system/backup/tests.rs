@@ -1,6 +1,5 @@
-//! Backup and restore of a data folder with a real SQLite database, and every way in which an
-//! archive may be wrong.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Tests backup and restore with a real SQLite database, including damaged archives.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -47,15 +46,15 @@ impl Rig {
         self.folder.path().join("y.tar")
     }
 
-    async fn backup(&self, secrets: Secrets) -> Result<Manifest, BackupError> {
-        let wanted = Backup { to: Target::File(self.archive()), secrets, now: NOW };
-        take(&self.settings("data"), wanted, silent()).await
+    async fn backup(&self, secrets: BackupSecrets) -> Result<Manifest, BackupError> {
+        let options = BackupOptions { to: BackupTarget::File(self.archive()), secrets, now: NOW };
+        create_backup(&self.settings("data"), options, silent()).await
     }
 
-    async fn restore(&self, data: &str, over_existing: bool) -> Result<Restored, BackupError> {
-        let wanted =
-            Restore { from: self.archive(), over_existing, queued: Queued::Hold, now: NOW };
-        restore(&self.settings(data), wanted, silent()).await
+    async fn restore(&self, data: &str, overwrite: bool) -> Result<RestoreReport, BackupError> {
+        let options =
+            RestoreOptions { from: self.archive(), overwrite, queued: QueuedCalls::Hold, now: NOW };
+        restore(&self.settings(data), options, silent()).await
     }
 
     /// Every file under a folder.
@@ -90,7 +89,7 @@ async fn execute(store: &Store, sql: &str) {
     done.await.unwrap();
 }
 
-async fn pings(settings: &Settings) -> bool {
+async fn consume_marker(settings: &Settings) -> bool {
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
     let done = store.writer().write(Lane::Live, |tx| {
         Box::pin(async move {
@@ -104,20 +103,20 @@ async fn pings(settings: &Settings) -> bool {
 }
 
 #[tokio::test]
-async fn what_was_backed_up_is_restored() {
+async fn backup_round_trips() {
     let rig = Rig::new().await;
-    let manifest = rig.backup(Secrets::Included).await.unwrap();
+    let manifest = rig.backup(BackupSecrets::Included).await.unwrap();
     assert_eq!(verify(&rig.archive()).unwrap(), manifest);
     assert_eq!(rig.files("."), ["data/recordings/1.wav", "data/secret.key", "data/y.db", "y.tar"]);
     let restored = rig.restore("new", false).await.unwrap();
     assert!(restored.aside.is_empty() && !restored.key_is_missing, "{restored:?}");
     assert_eq!(rig.files("new"), ["recordings/1.wav", "secret.key", "y.db"]);
-    assert!(pings(&rig.settings("new")).await, "its rows are there");
+    assert!(consume_marker(&rig.settings("new")).await, "its rows are there");
 }
 
-/// What the restore itself writes into the database is in the file that is put into place.
+/// The restore's own database writes must be in the file that is moved into place.
 #[tokio::test]
-async fn what_waited_for_a_line_is_held() {
+async fn queued_calls_are_held() {
     let rig = Rig::new().await;
     let settings = rig.settings("data");
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
@@ -127,7 +126,7 @@ async fn what_waited_for_a_line_is_held() {
          api_version, created_at) VALUES ('r', 'a', 'a', 'k', 's', '{}', '1', '{}', 'v', 1)",
     )
     .await;
-    // Waiting, claimed, invited, over.
+    // Waiting, claimed, invited, ended.
     for (state, id) in ["a", "b", "c", "d"].into_iter().enumerate() {
         let (state, invited) = ([0, 1, 2, 4][state], if state < 2 { "NULL" } else { "7" });
         let sql = format!(
@@ -138,7 +137,7 @@ async fn what_waited_for_a_line_is_held() {
         execute(&store, &sql).await;
     }
     store.close().await.unwrap();
-    rig.backup(Secrets::Included).await.unwrap();
+    rig.backup(BackupSecrets::Included).await.unwrap();
     assert_eq!(rig.restore("new", false).await.unwrap().held, 2);
     let url = rig.settings("new").database.url;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
@@ -152,28 +151,28 @@ async fn what_waited_for_a_line_is_held() {
 }
 
 #[tokio::test]
-async fn an_archive_is_not_written_over() {
+async fn existing_archive_is_not_overwritten() {
     let rig = Rig::new().await;
-    rig.backup(Secrets::LeftOut).await.unwrap();
-    let refused = rig.backup(Secrets::LeftOut).await.unwrap_err();
+    rig.backup(BackupSecrets::LeftOut).await.unwrap();
+    let refused = rig.backup(BackupSecrets::LeftOut).await.unwrap_err();
     assert!(matches!(refused, BackupError::Exists(..)), "{refused}");
 }
 
 #[tokio::test]
-async fn existing_data_is_replaced_only_by_force_and_kept() {
+async fn existing_data_is_replaced_only_by_force_and_set_aside() {
     let rig = Rig::new().await;
-    rig.backup(Secrets::LeftOut).await.unwrap();
-    assert!(pings(&rig.settings("data")).await);
+    rig.backup(BackupSecrets::LeftOut).await.unwrap();
+    assert!(consume_marker(&rig.settings("data")).await);
     fs::write(rig.folder.path().join("data/recordings/1.wav"), "later").unwrap();
     let refused = rig.restore("data", false).await.unwrap_err();
     assert!(matches!(refused, BackupError::Exists(..)), "{refused}");
-    assert!(!pings(&rig.settings("data")).await, "nothing was replaced");
+    assert!(!consume_marker(&rig.settings("data")).await, "nothing was replaced");
     let restored = rig.restore("data", true).await.unwrap();
     let aside = format!("before-restore-{}", NOW.0);
     assert_eq!(restored.aside, [rig.folder.path().join("./data").join(&aside)]);
-    assert!(pings(&rig.settings("data")).await, "the old rows are back");
-    let kept = fs::read(rig.folder.path().join("data").join(aside).join("recordings/1.wav"));
-    assert_eq!(kept.unwrap(), b"later");
+    assert!(consume_marker(&rig.settings("data")).await, "the old rows are back");
+    let replaced = fs::read(rig.folder.path().join("data").join(aside).join("recordings/1.wav"));
+    assert_eq!(replaced.unwrap(), b"later");
     assert!(!restored.key_is_missing, "it was left where it is: {restored:?}");
     assert!(rig.restore("new", false).await.unwrap().key_is_missing);
 }
@@ -181,16 +180,17 @@ async fn existing_data_is_replaced_only_by_force_and_kept() {
 #[tokio::test]
 async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     let rig = Rig::new().await;
-    rig.backup(Secrets::Included).await.unwrap();
+    rig.backup(BackupSecrets::Included).await.unwrap();
     let whole = fs::read(rig.archive()).unwrap();
-    let find =
-        |words: &str| whole.windows(words.len()).position(|part| part == words.as_bytes()).unwrap();
+    let find = |needle: &str| {
+        whole.windows(needle.len()).position(|window| window == needle.as_bytes()).unwrap()
+    };
     let flipped = |at: usize| {
         let mut bytes = whole.clone();
         bytes[at] ^= 1;
         bytes
     };
-    let newer = |from: &str, to: &str| {
+    let patched = |from: &str, to: &str| {
         assert_eq!(from.len(), to.len());
         let mut bytes = whole.clone();
         let at = find(from);
@@ -199,29 +199,29 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
     };
     let cases: [(&str, Vec<u8>, &str); 7] = [
         ("a page of the database", flipped(512 + 4_096), "does not match the manifest"),
-        ("a recording", newer("one\0", "ONE\0"), "does not match the manifest"),
+        ("a recording", patched("one\0", "ONE\0"), "does not match the manifest"),
         ("cut in the middle", whole[..whole.len() / 2].to_vec(), "damaged"),
         ("cut before the manifest", whole[..find("manifest.json")].to_vec(), "truncated"),
-        ("of a newer format", newer("\"format\": 1", "\"format\": 9"), "use a newer release"),
+        ("of a newer format", patched("\"format\": 1", "\"format\": 9"), "use a newer release"),
         (
             "of a newer schema",
-            newer("\"m20261124_000001_foundation\"", "\"m20991124_000001_foundation\""),
+            patched("\"m20261124_000001_foundation\"", "\"m20991124_000001_foundation\""),
             "newer release",
         ),
         ("empty", Vec::new(), "truncated"),
     ];
-    for (name, bytes, said) in cases {
+    for (name, bytes, expected) in cases {
         fs::write(rig.archive(), bytes).unwrap();
         let refused = rig.restore("data", true).await.unwrap_err().to_string();
-        assert!(refused.contains(said), "{name}: {refused}");
+        assert!(refused.contains(expected), "{name}: {refused}");
         assert!(rig.files("data").iter().all(|file| !file.starts_with("before-")), "{name}");
         assert!(rig.files("data").iter().all(|file| !file.starts_with("restoring-")), "{name}");
     }
-    assert!(pings(&rig.settings("data")).await, "the data are as they were");
+    assert!(consume_marker(&rig.settings("data")).await, "the data are as they were");
 }
 
 #[tokio::test]
-async fn names_that_lead_elsewhere_are_refused() {
+async fn path_traversal_is_rejected() {
     let rig = Rig::new().await;
     for name in ["data/../../escaped", "/tmp/escaped"] {
         let mut header = tar::Header::new_gnu();
@@ -241,7 +241,7 @@ async fn names_that_lead_elsewhere_are_refused() {
 #[tokio::test]
 async fn a_running_node_is_neither_restored_over_nor_disturbed() {
     let rig = Rig::new().await;
-    rig.backup(Secrets::Included).await.unwrap();
+    rig.backup(BackupSecrets::Included).await.unwrap();
     let settings = rig.settings("data");
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
     let node = settings.node.0;
@@ -268,6 +268,6 @@ fn sizes_are_readable() {
         (5_000_000_000_000_000, "5000.0 TB"),
     ];
     for (bytes, text) in cases {
-        assert_eq!(readable(bytes), text, "{bytes}");
+        assert_eq!(format_size(bytes), text, "{bytes}");
     }
 }

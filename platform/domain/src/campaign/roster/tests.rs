@@ -20,12 +20,12 @@ fn contents() -> CampaignContents {
     }
 }
 
-fn read_it(text: &str) -> Result<Roster, RosterError> {
+fn read_roster(text: &str) -> Result<Roster, RosterError> {
     read(text, &contents(), |name| name == "hello.wav", 20)
 }
 
 #[test]
-fn every_row_is_taken_or_comes_back_with_its_reason() {
+fn every_row_is_accepted_or_rejected_with_a_reason() {
     let text = "\u{feff}姓名,手机号,greeting,金额,userdata,area\r\n\
         甲,138 0010 0001,hello,12.50,order-1,021\r\n\
         乙,+8613800100001,hello,1,,\r\n\
@@ -38,9 +38,9 @@ fn every_row_is_taken_or_comes_back_with_its_reason() {
         壬,13800100007,hello,1,,,more\r\n\
         癸,110,hello,1,,\r\n\
         \"子\"x,13800100008,hello,1,,\r\n";
-    let roster = read_it(text).unwrap();
-    let taken: Vec<&str> = roster.entries.iter().map(|entry| entry.number.national()).collect();
-    assert_eq!(taken, ["13800100001", "13800100002"]);
+    let roster = read_roster(text).unwrap();
+    let accepted: Vec<&str> = roster.entries.iter().map(|entry| entry.number.national()).collect();
+    assert_eq!(accepted, ["13800100001", "13800100002"]);
     assert_eq!(roster.duplicates, 1);
     let first = &roster.entries[0];
     assert_eq!(first.variables["金额"], "12.50");
@@ -59,8 +59,8 @@ fn every_row_is_taken_or_comes_back_with_its_reason() {
         (12, "closing quote"),
     ];
     assert_eq!(reasons.len(), expected.len(), "{reasons:?}");
-    for ((line, reason), (expected_line, said)) in reasons.into_iter().zip(expected) {
-        assert!(line == expected_line && reason.contains(said), "{line}: {reason}");
+    for ((line, reason), (expected_line, fragment)) in reasons.into_iter().zip(expected) {
+        assert!(line == expected_line && reason.contains(fragment), "{line}: {reason}");
     }
     assert_eq!(roster.rejected[1].row, "戊,13800100003,goodbye,1,,");
     assert_eq!(roster.rejected[5].row, "\"壬,13800100007,hello,1,,,more\",,,,,");
@@ -69,7 +69,7 @@ fn every_row_is_taken_or_comes_back_with_its_reason() {
 
 #[test]
 fn an_untidy_file_gives_the_same_entries() {
-    let clean = read_it("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
+    let clean = read_roster("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
     assert_eq!(clean.entries.len(), 1);
     for text in [
         "to,greeting,金额,userdata\r13800100001,hello,1,a\r",
@@ -78,7 +78,7 @@ fn an_untidy_file_gives_the_same_entries() {
         "家长电话,greeting,金额,userdata\n138-0010-0001,hello,1,a\n",
         "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
     ] {
-        let roster = read_it(text).unwrap();
+        let roster = read_roster(text).unwrap();
         assert_eq!((&roster.entries, roster.rejected.len()), (&clean.entries, 0), "{text:?}");
     }
 }
@@ -102,49 +102,49 @@ fn an_amount_that_a_comma_has_split_is_rejected() {
     for (next, ends, rejected) in cases {
         let rows = ends.iter().enumerate().map(|(n, end)| format!("1380010000{n},hello,{end}\n"));
         let text = format!("to,greeting,金额{next}\n{}", rows.collect::<String>());
-        let roster = read_it(&text).unwrap();
+        let roster = read_roster(&text).unwrap();
         assert_eq!(roster.rejected.len(), rejected, "{text}");
         assert!(roster.rejected.iter().all(|row| row.reason.contains("comma")), "{text}");
     }
 }
 
 #[test]
-fn rows_that_were_not_taken_are_a_list_again() {
+fn rejected_rows_can_be_uploaded_again() {
     let text = "号码,greeting,金额,userdata\n\
         +86 138 0010 0001,hello,much,@a\n\
         138,hello,1,\"b,c\"\n";
-    let first = read_it(text).unwrap();
+    let first = read_roster(text).unwrap();
     let rows = first.rejected.iter().map(|row| format!("{},why,{}\r\n", row.row, row.line));
-    let heads = REJECTED_HEADS.join(",");
-    let file = format!("{},{heads}\r\n{}", first.head, rows.collect::<String>());
+    let headers = REJECTED_HEADERS.join(",");
+    let file = format!("{},{headers}\r\n{}", first.header, rows.collect::<String>());
     assert!(file.starts_with("号码,greeting,金额,userdata,rejectedReason,rejectedLine\r\n"));
-    assert_eq!(read_it(&file).unwrap(), first, "without those columns a second time");
+    assert_eq!(read_roster(&file).unwrap(), first, "without those columns a second time");
 
-    let corrected = read_it(&file.replace("much", "2")).unwrap();
+    let corrected = read_roster(&file.replace("much", "2")).unwrap();
     assert_eq!(corrected.rejected.len(), 1);
     let entry = &corrected.entries[0];
     assert_eq!((entry.number.national(), entry.userdata.as_deref()), ("13800100001", Some("@a")));
 }
 
 #[test]
-fn a_file_that_is_none_is_refused_as_a_whole() {
+fn unusable_file_is_rejected_as_a_whole() {
     let long = format!("to,greeting,金额\n{}", "x\n".repeat(21));
     let cases = [
         ("", RosterError::Empty),
         ("name,greeting,金额\n", RosterError::NoNumbers),
         ("业务员电话,业主手机,greeting,金额\n", RosterError::NoNumbers),
-        ("to,to,greeting,金额\n", RosterError::SameName("to".to_owned())),
+        ("to,to,greeting,金额\n", RosterError::DuplicateColumn("to".to_owned())),
         ("to,greeting\n", RosterError::NoColumn("金额".to_owned())),
         (long.as_str(), RosterError::TooLong { limit: 20 }),
     ];
     for (text, expected) in cases {
-        assert_eq!(read_it(text), Err(expected), "{text:?}");
+        assert_eq!(read_roster(text), Err(expected), "{text:?}");
     }
-    assert!(read_it("To,greeting,金额").unwrap().entries.is_empty());
+    assert!(read_roster("To,greeting,金额").unwrap().entries.is_empty());
 }
 
 #[test]
-fn a_flow_keeps_the_other_columns_as_variables() {
+fn flow_gets_the_other_columns_as_variables() {
     let contents = CampaignContents { keeps_columns: true, contents: Vec::new(), ..contents() };
     let long = "长".repeat(86);
     let text =

@@ -13,7 +13,7 @@ const RETRY_MS: i64 = 5_000;
 const OFF_DUTY_SKIP_MS: i64 = 60_000;
 const UNREACHABLE_MS: i64 = 10_000;
 
-// The causes of the platform's own pauses.
+// Causes of automatic pauses.
 const MISSED: &str = "missed";
 const UNREACHABLE: &str = "unreachable";
 const NO_AUDIO: &str = "no_audio";
@@ -25,17 +25,18 @@ pub(super) struct AgentState {
     pub(super) sign_in: Option<SignIn>,
     /// More than one only if a PSTN phone is called directly while it is busy.
     pub(super) calls: Vec<ConversationId>,
-    /// An outbound entry whose customer is being dialled. It blocks only routing.
+    /// The outbound entry whose customer is being dialled for this agent. Blocks only queue
+    /// routing.
     pub(super) held_for: Option<ConversationId>,
     pub(super) is_sip_registered: bool,
     /// Set while the agent is signed in on a SIP phone that is not registered.
     pub(super) no_sip_since: Option<Micros>,
     pub(super) has_microphone: bool,
-    /// Absent while a WebPhone page is attached.
+    /// `None` while a WebPhone page is attached.
     pub(super) no_page_since: Option<Micros>,
     pub(super) idle_since: Micros,
     pub(super) calls_today: u32,
-    /// A queue may choose the agent before this, but rings only from then.
+    /// The earliest time to ring. A queue may choose the agent sooner.
     pub(super) ring_from: Micros,
     pub(super) is_talking: bool,
     wrap_up: Option<WrapUp>,
@@ -85,10 +86,10 @@ impl AgentState {
         let is_reloading = *phone == PhoneType::Browser
             && self.no_page_since.is_some_and(|since| now.ms_since(since) < UNREACHABLE_MS);
         !matches!(pause.as_deref(), Some(MISSED | UNREACHABLE | NO_AUDIO | NO_MICROPHONE))
-            && (self.has(*phone) || is_reloading || self.is_talking)
+            && (self.is_phone_available(*phone) || is_reloading || self.is_talking)
     }
 
-    fn has(&self, phone: PhoneType) -> bool {
+    fn is_phone_available(&self, phone: PhoneType) -> bool {
         match phone {
             PhoneType::Sip => self.is_sip_registered,
             PhoneType::Pstn => self.config.pstn_number.is_some(),
@@ -103,7 +104,7 @@ impl AgentState {
             None if self.config.reached_off_duty => PhoneType::Pstn,
             None => PhoneType::Sip,
         };
-        self.has(phone).then_some(phone)
+        self.is_phone_available(phone).then_some(phone)
     }
 
     fn activity(&self) -> Activity {
@@ -144,7 +145,7 @@ impl AgentState {
         self.store(now, effects);
     }
 
-    pub(super) fn bridged(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+    pub(super) fn mark_bridged(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         self.finish_wrap_up(now, effects);
         (self.is_talking, self.missed) = (true, 0);
         self.calls_today += 1;
@@ -153,7 +154,7 @@ impl AgentState {
     pub(super) fn release(
         &mut self,
         id: &ConversationId,
-        how: &Release,
+        outcome: &Release,
         routing: &Routing,
         now: Micros,
         effects: &mut Vec<Effect>,
@@ -162,14 +163,14 @@ impl AgentState {
         self.calls.remove(index);
         self.is_talking &= !self.calls.is_empty();
         self.ring_from = now.plus_ms(GUARD_MS);
-        let skip_ms = match how {
+        let skip_ms = match outcome {
             Release::Withdrawn => 0,
             Release::Unavailable | Release::NoChannel => RETRY_MS,
             Release::NoAudio => {
                 self.pause(NO_AUDIO, effects);
                 0
             }
-            Release::Missed { queue } => self.miss(
+            Release::Missed { queue } => self.record_miss(
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
                 effects,
             ),
@@ -197,8 +198,8 @@ impl AgentState {
         self.skip_until = self.skip_until.max(Some(now.plus_ms(skip_ms)));
     }
 
-    /// Returns how long to skip the agent.
-    fn miss(&mut self, limit: u32, effects: &mut Vec<Effect>) -> i64 {
+    /// Counts a missed call and returns how long to skip the agent, in milliseconds.
+    fn record_miss(&mut self, limit: u32, effects: &mut Vec<Effect>) -> i64 {
         self.missed += 1;
         if self.missed < limit {
             return RETRY_MS;
@@ -215,7 +216,7 @@ impl AgentState {
         }
     }
 
-    pub(super) fn change(
+    pub(super) fn change_status(
         &mut self,
         change: StatusChange,
         application: &ApplicationId,
@@ -230,7 +231,7 @@ impl AgentState {
                     return Err(Refused::InCall);
                 }
                 // A SIP phone may register later.
-                if phone != PhoneType::Sip && !self.has(phone) {
+                if phone != PhoneType::Sip && !self.is_phone_available(phone) {
                     return Err(Refused::NoPhone);
                 }
                 let pause = (!is_ready)
@@ -293,13 +294,13 @@ impl AgentState {
         if self.wrap_up.as_ref().is_some_and(|wrap_up| wrap_up.until <= now) {
             self.finish_wrap_up(now, effects);
         }
-        self.watch_phone(now, effects);
+        self.check_phone(now, effects);
         self.store(now, effects);
     }
 
-    /// Pauses an agent whose phone cannot take calls, and ends that pause when a SIP phone or a
-    /// microphone is back. A page that is back does not show that its agent is.
-    fn watch_phone(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+    /// Pauses an agent whose phone cannot take calls, and resumes when the SIP phone or microphone
+    /// returns. A reattached page does not resume, because the agent may be away.
+    fn check_phone(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         let phone = self.sign_in.as_ref().map(|sign_in| sign_in.phone);
         let lacks_sip = phone == Some(PhoneType::Sip) && !self.is_sip_registered;
         self.no_sip_since = lacks_sip.then(|| self.no_sip_since.unwrap_or(now));
@@ -308,7 +309,7 @@ impl AgentState {
             Some(phone @ PhoneType::Browser) => (phone, self.no_page_since, NO_MICROPHONE),
             Some(PhoneType::Pstn) | None => return,
         };
-        if self.has(phone) {
+        if self.is_phone_available(phone) {
             let pause = self.sign_in.as_mut().map(|sign_in| &mut sign_in.pause);
             if pause.is_some_and(|pause| pause.take_if(|cause| cause == recoverable).is_some()) {
                 self.idle_since = now;

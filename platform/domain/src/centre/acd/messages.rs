@@ -1,5 +1,4 @@
-//! What the ACD receives and reports.
-#![expect(missing_docs, reason = "message fields are named for their contents")]
+//! The ACD's requests, events and effects.
 
 use std::sync::Arc;
 
@@ -8,17 +7,17 @@ use serde::{Deserialize, Serialize};
 use crate::centre::{Agent, Name, PhoneType, Queue, Skills, Strategy};
 use crate::{ApplicationId, ConversationId, Micros, Number};
 
-/// What a conversation asks of the ACD.
+/// A request from a conversation to the ACD.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Request {
+pub enum AcdRequest {
     Enqueue(Ticket),
     /// Leave the queue. Offered agents are released separately.
     Leave {
         is_answered: bool,
     },
-    /// Answered with [`Notice::Position`].
+    /// The response is [`AcdEvent::Position`].
     Position,
-    /// Reserve an agent for a direct call. Answered with [`Notice::Reserved`].
+    /// Reserve an agent for a direct call. The response is [`AcdEvent::Reserved`].
     Reserve(Name),
     /// Mark an agent busy, whatever their state.
     Occupy(Name),
@@ -27,26 +26,26 @@ pub enum Request {
     /// A supervisor has joined. It does not count as one of their calls.
     Listening(Name),
     Release(Name, Release),
-    /// The conversation is over. Frees everything that it still holds.
+    /// The conversation has ended. Frees everything that it still holds.
     Ended,
 }
 
-/// A caller's place in a queue.
+/// A caller's entry in a queue.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ticket {
     pub queue: Name,
-    /// Numbers the conversation's waits, so that a late notice is recognised.
+    /// Counts the conversation's queue visits, so that a stale event is recognised.
     pub visit: u16,
     pub application: ApplicationId,
     /// 1 to 10, or [`Ticket::BACKGROUND`].
     pub priority: u32,
     pub skills: Skills,
     pub entered_at: Micros,
-    /// The agent who last talked to this number.
+    /// The agent who last handled this number.
     pub last_agent: Option<Name>,
     /// The agent who transferred the call here, and is offered it last.
     pub transferred_by: Option<Name>,
-    /// The number of a caller or of a call-back, which links the two.
+    /// The caller's number, which links a call to a pending call-back.
     #[serde(skip)]
     pub caller: Option<Number>,
 }
@@ -71,7 +70,7 @@ impl Ticket {
     }
 }
 
-/// When a customer who is not on the line may be dialled.
+/// The conditions for dialling a customer who is not on the line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outbound {
     pub not_before: Micros,
@@ -96,9 +95,9 @@ pub enum Release {
     Talked { visit: Option<(Name, u16)> },
 }
 
-/// What the ACD tells a conversation.
+/// An event from the ACD to a conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Notice {
+pub enum AcdEvent {
     /// Ring these agents. They stay reserved until released.
     Offer {
         visit: u16,
@@ -158,7 +157,8 @@ pub struct Decision {
     pub reason: Reason,
     pub strategy: Strategy,
     pub tier: u32,
-    /// The queue's agents; those of them who were free; and those of them who had the skills.
+    /// The number of agents in the queue. `free` counts those who were free, and `qualified` the
+    /// free agents with the skills.
     pub members: usize,
     pub free: usize,
     pub qualified: usize,
@@ -174,10 +174,10 @@ pub enum Reason {
     Reserved,
 }
 
-/// What the runtime must do after a change.
+/// An action for the runtime to perform after a change.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
-    Notify(ConversationId, Notice),
+    Notify(ConversationId, AcdEvent),
     /// An agent is reserved for this outbound entry: dial the customer.
     Dial(ConversationId),
     /// This call-back's customer has called again and was answered. Do not dial it again.

@@ -1,6 +1,6 @@
 //! Automatic call distribution: one account's agents and queues.
 //!
-//! It is the only owner of agent state, so no agent is offered two calls.
+//! The ACD is the only owner of agent state, so no agent is offered two calls.
 
 mod agent;
 mod messages;
@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use self::agent::AgentState;
 pub use self::messages::{
-    Activity, AgentView, Assignment, Decision, Effect, Exit, Notice, Outbound, QueueView, Reason,
-    Release, Request, SignIn, StatusEvent, Ticket,
+    AcdEvent, AcdRequest, Activity, AgentView, Assignment, Decision, Effect, Exit, Outbound,
+    QueueView, Reason, Release, SignIn, StatusEvent, Ticket,
 };
 use self::queue::{Match, QueueState};
 use crate::centre::operation::{Refused, StatusChange};
@@ -32,7 +32,7 @@ pub struct Acd {
     queues: Vec<QueueState>,
     today: Micros,
     /// Offers, each held until its agents' phones have cleared their last call.
-    offers: Vec<(Micros, ConversationId, Notice)>,
+    offers: Vec<(Micros, ConversationId, AcdEvent)>,
     effects: Vec<Effect>,
 }
 
@@ -87,10 +87,10 @@ impl Acd {
     fn with_agent<T>(
         &mut self,
         number: &str,
-        act: impl FnOnce(&mut AgentState, &mut Vec<Effect>) -> T,
+        apply: impl FnOnce(&mut AgentState, &mut Vec<Effect>) -> T,
     ) -> Option<T> {
         let index = self.index(number)?;
-        Some(act(&mut self.agents[index], &mut self.effects))
+        Some(apply(&mut self.agents[index], &mut self.effects))
     }
 
     /// Restores an agent's stored state after a restart.
@@ -100,19 +100,19 @@ impl Acd {
         });
     }
 
-    /// Notes whether an agent's SIP phone is registered and reachable.
+    /// Records whether an agent's SIP phone is registered and reachable.
     pub fn set_sip_registered(&mut self, number: &str, is_registered: bool) {
         self.with_agent(number, |agent, _| agent.is_sip_registered = is_registered);
     }
 
-    /// Notes whether a WebPhone page of an agent is attached.
+    /// Records whether an agent has a WebPhone page attached.
     pub fn set_page_attached(&mut self, number: &str, is_attached: bool, now: Micros) {
         self.with_agent(number, |agent, _| {
             agent.no_page_since = (!is_attached).then(|| agent.no_page_since.unwrap_or(now))
         });
     }
 
-    /// Notes whether an agent's WebPhone has a microphone.
+    /// Records whether an agent's WebPhone has a microphone.
     pub fn set_microphone(&mut self, number: &str, has_microphone: bool) {
         self.with_agent(number, |agent, _| agent.has_microphone = has_microphone);
     }
@@ -125,8 +125,10 @@ impl Acd {
         application: &ApplicationId,
         now: Micros,
     ) -> Result<(), Refused> {
-        self.with_agent(number, |agent, effects| agent.change(change, application, now, effects))
-            .unwrap_or(Err(Refused::SignedOff))
+        self.with_agent(number, |agent, effects| {
+            agent.change_status(change, application, now, effects)
+        })
+        .unwrap_or(Err(Refused::SignedOff))
     }
 
     /// Reserves an agent for a call that they start themselves.
@@ -156,60 +158,60 @@ impl Acd {
         }
     }
 
-    /// Handles a conversation's request and returns the direct answer, if it has one.
+    /// Handles a conversation's request and returns the immediate response, if any.
     pub fn request(
         &mut self,
         id: &ConversationId,
-        request: Request,
+        request: AcdRequest,
         now: Micros,
-    ) -> Option<Notice> {
+    ) -> Option<AcdEvent> {
         let routing = Arc::clone(&self.routing);
         match request {
-            Request::Enqueue(ticket) => self.enqueue(id, ticket, now),
-            Request::Leave { is_answered } => {
+            AcdRequest::Enqueue(ticket) => self.enqueue(id, ticket, now),
+            AcdRequest::Leave { is_answered } => {
                 let (queue, index) = self.find(id)?;
                 let entry = queue.entries.remove(index)?;
                 if is_answered {
-                    queue.note_wait(now.ms_since(entry.since));
+                    queue.record_wait(now.ms_since(entry.since));
                     let served: Vec<_> =
                         queue.call_backs(&entry.ticket).map(|entry| entry.id.clone()).collect();
                     queue
                         .entries
-                        .retain(|one| !one.offered.is_empty() || !served.contains(&one.id));
+                        .retain(|other| !other.offered.is_empty() || !served.contains(&other.id));
                     self.effects.extend(served.into_iter().map(Effect::CallBackServed));
                 }
             }
-            Request::Position => {
+            AcdRequest::Position => {
                 let (queue, index) = self.find(id)?;
-                return Some(Notice::Position {
-                    position: queue.people_before(index) + 1,
+                return Some(AcdEvent::Position {
+                    position: queue.customers_ahead(index) + 1,
                     wait_min: queue.wait_min(now.ms_since(queue.entries[index].since)),
                 });
             }
-            Request::Reserve(number) => {
-                return Some(Notice::Reserved(
+            AcdRequest::Reserve(number) => {
+                return Some(AcdEvent::Reserved(
                     self.with_agent(&number, |agent, effects| agent.reserve(id, now, effects).ok())
                         .flatten(),
                 ));
             }
-            Request::Occupy(number) => self.with_agent(&number, |agent, effects| {
+            AcdRequest::Occupy(number) => self.with_agent(&number, |agent, effects| {
                 agent.finish_wrap_up(now, effects);
                 agent.occupy(id, now, effects);
             })?,
-            Request::Listening(number) => {
+            AcdRequest::Listening(number) => {
                 self.with_agent(&number, |agent, _| agent.is_talking |= agent.calls.contains(id))?
             }
-            Request::Bridged(number) => self.with_agent(&number, |agent, effects| {
+            AcdRequest::Bridged(number) => self.with_agent(&number, |agent, effects| {
                 if agent.calls.contains(id) {
-                    agent.bridged(now, effects);
+                    agent.mark_bridged(now, effects);
                 }
             })?,
-            Request::Release(number, how) => {
-                if how == Release::NoChannel {
+            AcdRequest::Release(number, outcome) => {
+                if outcome == Release::NoChannel {
                     self.agents.iter_mut().for_each(|agent| agent.wait_for_channel(now));
                 }
                 self.with_agent(&number, |agent, effects| {
-                    agent.release(id, &how, &routing, now, effects)
+                    agent.release(id, &outcome, &routing, now, effects)
                 });
                 let (queue, index) = self.find(id)?;
                 let entry = &mut queue.entries[index];
@@ -217,8 +219,8 @@ impl Acd {
                 entry.tried.retain(|tried| *tried != number);
                 entry.tried.push(number);
             }
-            Request::Ended => {
-                self.request(id, Request::Leave { is_answered: false }, now);
+            AcdRequest::Ended => {
+                self.request(id, AcdRequest::Leave { is_answered: false }, now);
                 self.offers.retain(|(_, offered, _)| offered != id);
                 for agent in &mut self.agents {
                     agent.held_for.take_if(|held| held == id);
@@ -249,7 +251,7 @@ impl Acd {
     }
 
     fn enqueue(&mut self, id: &ConversationId, mut ticket: Ticket, now: Micros) {
-        self.request(id, Request::Leave { is_answered: false }, now);
+        self.request(id, AcdRequest::Leave { is_answered: false }, now);
         let held = self
             .agents
             .iter_mut()
@@ -259,7 +261,8 @@ impl Acd {
             return self.effects.push(divert(id, &ticket, Exit::Closed));
         };
         let queue = &mut self.queues[index];
-        // A caller who was promised a call-back waits in its place, and is not dialled meanwhile.
+        // A caller with a pending call-back takes its queue position, and the call-back is not
+        // dialled meanwhile.
         for promised in queue.call_backs(&ticket.clone()) {
             ticket.entered_at = ticket.entered_at.min(promised.ticket.entered_at);
             ticket.priority = ticket.priority.max(promised.ticket.priority);
@@ -267,7 +270,7 @@ impl Acd {
         }
         let entry = queue.insert(id, ticket, None);
         queue.entries[entry].since = now;
-        // A caller whom a free agent can take does not have to wait.
+        // The queue limit does not apply if a free agent can take the caller.
         if held.is_none()
             && queue.config.max_waiting.is_some_and(|max| queue.callers().count() > max)
             && queue
@@ -282,12 +285,12 @@ impl Acd {
             .iter()
             .find(|(agent, _)| Some(*agent) == held && self.agents[*agent].is_free())
         {
-            let found = queue.matched(entry, &[*member], Reason::Reserved, &self.agents);
+            let found = queue.build_match(entry, &[*member], Reason::Reserved, &self.agents);
             self.offer(index, found, now);
         }
     }
 
-    /// Runs timers, routes every call that can be routed, and returns what must be done.
+    /// Runs timers, routes every call that can be routed, and returns the effects.
     pub fn settle(&mut self, now: Micros) -> Vec<Effect> {
         self.start_day(now);
         self.agents.iter_mut().for_each(|agent| agent.tick(now, &mut self.effects));
@@ -337,24 +340,24 @@ impl Acd {
             .into_iter()
             .filter_map(|index| self.agents[index].reserve(&id, now, &mut self.effects).ok())
             .collect();
-        self.offers.push((at, id, Notice::Offer { visit: entry.ticket.visit, agents, decision }));
+        self.offers.push((at, id, AcdEvent::Offer { visit: entry.ticket.visit, agents, decision }));
     }
 
-    /// One agent's state.
+    /// Returns one agent's state.
     pub fn agent(&self, number: &str) -> Option<AgentView> {
         Some(self.agents[self.index(number)?].view())
     }
 
-    /// Every agent's state, by number.
+    /// Returns every agent's state, ordered by number.
     pub fn agents(&self) -> Vec<AgentView> {
         self.agents.iter().map(AgentState::view).collect()
     }
 
-    /// Every queue's state, by name.
+    /// Returns every queue's state, ordered by name.
     pub fn queues(&self, now: Micros) -> Vec<QueueView> {
         let view = |queue: &QueueState| {
-            let count = |is: fn(&AgentState) -> bool| {
-                queue.members.iter().filter(|(index, _)| is(&self.agents[*index])).count()
+            let count = |predicate: fn(&AgentState) -> bool| {
+                queue.members.iter().filter(|(index, _)| predicate(&self.agents[*index])).count()
             };
             let waiting = queue.callers().count();
             QueueView {
@@ -366,7 +369,7 @@ impl Acd {
                     .map(|entry| now.ms_since(entry.since))
                     .max()
                     .unwrap_or(0),
-                to_dial: queue.people_before(queue.entries.len()) - waiting,
+                to_dial: queue.customers_ahead(queue.entries.len()) - waiting,
                 on_duty: count(AgentState::is_on_duty),
                 free: count(AgentState::is_free),
             }
@@ -374,7 +377,8 @@ impl Acd {
         self.queues.iter().map(view).collect()
     }
 
-    /// Takes back an [`Effect::Dial`]. The queue dials no customer before `until`, and keeps its order.
+    /// Withdraws an [`Effect::Dial`]. The queue dials no customer before `until`, and its order is
+    /// preserved.
     pub fn postpone_dial(&mut self, id: &ConversationId, until: Micros) {
         self.agents.iter_mut().for_each(|agent| drop(agent.held_for.take_if(|held| held == id)));
         let Some((queue, index)) = self.find(id) else { return };
@@ -386,5 +390,5 @@ impl Acd {
 }
 
 fn divert(id: &ConversationId, ticket: &Ticket, exit: Exit) -> Effect {
-    Effect::Notify(id.clone(), Notice::Diverted { visit: ticket.visit, exit })
+    Effect::Notify(id.clone(), AcdEvent::Diverted { visit: ticket.visit, exit })
 }

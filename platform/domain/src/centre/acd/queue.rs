@@ -1,4 +1,4 @@
-//! One queue: the order of its callers, and the choice of agents for the first that can be served.
+//! One queue: orders its callers, and chooses agents for the first one that can be served.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet, VecDeque};
@@ -9,7 +9,7 @@ use super::{Decision, Outbound, Reason, Ticket};
 use crate::centre::{Agent, Name, Queue, Routing, Strategy};
 use crate::{ConversationId, Micros};
 
-/// The most phones that `ring_all` rings at once.
+/// The maximum number of phones that `ring_all` rings at once.
 const MAX_RING_ALL: usize = 50;
 /// `{wait_min}` is the mean wait of this many answered calls.
 const RECENT_WAITS: usize = 10;
@@ -30,12 +30,12 @@ pub(super) struct QueueState {
 pub(super) struct Entry {
     pub(super) id: ConversationId,
     pub(super) ticket: Ticket,
-    /// When this wait began. The ticket may hold an earlier place.
+    /// When this wait started. The ticket's `entered_at` may be earlier.
     pub(super) since: Micros,
     pub(super) outbound: Option<Outbound>,
-    /// The agents reserved for it now.
+    /// The agents currently reserved for this entry.
     pub(super) offered: Vec<Name>,
-    /// Agents who did not take it, oldest first. They rank behind all others.
+    /// Agents who did not take the call, oldest first. They rank behind all others.
     pub(super) tried: Vec<Name>,
 }
 
@@ -72,7 +72,7 @@ impl QueueState {
         index
     }
 
-    /// The call-backs that were promised to a caller.
+    /// Returns the pending call-backs for the ticket's caller.
     pub(super) fn call_backs(&mut self, ticket: &Ticket) -> impl Iterator<Item = &mut Entry> {
         self.entries.iter_mut().filter(|entry| {
             entry.outbound.is_some()
@@ -81,8 +81,8 @@ impl QueueState {
         })
     }
 
-    /// A caller who also has a call-back counts once.
-    pub(super) fn people_before(&self, index: usize) -> usize {
+    /// Counts the customers ahead of `index`. A caller who also has a call-back counts once.
+    pub(super) fn customers_ahead(&self, index: usize) -> usize {
         let on_line: HashSet<&ConversationId> = self.callers().map(|entry| &entry.id).collect();
         let is_duplicate = |entry: &Entry| {
             let own_call = entry.outbound.as_ref().and_then(|outbound| outbound.after.as_ref());
@@ -91,17 +91,17 @@ impl QueueState {
         self.entries.iter().take(index).filter(|entry| !is_duplicate(entry)).count()
     }
 
-    /// The callers who are on the line.
+    /// Returns the callers who are on the line.
     pub(super) fn callers(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(|entry| entry.outbound.is_none())
     }
 
-    pub(super) fn note_wait(&mut self, ms: i64) {
+    pub(super) fn record_wait(&mut self, ms: i64) {
         self.recent_waits_ms.truncate(RECENT_WAITS - 1);
         self.recent_waits_ms.push_front(ms);
     }
 
-    /// The expected remaining wait, rounded up to at least a minute.
+    /// Returns the expected remaining wait in minutes, rounded up and at least 1.
     pub(super) fn wait_min(&self, waited_ms: i64) -> i64 {
         let mean_ms =
             self.recent_waits_ms.iter().sum::<i64>() / self.recent_waits_ms.len().max(1) as i64;
@@ -126,7 +126,7 @@ impl QueueState {
             self.members.iter().copied().filter(|(index, _)| agents[*index].is_free()).collect();
         free.first()?;
         let may_dial = routing.is_open(&self.config, now);
-        // Callers with the same needs get the same answer, so each kind is tried once.
+        // Callers with the same needs get the same result, so each set of needs is tried once.
         let mut unservable = Vec::new();
         for (index, entry) in waiting {
             let ticket = &entry.ticket;
@@ -167,7 +167,7 @@ impl QueueState {
                 None => (self.choose(entry, &qualified, agents), Reason::Strategy),
             };
             if !chosen.is_empty() {
-                let mut found = self.matched(index, &chosen, reason, agents);
+                let mut found = self.build_match(index, &chosen, reason, agents);
                 found.decision = Decision {
                     free: free.len(),
                     qualified: qualified.len(),
@@ -181,7 +181,7 @@ impl QueueState {
         None
     }
 
-    pub(super) fn matched(
+    pub(super) fn build_match(
         &self,
         entry: usize,
         chosen: &[(usize, u32)],
@@ -244,8 +244,10 @@ impl QueueState {
         }
         let mut tier: Vec<_> =
             qualified.iter().copied().filter(|(_, tier)| *tier == best.1).collect();
-        let sender = entry.ticket.transferred_by.as_ref();
-        tier.retain(|one| *one == best || sender != Some(&agents[one.0].config.number));
+        let transferrer = entry.ticket.transferred_by.as_ref();
+        tier.retain(|member| {
+            *member == best || transferrer != Some(&agents[member.0].config.number)
+        });
         tier.sort_by_cached_key(rank);
         tier.truncate(MAX_RING_ALL);
         tier

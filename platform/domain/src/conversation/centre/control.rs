@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::members::{Member, Part};
+use super::members::{Member, MemberRole};
 use super::{AgentEvent, Centre, Command, Effect, LegRole, Stage};
-use crate::centre::acd::{Assignment, Release, Request};
+use crate::centre::acd::{AcdRequest, Assignment, Release};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name};
-use crate::conversation::HangUpWhy;
+use crate::conversation::HangUpReason;
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
 use crate::event::EventBody;
@@ -19,46 +19,50 @@ impl Centre {
         let member =
             self.members.iter().find(|member| member.agent().as_ref() == Some(agent)).cloned();
         let result = match (command, member) {
-            (Command::Supervise { mode, agent: of }, member) => {
-                self.supervise(agent, member, mode, of, core)
+            (Command::Supervise { mode, agent: target }, member) => {
+                self.supervise(agent, member, mode, target, core)
             }
             (_, None) => Err(Refused::NoCall),
             (Command::Control(control), Some(member)) => self.control(&member, control, core),
             (Command::SecondLine(to), Some(member)) => self.open_second_line(&member, to, core),
         };
-        // A command that needs an agent is answered once the ACD has replied.
-        self.owes_reply = self.reserving.as_ref().is_some_and(|part| *part != Part::Offered);
-        if !self.owes_reply {
-            core.put(Effect::Reply(result));
+        // A command that needs an agent gets its response once the ACD has replied.
+        self.is_reply_pending =
+            self.reserving.as_ref().is_some_and(|part| *part != MemberRole::Offered);
+        if !self.is_reply_pending {
+            core.push_effect(Effect::Reply(result));
         }
     }
 
     pub(super) fn on_reserved(&mut self, mut assignment: Option<Assignment>, core: &mut Core) {
         let Some(part) = self.reserving.take() else { return };
         if let Some(Assignment { agent, .. }) =
-            assignment.take_if(|one| !one.agent.works_for(&self.application))
+            assignment.take_if(|reserved| !reserved.agent.works_for(&self.application))
         {
-            core.put(Effect::Acd(Request::Release(Arc::clone(&agent.number), Release::Withdrawn)));
+            core.push_effect(Effect::Acd(AcdRequest::Release(
+                Arc::clone(&agent.number),
+                Release::Withdrawn,
+            )));
         }
-        let is_command = std::mem::take(&mut self.owes_reply);
+        let is_command = std::mem::take(&mut self.is_reply_pending);
         if is_command {
-            core.put(Effect::Reply(
+            core.push_effect(Effect::Reply(
                 assignment.as_ref().map(drop).ok_or(Refused::TargetUnavailable),
             ));
         }
         match assignment {
             Some(assignment) => self.add_agent(assignment, part, core),
-            None if part == Part::Offered => self.fall_back(core),
-            None if matches!(part, Part::Supervisor { .. }) => {}
+            None if part == MemberRole::Offered => self.fall_back(core),
+            None if matches!(part, MemberRole::Supervisor { .. }) => {}
             // A refused command changes nothing.
             None => self.after_side_call(false, is_command, core),
         }
     }
 
     pub(super) fn may_redirect(&self, member: &Member, core: &Core) -> bool {
-        member.part == Part::Owner
+        member.role == MemberRole::Owner
             && member.is_bridged
-            && self.second().is_none()
+            && self.side_target().is_none()
             && self.second_line().is_none()
             && core.spare_legs() >= 2
     }
@@ -70,17 +74,19 @@ impl Centre {
         core: &mut Core,
     ) -> Result<(), Refused> {
         let (party, action) = (member.party, control.name());
-        let is_owner = member.part == Part::Owner && member.is_bridged;
-        let second =
-            self.second().filter(|_| is_owner).map(|second| (second.party, second.part.clone()));
+        let is_owner = member.role == MemberRole::Owner && member.is_bridged;
+        let second = self
+            .side_target()
+            .filter(|_| is_owner)
+            .map(|second| (second.party, second.role.clone()));
         let routed_line = self.routed_line().filter(|_| is_owner);
         match (control, second) {
-            (CallControl::HangUp, _) => self.leave(party, HangUpWhy::Requested, core),
+            (CallControl::HangUp, _) => self.leave(party, HangUpReason::Requested, core),
             (CallControl::Bridge, _) if member.awaits_bridge && core.is_up(party) => {
                 self.accept_offer(party, core)
             }
             // Only the phone can end its own hold.
-            (CallControl::Hold(on), None | Some((_, Part::IN_CONFERENCE)))
+            (CallControl::Hold(on), None | Some((_, MemberRole::IN_CONFERENCE)))
                 if is_owner && on != self.is_on_hold() && (on || self.is_held) =>
             {
                 self.hold(on, core)
@@ -91,7 +97,7 @@ impl Centre {
             }
             (CallControl::Transfer(to) | CallControl::Consult(to), _)
                 if matches!(to, Destination::Queue(_) | Destination::Flow(_))
-                    && !self.context.routing.has(&to) =>
+                    && !self.context.routing.contains(&to) =>
             {
                 return Err(Refused::TargetUnavailable);
             }
@@ -102,60 +108,61 @@ impl Centre {
             }
             (CallControl::Transfer(to), _) if self.may_redirect(member, core) => {
                 self.hops = 0;
-                self.call(to, Part::Transfer, core)
+                self.ring_destination(to, MemberRole::Transfer, core)
             }
             (CallControl::Consult(to), None)
                 if is_owner && self.second_line().is_none() && core.spare_legs() > 0 =>
             {
                 self.hops = 0;
-                self.call(to, Part::CONSULTED, core)
+                self.ring_destination(to, MemberRole::CONSULTED, core)
             }
             (CallControl::ConsultCancel, None) if routed_line.is_some() => {
-                self.end_second_line(HangUpWhy::Requested, core)
+                self.end_second_line(HangUpReason::Requested, core)
             }
             (CallControl::ConsultCancel, Some((second, _))) => {
-                self.leave(second, HangUpWhy::Requested, core)
+                self.leave(second, HangUpReason::Requested, core)
             }
             (CallControl::ConsultComplete, second)
-                if routed_line.is_some() || matches!(second, Some((_, Part::Consulted { .. }))) =>
+                if routed_line.is_some()
+                    || matches!(second, Some((_, MemberRole::Consulted { .. }))) =>
             {
                 self.finish_refer(200, core);
                 self.complete_consultation(party, core);
             }
             (CallControl::Conference, Some((second, part)))
-                if part == Part::CONSULTED && core.is_up(second) =>
+                if part == MemberRole::CONSULTED && core.is_up(second) =>
             {
                 self.member(second)
                     .into_iter()
-                    .for_each(|second| second.part = Part::IN_CONFERENCE);
-                self.change_leg(second, core, |leg| leg.role = LegRole::Handler);
+                    .for_each(|second| second.role = MemberRole::IN_CONFERENCE);
+                self.update_leg(second, core, |leg| leg.role = LegRole::Handler);
                 self.hold(false, core);
                 member.notify(AgentEvent::Conference, core);
             }
-            // An agent who has called a flow or a queue presses its keys.
+            // If the agent has called a flow or queue, the digits go to it.
             (CallControl::SendDtmf(digits), _)
-                if (party == self.routed() || routed_line.is_some()) && self.takes_keys() =>
+                if (party == self.routed_party() || routed_line.is_some())
+                    && self.accepts_dtmf() =>
             {
-                let routed = self.routed();
+                let routed = self.routed_party();
                 for key in digits.chars() {
-                    if self.takes_keys() && !core.is_ending() {
-                        self.on_routed(routed, LegEvent::Dtmf(key), core);
+                    if self.accepts_dtmf() && !core.is_ending() {
+                        self.on_routed_event(routed, LegEvent::Dtmf(key), core);
                     }
                 }
             }
-            (CallControl::SendDtmf(digits), second) if is_owner => core.put(Effect::SendDtmf(
-                second.map_or(self.customer(), |(second, _)| second),
-                digits,
-            )),
+            (CallControl::SendDtmf(digits), second) if is_owner => core.push_effect(
+                Effect::SendDtmf(second.map_or(self.customer(), |(second, _)| second), digits),
+            ),
             _ => return Err(Refused::CallState),
         }
         if let Some(agent) = member.agent() {
-            core.log(EventBody::AgentAction { agent, action: action.to_owned() });
+            core.log_event(EventBody::AgentAction { agent, action: action.to_owned() });
         }
         Ok(())
     }
 
-    fn takes_keys(&self) -> bool {
+    fn accepts_dtmf(&self) -> bool {
         matches!(self.stage, Stage::Flow | Stage::Voicemail { .. } | Stage::Waiting(_))
     }
 
@@ -171,7 +178,7 @@ impl Centre {
             self.transferred_by = owner.agent();
         }
         self.release_customer(core);
-        self.go(to, None, core);
+        self.route_to(to, None, core);
     }
 
     fn supervise(
@@ -189,21 +196,23 @@ impl Centre {
         {
             return Err(Refused::TargetUnavailable);
         }
-        let part = Part::Supervisor { mode, agent };
-        let has_room = self.members.len() < MAX_MEMBERS && core.spare_legs() > 0;
+        let part = MemberRole::Supervisor { mode, agent };
+        let has_capacity = self.members.len() < MAX_MEMBERS && core.spare_legs() > 0;
         match member.and_then(|member| self.member(member.party)) {
-            Some(member) if matches!(member.part, Part::Supervisor { .. }) => {
-                member.part = part;
+            Some(member) if matches!(member.role, MemberRole::Supervisor { .. }) => {
+                member.role = part;
                 member.notify_supervisor(
                     if core.is_up(member.party) { "connected" } else { "ringing" },
                     core,
                 );
             }
             Some(_) => return Err(Refused::InCall),
-            None if has_room => self.call(Destination::Agent(Arc::clone(supervisor)), part, core),
+            None if has_capacity => {
+                self.ring_destination(Destination::Agent(Arc::clone(supervisor)), part, core)
+            }
             None => return Err(Refused::CallState),
         }
-        core.log(EventBody::AgentAction {
+        core.log_event(EventBody::AgentAction {
             agent: Arc::clone(supervisor),
             action: mode.name().to_owned(),
         });

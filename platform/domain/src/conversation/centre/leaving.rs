@@ -1,53 +1,58 @@
-//! What happens to the call when an agent or outside number leaves it.
+//! Continues or ends the call when an agent or outside number leaves it.
 
 use std::sync::Arc;
 
-use super::members::{Member, Part, Subject};
+use super::members::{EventSubject, Member, MemberRole};
 use super::{AgentEvent, Centre, Effect, LegRole, Stage, Subtype, Visit};
 use crate::EndKind;
 use crate::call_cause::CallCause;
-use crate::centre::acd::{Exit, Release, Request};
+use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
 use crate::conversation::leg::Leg;
-use crate::conversation::{HangUpWhy, LegOutcome, Party, Segment, Timer};
+use crate::conversation::{HangUpReason, LegOutcome, Party, Segment, Timer};
 use crate::policy::Rule;
 
 impl Centre {
-    /// A member has left or is to leave. Decides how the call continues.
-    pub(super) fn leave(&mut self, party: Party, why: HangUpWhy, core: &mut Core) {
+    /// Removes a member and decides how the call continues.
+    pub(super) fn leave(&mut self, party: Party, reason: HangUpReason, core: &mut Core) {
         match self.member(party).cloned() {
-            Some(owner) if owner.part == Part::Owner => {
-                return self.on_owner_left(&owner, why, core);
+            Some(owner) if owner.role == MemberRole::Owner => {
+                return self.on_owner_left(&owner, reason, core);
             }
-            Some(Member { part: Part::SecondLine { .. }, .. }) => {
-                return self.end_second_line(why, core);
+            Some(Member { role: MemberRole::SecondLine { .. }, .. }) => {
+                return self.end_second_line(reason, core);
             }
             _ => {}
         }
-        let Some(member) = self.remove(party, why, core) else { return };
+        let Some(member) = self.remove(party, reason, core) else { return };
         if self.follow_forward(&member, core) {
             return;
         }
-        match member.part {
-            Part::Offered if matches!(self.stage, Stage::Forwarding { .. }) => {
-                // Ringing until the timeout is a wait, so this is not a tight loop.
+        match member.role {
+            MemberRole::Offered if matches!(self.stage, Stage::Forwarding { .. }) => {
+                // A full ring timeout has passed, so this is not a tight loop.
                 if core.leg(party).and_then(|leg| leg.hangup_reason())
-                    == Some(HangUpWhy::RingTimeout.name())
+                    == Some(HangUpReason::RingTimeout.name())
                 {
                     self.hops = 0;
                 }
                 self.fall_back(core);
             }
-            Part::Caller => self.on_customer_left(party, core),
-            Part::Transfer | Part::Consulted { .. } => {
-                self.after_side_call(member.is_bridged, member.part == Part::IN_CONFERENCE, core)
-            }
-            Part::Offered | Part::Supervisor { .. } | Part::Owner | Part::SecondLine { .. } => {}
+            MemberRole::Caller => self.on_customer_left(party, core),
+            MemberRole::Transfer | MemberRole::Consulted { .. } => self.after_side_call(
+                member.is_bridged,
+                member.role == MemberRole::IN_CONFERENCE,
+                core,
+            ),
+            MemberRole::Offered
+            | MemberRole::Supervisor { .. }
+            | MemberRole::Owner
+            | MemberRole::SecondLine { .. } => {}
         }
     }
 
-    /// A transfer has failed, or a consultation is over.
+    /// Continues the call after a failed transfer or a finished consultation.
     pub(super) fn after_side_call(
         &mut self,
         was_answered: bool,
@@ -58,31 +63,37 @@ impl Centre {
         self.finish_refer(480, core);
         match (self.owner(), self.second_line()) {
             (None, _) => self.return_to_queue(core),
-            (_, Some(_)) if was_answered => self.end_second_line(HangUpWhy::OtherPartyLeft, core),
+            (_, Some(_)) if was_answered => {
+                self.end_second_line(HangUpReason::OtherPartyLeft, core)
+            }
             (_, Some(_)) => self.fail_second_line(core),
             (_, None) if keeps_hold => {}
             (_, None) => self.hold(false, core),
         }
     }
 
-    fn on_owner_left(&mut self, owner: &Member, why: HangUpWhy, core: &mut Core) {
+    fn on_owner_left(&mut self, owner: &Member, reason: HangUpReason, core: &mut Core) {
         let is_lost = core.leg(owner.party).is_some_and(Leg::is_lost);
-        // A customer whom the agent has dialled did not ask for a queue.
+        // A customer dialled by the agent (the first leg) is not sent to a queue.
         let was_never_heard = owner.has_no_audio && owner.party != Party::FIRST;
         let is_unintended =
             (is_lost && self.is_parked) || was_never_heard || self.has_just_failed_transfer(owner);
-        if is_lost || !self.hang_up_transfers(owner) {
-            let is_alone = !is_lost && !is_unintended && self.barging(core).is_none();
+        if is_lost || !self.hang_up_completes_transfer(owner) {
+            let is_alone = !is_lost && !is_unintended && self.barging_supervisor(core).is_none();
             if is_alone && self.has_private_line() {
-                core.hang_up(owner.party, why);
+                core.hang_up(owner.party, reason);
                 return self.continue_second_line(owner.party, core);
             }
-            if self.second().is_none_or(|second| second.part != Part::IN_CONFERENCE) {
-                self.end_second_line(HangUpWhy::OtherPartyLeft, core);
-                self.remove_all(|one| one.part == Part::CONSULTED, HangUpWhy::OtherPartyLeft, core);
+            if self.side_target().is_none_or(|target| target.role != MemberRole::IN_CONFERENCE) {
+                self.end_second_line(HangUpReason::OtherPartyLeft, core);
+                self.remove_all(
+                    |member| member.role == MemberRole::CONSULTED,
+                    HangUpReason::OtherPartyLeft,
+                    core,
+                );
             }
         }
-        self.remove(owner.party, why, core);
+        self.remove(owner.party, reason, core);
         match self.hand_over(owner, core) {
             true => {}
             false if was_never_heard && self.is_only_handler(owner.party) => {
@@ -98,10 +109,10 @@ impl Centre {
         legs.all(|(index, leg)| leg.role != LegRole::Handler || index == usize::from(party.0))
     }
 
-    /// The customer's first agent was never heard, so the call is not answered yet.
+    /// Marks the call as unanswered again, because its first agent never sent audio.
     fn undo_answer(&mut self, owner: Party, core: &mut Core) {
         core.bridged_at = None;
-        self.change_leg(owner, core, |leg| leg.role = LegRole::Offered);
+        self.update_leg(owner, core, |leg| leg.role = LegRole::Offered);
         if let Some(Visit { agent, talk_ms, hold_ms, shares, .. }) =
             self.visit.as_mut().map(|visit| &mut visit.record)
         {
@@ -109,18 +120,18 @@ impl Centre {
         }
         self.transferred_by = None;
         self.release_customer(core);
-        if !self.wait_again(core) {
+        if !self.requeue(core) {
             return self.say_goodbye(Segment::AgentsBusy, core);
         }
         if let Some(visit) = &mut self.visit {
             (visit.record.exit, visit.is_returned) = (None, false);
-            core.put(Effect::Visit(visit.record.clone()));
+            core.push_effect(Effect::Visit(visit.record.clone()));
         }
     }
 
-    /// Whether hanging up completes the owner's consultation. With two lines it does so only if the
-    /// phone holds the customer and talks on a line that stays inside the contact centre.
-    fn hang_up_transfers(&self, owner: &Member) -> bool {
+    /// Whether hanging up completes the owner's consultation. With two lines, this requires that
+    /// the customer is on hold and that the active line's call stays inside the contact centre.
+    fn hang_up_completes_transfer(&self, owner: &Member) -> bool {
         self.second_line().is_none_or(|line| {
             let is_outside = self.members.iter().any(|member| member.number.is_some());
             owner.is_holding && !line.is_holding && !is_outside && self.has_private_line()
@@ -128,19 +139,20 @@ impl Centre {
     }
 
     pub(super) fn complete_consultation(&mut self, owner: Party, core: &mut Core) {
-        if let Some(owner) = self.remove(owner, HangUpWhy::Normal, core) {
+        if let Some(owner) = self.remove(owner, HangUpReason::Normal, core) {
             self.hand_over(&owner, core);
         }
     }
 
-    fn barging(&self, core: &Core) -> Option<&Member> {
+    fn barging_supervisor(&self, core: &Core) -> Option<&Member> {
         self.members.iter().find(|member| {
-            matches!(member.part, Part::Supervisor { mode: Supervision::Barge, .. })
+            matches!(member.role, MemberRole::Supervisor { mode: Supervision::Barge, .. })
                 && core.is_up(member.party)
         })
     }
 
-    /// Gives the customer of an owner who has left to the next party. Returns false if there is none.
+    /// Passes the customer to the next party after the owner has left. Returns false if there is
+    /// none.
     fn hand_over(&mut self, owner: &Member, core: &mut Core) -> bool {
         (self.transferred_by, self.refer) = (owner.agent(), None);
         if self.routed_line().is_some() {
@@ -148,74 +160,76 @@ impl Centre {
             return true;
         }
         self.merge_second_line(core);
-        let next = self.second().or(self.barging(core)).map(|next| next.party);
+        let next = self.side_target().or(self.barging_supervisor(core)).map(|next| next.party);
         let Some(next) = next.and_then(|next| self.member(next)) else { return false };
         let party = next.party;
-        if matches!(next.part, Part::Consulted { .. }) {
-            core.put(Effect::ShowCustomer(party));
+        if matches!(next.role, MemberRole::Consulted { .. }) {
+            core.push_effect(Effect::ShowCustomer(party));
         }
-        if next.part == Part::IN_CONFERENCE {
+        if next.role == MemberRole::IN_CONFERENCE {
             next.notify(AgentEvent::Control, core);
             self.make_owner(party, core);
             return true;
         }
         next.notify_supervisor("ended", core);
-        next.part = Part::Transfer;
-        next.own.get_or_insert(Subject::new(party, Subtype::Transfer, owner.agent())).subtype =
-            Subtype::Transfer;
+        next.role = MemberRole::Transfer;
+        next.own_subject
+            .get_or_insert(EventSubject::new(party, Subtype::Transfer, owner.agent()))
+            .subtype = Subtype::Transfer;
         if core.is_up(party) {
             self.complete_transfer(party, core);
         }
         true
     }
 
-    /// The customer has lost their agent, and waits in the queue that connected them, or else in
-    /// one of that agent's.
+    /// Requeues a customer who has lost their agent: in the queue that connected them, or else in
+    /// one of that agent's queues.
     fn return_to_queue(&mut self, core: &mut Core) {
         self.release_customer(core);
-        if self.wait_again(core) {
+        if self.requeue(core) {
             return;
         }
         let agent =
             self.transferred_by.as_ref().and_then(|agent| self.context.routing.agents.get(agent));
-        let of_agent = agent
+        let ticket_for_agent_queue = agent
             .and_then(|agent| agent.queues.keys().next())
-            .map(|queue| self.ticket(Arc::clone(queue)));
-        match of_agent {
+            .map(|queue| self.new_ticket(Arc::clone(queue)));
+        match ticket_for_agent_queue {
             Some(ticket) => self.enqueue(ticket, core),
             None => self.say_goodbye(Segment::AgentsBusy, core),
         }
     }
 
-    /// Leaves the customer alone, to be routed again.
+    /// Disconnects the other parties, so that the customer can be routed again.
     pub(super) fn release_customer(&mut self, core: &mut Core) {
-        self.end_second_line(HangUpWhy::Normal, core);
+        self.end_second_line(HangUpReason::Normal, core);
         self.close_visit(Exit::Answered, core);
-        self.remove_all(|member| member.part != Part::Caller, HangUpWhy::Normal, core);
+        self.remove_all(|member| member.role != MemberRole::Caller, HangUpReason::Normal, core);
         (self.stage, self.is_held) = (Stage::Flow, false);
     }
 
-    /// Newest first, so that a consultation's last event precedes its owner's.
+    /// Removes matching members, newest first, so that a consultation's last event precedes its
+    /// owner's.
     pub(super) fn remove_all(
         &mut self,
-        which: impl Fn(&Member) -> bool,
-        why: HangUpWhy,
+        predicate: impl Fn(&Member) -> bool,
+        reason: HangUpReason,
         core: &mut Core,
     ) {
-        while let Some(member) = self.members.iter().rfind(|member| which(member)) {
-            self.remove(member.party, why, core);
+        while let Some(member) = self.members.iter().rfind(|member| predicate(member)) {
+            self.remove(member.party, reason, core);
         }
     }
 
     /// Hangs up a member, sends the last events, and releases its agent.
-    fn remove(&mut self, party: Party, why: HangUpWhy, core: &mut Core) -> Option<Member> {
+    fn remove(&mut self, party: Party, reason: HangUpReason, core: &mut Core) -> Option<Member> {
         let member =
             self.members.remove(self.members.iter().position(|member| member.party == party)?);
         let outcome = |party| core.leg(party).and_then(|leg| leg.outcome());
         let own_outcome = outcome(party);
         let is_about_customer =
-            member.own.as_ref().is_some_and(|own| own.subtype == Subtype::Customer);
-        let last = match outcome(member.own.as_ref().map_or(party, |own| own.party))
+            member.own_subject.as_ref().is_some_and(|own| own.subtype == Subtype::Customer);
+        let final_event = match outcome(member.own_subject.as_ref().map_or(party, |own| own.party))
             .map(|outcome| outcome.cause)
         {
             _ if member.is_bridged => ("completed", ""),
@@ -223,63 +237,72 @@ impl Centre {
             // The event describes the customer, who was never dialled.
             Some(_) if self.customer.is_none() && is_about_customer => ("failed", "failed"),
             Some(cause) => ("failed", cause.as_str()),
-            None if why == HangUpWhy::RingTimeout => ("failed", "time-out"),
+            None if reason == HangUpReason::RingTimeout => ("failed", "time-out"),
             None => ("failed", "canceled"),
         };
         core.effects.disarm(Timer::Bridge(party));
-        core.hang_up(party, why);
+        core.hang_up(party, reason);
         for index in 0..self.members.len() {
-            if let Some(side) = self.members[index].side.take_if(|side| side.party == party) {
-                self.emit(&self.members[index], &side, last, false, core);
+            if let Some(side) = self.members[index].side_subject.take_if(|side| side.party == party)
+            {
+                self.emit_call_event(&self.members[index], &side, final_event, false, core);
             }
         }
-        if let Some(side) = member.side.as_ref().filter(|side| side.subtype == Subtype::ConsultOut)
+        if let Some(side) =
+            member.side_subject.as_ref().filter(|side| side.subtype == Subtype::ConsultOut)
         {
-            self.emit(&member, side, ("completed", ""), false, core);
+            self.emit_call_event(&member, side, ("completed", ""), false, core);
         }
-        if let Some(own) = &member.own {
-            self.emit(&member, own, last, true, core);
+        if let Some(own) = &member.own_subject {
+            self.emit_call_event(&member, own, final_event, true, core);
         }
         member.notify_supervisor("ended", core);
         let is_missed = match &own_outcome {
             Some(outcome) => is_miss(outcome),
-            None => matches!(why, HangUpWhy::RingTimeout | HangUpWhy::Requested),
+            None => matches!(reason, HangUpReason::RingTimeout | HangUpReason::Requested),
         };
-        let end = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
+        let end_kind = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
         let release = match (self.visit_key(&member), &self.stage) {
-            _ if member.has_no_audio || end == Some(EndKind::MediaFailed) => Release::NoAudio,
+            _ if member.has_no_audio || end_kind == Some(EndKind::MediaFailed) => Release::NoAudio,
             (visit, _) if member.is_bridged => Release::Talked { visit },
-            (Some((queue, _)), Stage::Waiting(_)) if is_missed && member.part == Part::Offered => {
+            (Some((queue, _)), Stage::Waiting(_))
+                if is_missed && member.role == MemberRole::Offered =>
+            {
                 Release::Missed { queue }
             }
             (_, Stage::Waiting(_)) if own_outcome.as_ref().is_some_and(lacks_channel) => {
                 Release::NoChannel
             }
-            _ if own_outcome.is_some() && member.part == Part::Offered => Release::Unavailable,
-            // The queue must not ring them at once for the customer whom they have declined.
-            _ if is_missed && member.part == Part::Transfer => Release::Unavailable,
+            _ if own_outcome.is_some() && member.role == MemberRole::Offered => {
+                Release::Unavailable
+            }
+            // The queue must not immediately offer the agent the customer they just declined.
+            _ if is_missed && member.role == MemberRole::Transfer => Release::Unavailable,
             _ => Release::Withdrawn,
         };
         if let Some(agent) = member.agent() {
-            let is_listener = |other: &Member| match &other.part {
-                Part::Supervisor { mode, agent: of } => *of == agent && *mode != Supervision::Barge,
+            let is_listener = |other: &Member| match &other.role {
+                MemberRole::Supervisor { mode, agent: target_agent } => {
+                    *target_agent == agent && *mode != Supervision::Barge
+                }
                 _ => false,
             };
-            self.remove_all(is_listener, HangUpWhy::OtherPartyLeft, core);
-            core.put(Effect::Acd(Request::Release(agent, release)));
+            self.remove_all(is_listener, HangUpReason::OtherPartyLeft, core);
+            core.push_effect(Effect::Acd(AcdRequest::Release(agent, release)));
         }
         Some(member)
     }
 }
 
-/// Whether the phone rang and was not picked up. A busy or unreachable phone is no miss.
+/// Whether the phone rang and was not picked up. A busy or unreachable phone does not count.
 fn is_miss(outcome: &LegOutcome) -> bool {
     let is_declined = outcome.termination.kind == EndKind::Rejected
         && (outcome.ring_at.is_some() || outcome.termination.sip_code == Some(603));
     is_declined || matches!(outcome.cause, CallCause::NoAnswer | CallCause::TimeOut)
 }
 
-/// A refusal names a limit or a policy rule.
+/// Whether the leg was refused for lack of a channel. A refusal's text names a limit or a policy
+/// rule.
 fn lacks_channel(outcome: &LegOutcome) -> bool {
     outcome.termination.kind == EndKind::Refused
         && matches!(Rule::by_name(&outcome.termination.text), None | Some(Rule::TrunksDown))

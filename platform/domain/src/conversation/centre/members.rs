@@ -3,21 +3,21 @@
 use std::sync::Arc;
 
 use super::{AgentEvent, CallEvent, Centre, Effect, PartyView, Subtype};
-use crate::centre::acd::{Assignment, Request};
+use crate::centre::acd::{AcdRequest, Assignment};
 use crate::centre::operation::Supervision;
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
 use crate::conversation::{Output, Party, Segment};
 use crate::{Micros, Number};
 
-/// What a member does in the call.
+/// A member's role in the call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Part {
-    /// Rung for a customer who has nobody yet.
+pub(super) enum MemberRole {
+    /// Being rung for a customer who has no agent yet.
     Offered,
-    /// Has the customer. There is at most one.
+    /// Handles the customer. There is at most one.
     Owner,
-    /// Rung to take the customer over.
+    /// The target of a transfer.
     Transfer,
     Consulted {
         is_in_conference: bool,
@@ -28,14 +28,14 @@ pub(super) enum Part {
     },
     /// The owner's SIP phone, calling on its second line.
     SecondLine {
-        /// Its call has failed, and it hears the busy tone.
+        /// The line's call has failed, and the line hears the busy tone.
         has_failed: bool,
     },
     /// An agent who called a colleague, queue or flow, and so is the customer.
     Caller,
 }
 
-impl Part {
+impl MemberRole {
     pub(super) const CONSULTED: Self = Self::Consulted { is_in_conference: false };
     pub(super) const IN_CONFERENCE: Self = Self::Consulted { is_in_conference: true };
 }
@@ -44,54 +44,54 @@ impl Part {
 #[derive(Debug, Clone)]
 pub(super) struct Member {
     pub(super) party: Party,
-    pub(super) part: Part,
+    pub(super) role: MemberRole,
     /// Absent for an outside number.
     pub(super) assignment: Option<Assignment>,
     /// Set for an outside number.
     pub(super) number: Option<Number>,
     pub(super) is_muted: bool,
-    /// Its phone has put this line on hold.
+    /// The phone has put this line on hold.
     pub(super) is_holding: bool,
-    /// Its SIP phone has answered, but has never sent audio.
+    /// The SIP phone has answered, but has never sent audio.
     pub(super) has_no_audio: bool,
-    /// When its REFER last failed, unless it has resumed the call since.
+    /// The time of the last failed REFER. Cleared when the phone resumes the call.
     pub(super) refer_failed_at: Option<Micros>,
-    /// Where its phone has forwarded the call.
+    /// The destination to which the phone has forwarded the call.
     pub(super) forward_to: Option<Destination>,
-    /// Has picked up and heard its prompt.
+    /// The member has picked up and heard the prompt.
     pub(super) is_ready: bool,
     pub(super) is_bridged: bool,
-    /// Its SIP phone answers by itself, so the call waits for `bridge`.
+    /// The SIP phone auto-answers, so the call waits for the `bridge` command.
     pub(super) awaits_bridge: bool,
-    /// The leg that its own call events describe.
-    pub(super) own: Option<Subject>,
-    /// The transfer or consultation that it has started.
-    pub(super) side: Option<Subject>,
-    /// The state that its agent was last sent.
+    /// The leg that this member's own call events describe.
+    pub(super) own_subject: Option<EventSubject>,
+    /// The transfer or consultation that this member started.
+    pub(super) side_subject: Option<EventSubject>,
+    /// The hold state last sent to the agent.
     pub(super) reported_hold: bool,
     pub(super) reported_parties: Vec<PartyView>,
 }
 
 /// A leg as an agent's call events describe it.
 #[derive(Debug, Clone)]
-pub(super) struct Subject {
+pub(super) struct EventSubject {
     pub(super) party: Party,
     pub(super) subtype: Subtype,
     pub(super) co_agent: Option<Name>,
     pub(super) has_rung: bool,
 }
 
-impl Subject {
+impl EventSubject {
     pub(super) fn new(party: Party, subtype: Subtype, co_agent: Option<Name>) -> Self {
         Self { party, subtype, co_agent, has_rung: false }
     }
 }
 
 impl Member {
-    pub(super) fn new(party: Party, part: Part, assignment: Option<Assignment>) -> Self {
+    pub(super) fn new(party: Party, role: MemberRole, assignment: Option<Assignment>) -> Self {
         Self {
             party,
-            part,
+            role,
             assignment,
             number: None,
             is_muted: false,
@@ -102,8 +102,8 @@ impl Member {
             is_ready: false,
             is_bridged: false,
             awaits_bridge: false,
-            own: None,
-            side: None,
+            own_subject: None,
+            side_subject: None,
             reported_hold: false,
             reported_parties: Vec::new(),
         }
@@ -113,28 +113,28 @@ impl Member {
         self.assignment.as_ref().map(|assignment| Arc::clone(&assignment.agent.number))
     }
 
-    /// Whether it is a WebPhone that picks up without ringing.
+    /// Whether this is a WebPhone that picks up without ringing.
     pub(super) fn answers_silently(&self) -> bool {
-        self.assignment
-            .as_ref()
-            .is_some_and(|one| one.agent.auto_answer && one.phone == PhoneType::Browser)
+        self.assignment.as_ref().is_some_and(|assignment| {
+            assignment.agent.auto_answer && assignment.phone == PhoneType::Browser
+        })
     }
 
-    /// A colleague must not be able to open an agent's microphone unnoticed.
+    /// Beeps on auto-answer, so that a colleague cannot open an agent's microphone unnoticed.
     pub(super) fn announce_auto_answer(&self, core: &mut Core) {
         if self.answers_silently() {
-            core.effects.put(Output::Announce { party: self.party, what: Segment::Beep });
+            core.effects.push(Output::Announce { party: self.party, segment: Segment::Beep });
         }
     }
 
     pub(super) fn notify(&self, event: AgentEvent, core: &mut Core) {
         if let Some(agent) = self.agent() {
-            core.put(Effect::Agent(agent, event));
+            core.push_effect(Effect::Agent(agent, event));
         }
     }
 
     pub(super) fn notify_supervisor(&self, state: &'static str, core: &mut Core) {
-        if let Part::Supervisor { mode, agent } = self.part.clone() {
+        if let MemberRole::Supervisor { mode, agent } = self.role.clone() {
             self.notify(AgentEvent::Supervise { mode, state, agent }, core);
         }
     }
@@ -143,7 +143,7 @@ impl Member {
         if !std::mem::replace(&mut self.is_bridged, true)
             && let Some(agent) = self.agent()
         {
-            core.put(Effect::Acd(Request::Bridged(agent)));
+            core.push_effect(Effect::Acd(AcdRequest::Bridged(agent)));
         }
     }
 }
@@ -154,33 +154,33 @@ impl Centre {
     }
 
     pub(super) fn owner(&self) -> Option<&Member> {
-        self.members.iter().find(|member| member.part == Part::Owner)
+        self.members.iter().find(|member| member.role == MemberRole::Owner)
     }
 
     pub(super) fn owner_mut(&mut self) -> Option<&mut Member> {
-        self.members.iter_mut().find(|member| member.part == Part::Owner)
+        self.members.iter_mut().find(|member| member.role == MemberRole::Owner)
     }
 
     /// The target of the transfer or consultation in progress.
-    pub(super) fn second(&self) -> Option<&Member> {
-        self.members
-            .iter()
-            .find(|member| matches!(member.part, Part::Transfer | Part::Consulted { .. }))
+    pub(super) fn side_target(&self) -> Option<&Member> {
+        self.members.iter().find(|member| {
+            matches!(member.role, MemberRole::Transfer | MemberRole::Consulted { .. })
+        })
     }
 
-    /// The queue and the number of the visit that a member serves.
+    /// The queue and visit number that a member serves.
     pub(super) fn visit_key(&self, member: &Member) -> Option<(Name, u16)> {
-        let visit = match member.part {
-            Part::Offered | Part::Consulted { .. } => self.serving(),
-            _ => self.serving_customer(),
+        let visit = match member.role {
+            MemberRole::Offered | MemberRole::Consulted { .. } => self.active_visit(),
+            _ => self.active_customer_visit(),
         };
         visit.map(|visit| (Arc::clone(&visit.queue.name), visit.record.number))
     }
 
-    pub(super) fn emit(
+    pub(super) fn emit_call_event(
         &self,
         member: &Member,
-        subject: &Subject,
+        subject: &EventSubject,
         (name, cause): (&'static str, &'static str),
         is_last: bool,
         core: &mut Core,
@@ -193,7 +193,7 @@ impl Centre {
         } else {
             "ringing"
         };
-        let Subject { party, subtype, co_agent, .. } = subject.clone();
+        let EventSubject { party, subtype, co_agent, .. } = subject.clone();
         let is_bridged = member.is_bridged && name == "answered";
         member.notify(
             AgentEvent::Call(CallEvent {
@@ -202,7 +202,7 @@ impl Centre {
                 party,
                 state,
                 is_bridged,
-                can_control: member.part != Part::Caller,
+                can_control: member.role != MemberRole::Caller,
                 cause,
                 co_agent,
                 phone,
@@ -213,26 +213,31 @@ impl Centre {
         );
     }
 
-    /// Sends an event of a leg to each agent whose events describe it.
-    pub(super) fn report(&self, party: Party, name: &'static str, core: &mut Core) {
+    /// Sends a leg's event to each agent whose call events describe that leg.
+    pub(super) fn report_leg_event(&self, party: Party, name: &'static str, core: &mut Core) {
         for member in &self.members {
-            for subject in
-                member.own.iter().chain(&member.side).filter(|subject| subject.party == party)
+            for subject in member
+                .own_subject
+                .iter()
+                .chain(&member.side_subject)
+                .filter(|subject| subject.party == party)
             {
-                self.emit(member, subject, (name, ""), false, core);
+                self.emit_call_event(member, subject, (name, ""), false, core);
             }
         }
     }
 
     pub(super) fn report_ringing(&mut self, party: Party, core: &mut Core) {
         let mut is_new = false;
-        for subject in
-            self.members.iter_mut().flat_map(|member| member.own.iter_mut().chain(&mut member.side))
+        for subject in self
+            .members
+            .iter_mut()
+            .flat_map(|member| member.own_subject.iter_mut().chain(&mut member.side_subject))
         {
             is_new |= subject.party == party && !std::mem::replace(&mut subject.has_rung, true);
         }
         if is_new {
-            self.report(party, "ringing", core);
+            self.report_leg_event(party, "ringing", core);
         }
     }
 }

@@ -1,19 +1,18 @@
 //! The plan, inputs and effects of a contact-centre call.
-#![expect(missing_docs, reason = "message fields are named for their contents")]
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::campaign::Variables;
-use crate::centre::acd::{Assignment, Exit, Notice, Request, Ticket};
+use crate::centre::acd::{AcdEvent, AcdRequest, Assignment, Exit, Ticket};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
 use crate::conversation::{DialOptions, Party};
 use crate::stream::StreamSpec;
 use crate::{ApplicationId, Micros, Number};
 
-/// How a call starts.
+/// The initial parameters of a contact-centre call.
 #[derive(Debug)]
 pub struct Plan {
     pub origin: Origin,
@@ -33,31 +32,31 @@ pub enum Origin {
     Inbound(Option<Destination>),
     /// An agent calls, from PhoneKit or from a phone's keypad.
     Agent { assignment: Assignment, to: Destination, is_keypad: bool },
-    /// We dial a customer, play the greeting, and queue them.
+    /// The platform dials a customer, plays the greeting, and queues them.
     Outbound { customer: Number, greeting: Prompt, ticket: Ticket },
-    /// We dial a customer and start a flow.
+    /// The platform dials a customer and starts a flow.
     Flow { customer: Number, flow: Name },
 }
 
-/// An input that only contact-centre calls have.
+/// An input specific to contact-centre calls.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Message {
-    Acd(Notice),
-    /// Answers [`Effect::Ask`].
+    Acd(AcdEvent),
+    /// The result of [`Effect::CallWebhook`].
     Reply(Result<ivr::Reply, String>),
-    /// Answers [`Effect::StartStream`], or ends the stream of [`Message::JoinStream`]. `None` is a
-    /// failure.
+    /// The result of [`Effect::StartStream`], or the end of a [`Message::JoinStream`] stream.
+    /// `None` is a failure.
     StreamDone(Option<ivr::Reply>),
     /// A two-way stream has connected.
     StreamConnected,
-    /// The API has connected a two-way stream, which takes the customer from wherever they are.
+    /// The API has connected a two-way stream, which takes over the customer at any stage.
     JoinStream {
         max_s: u32,
         otherwise: Option<Destination>,
     },
-    /// Answers [`Effect::StoreCallBack`].
+    /// The result of [`Effect::StoreCallBack`].
     CallBackStored(bool),
-    /// Answered with exactly one [`Effect::Reply`], unless the call is ending.
+    /// Produces exactly one [`Effect::Reply`], unless the call is ending.
     Command(Name, Command),
     /// A SIP phone held or resumed a leg.
     PhoneHold(Party, bool),
@@ -67,7 +66,7 @@ pub enum Message {
     Forwarded(Party, Destination),
 }
 
-/// What an agent asks of a call.
+/// An agent's command to a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Command {
     Control(CallControl),
@@ -79,7 +78,7 @@ pub enum Command {
     SecondLine(Destination),
 }
 
-/// An effect that only contact-centre calls have.
+/// An effect specific to contact-centre calls.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
     /// Precedes every other output for the leg.
@@ -92,18 +91,18 @@ pub enum Effect {
     /// Send 180 on an inbound leg.
     Ring(Party),
     Answer(Party),
-    /// The audio of the next `Prompt` or `QueueMusic` segment.
+    /// Load the audio of the next `Prompt` or `QueueMusic` segment.
     Load(Prompt),
-    Acd(Request),
+    Acd(AcdRequest),
     /// POST to an `ask` step's URL, or else to the application's `inbound_url`.
-    Ask {
+    CallWebhook {
         url: Option<String>,
         step: Option<(Name, Name)>,
         wait_s: u32,
     },
     /// Connect the routed leg to a WebSocket.
     StartStream(StreamSpec),
-    /// Close the stream whose [`Message::StreamDone`] is awaited. None follows.
+    /// Close the current stream. No [`Message::StreamDone`] follows.
     StopStream,
     /// The next recording is a voicemail, taken at this flow and step.
     Voicemail(Name, Name),
@@ -113,10 +112,10 @@ pub enum Effect {
     Reply(Result<(), Refused>),
     ReferResult(Party, u16),
     SendDtmf(Party, String),
-    /// A phone that shows a colleague now talks to the customer.
+    /// Show the customer on a phone that was showing a colleague.
     ShowCustomer(Party),
-    /// The customer has left, and a second line's call to this destination goes on. The party takes
-    /// the customer's place.
+    /// The customer has left, and the second line's call to this destination continues. The party
+    /// becomes the customer.
     SecondCall(Party, Destination),
 }
 
@@ -127,12 +126,12 @@ pub enum Target {
     Incoming,
     /// A number over a trunk. `by` is the agent whose caller ID applies.
     Number { to: Number, by: Option<Name> },
-    /// The SIP phone or WebPhone that the leg's info names. It shows `colleague`, or else the
+    /// The SIP phone or WebPhone named in the leg's info. It displays `colleague`, or else the
     /// customer.
     Phone { auto_answer: bool, colleague: Option<Name> },
 }
 
-/// What is stored with a contact-centre leg.
+/// The stored attributes of a contact-centre leg.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LegInfo {
     pub role: LegRole,
@@ -191,7 +190,7 @@ pub struct Visit {
     pub agent: Option<Name>,
     pub talk_ms: i64,
     pub hold_ms: i64,
-    /// The parts of `talk_ms` and `hold_ms` in which each agent had the customer.
+    /// `talk_ms` and `hold_ms`, split by the agent who handled the customer.
     pub shares: Vec<Share>,
 }
 
@@ -204,7 +203,7 @@ pub struct Share {
 }
 
 impl Visit {
-    /// Adds talk or hold time to the visit, and to the share of the agent who has the customer.
+    /// Adds talk or hold time to the visit, and to the owning agent's share.
     pub(super) fn add_time(&mut self, owner: Option<Name>, is_held: bool, ms: i64) {
         let (talk_ms, hold_ms) = if is_held { (0, ms) } else { (ms, 0) };
         self.talk_ms += talk_ms;
@@ -284,7 +283,7 @@ pub struct CallEvent {
 }
 
 impl CallEvent {
-    /// `failedSide`: whose leg failed. Empty if the call was withdrawn.
+    /// `failedSide`: the side whose leg failed. Empty if the call was withdrawn.
     pub fn failed_side(&self) -> &'static str {
         match (self.name, self.cause, self.is_own_leg) {
             ("failed", "canceled", _) => "",

@@ -13,31 +13,32 @@ mod route;
 mod second_line;
 mod stream;
 
-use self::members::{Member, Part};
+use self::members::{Member, MemberRole};
 pub use self::messages::{
     AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, PartyKind,
     PartyState, PartyView, Plan, Share, Subtype, Target, Visit,
 };
-use self::queue::{Heard, QueueVisit, Waiting};
-use self::second_line::LineCall;
+use self::queue::{PlayedPrompts, QueueVisit, Waiting};
+use self::second_line::SecondLineCall;
 use crate::campaign::Variables;
-use crate::centre::acd::{Exit, Notice, Ticket};
+use crate::centre::acd::{AcdEvent, Exit, Ticket};
 use crate::centre::ivr::{Context, Ivr};
 use crate::centre::{Destination, Name, ivr};
 use crate::conversation::core::{Core, Event};
 use crate::conversation::leg::LegEvent;
 use crate::conversation::{
-    AddRefusal, ByeType, ConversationPhase, DialOptions, EndedBy, Ending, HangUpWhy, Output, Party,
-    PlayEnd, Segment, Summary, Timer,
+    AddRefusal, ByeType, ConversationPhase, DialOptions, EndedBy, Ending, HangUpReason, Output,
+    Party, PlayEnd, Segment, Summary, Timer,
 };
 use crate::event::EventBody;
 use crate::{ApplicationId, Micros};
 
-/// A caller who only listens may send no media, so silence ends an unconnected call only this late.
+/// A caller who only listens may send no media, so silence ends an unconnected call only after this
+/// long.
 const SILENT_CALLER_MS: u32 = 3_600_000;
 /// How long an agent hears the busy tone after their call has failed.
 const BUSY_TONE_MS: u32 = 2_000;
-/// The switch needs 2 s to give up a silent phone and call the agent's next one.
+/// The switch needs 2 s to give up on an unresponsive phone and call the agent's next one.
 const PHONE_NO_REPLY_MS: u32 = 2_500;
 
 #[derive(Debug)]
@@ -48,9 +49,9 @@ pub(super) struct Centre {
     dial: DialOptions,
     context: Context,
     stage: Stage,
-    /// Absent until an agent who calls out has picked up.
+    /// `None` until an agent who calls out has picked up.
     customer: Option<Party>,
-    /// Every leg's info, by party.
+    /// Indexed by party.
     legs: Vec<LegInfo>,
     /// The live legs other than the customer's.
     members: Vec<Member>,
@@ -59,8 +60,8 @@ pub(super) struct Centre {
     visit: Option<Box<QueueVisit>>,
     next_visit: u16,
     next_ticket: u16,
-    heard: Heard,
-    line_call: Option<Box<LineCall>>,
+    played_prompts: PlayedPrompts,
+    line_call: Option<Box<SecondLineCall>>,
     /// When a voice agent or an outbound flow took the call, which counts as a connection.
     served_at: Option<Micros>,
     hops: u32,
@@ -68,30 +69,30 @@ pub(super) struct Centre {
     is_held: bool,
     /// Whether a connected customer hears music instead of the agents.
     is_parked: bool,
-    /// Agents get the list of parties once a third one has joined.
+    /// Agents get the list of parties once a third party has joined.
     has_had_third_party: bool,
     /// The leg being dialled, once its early media flows.
     early_audio: Option<Party>,
     /// Music and tones that could not be played, and are not tried again.
     unplayable: Vec<(Party, Segment)>,
-    /// What the agent that the ACD is reserving is wanted for.
-    reserving: Option<Part>,
-    owes_reply: bool,
+    /// The role of the agent whom the ACD is reserving.
+    reserving: Option<MemberRole>,
+    is_reply_pending: bool,
     /// A REFER that awaits its result.
     refer: Option<Party>,
     transferred_by: Option<Name>,
-    /// Fixed when the customer's call ends. A busy tone or a second line may outlast it.
+    /// Set when the customer's call ends. A busy tone or a second line may outlast it.
     ending: Option<(Ending, &'static str)>,
 }
 
-/// Where the party that is being routed is. See [`Centre::routed`].
+/// The routed party's stage. See [`Centre::routed_party`].
 #[derive(Debug)]
 enum Stage {
     Dialling,
     /// The customer whom an agent dialled was not reached.
     NotReached,
-    Steering,
-    /// We have sent 200 and continue once media is agreed.
+    RequestingRoute,
+    /// We have sent 200 and continue once media is negotiated.
     Answering(Destination),
     Flow,
     Voicemail {
@@ -129,7 +130,7 @@ impl Centre {
             visit: None,
             next_visit: 0,
             next_ticket: 0,
-            heard: Heard::default(),
+            played_prompts: PlayedPrompts::default(),
             line_call: None,
             served_at: None,
             hops: 0,
@@ -139,7 +140,7 @@ impl Centre {
             early_audio: None,
             unplayable: Vec::new(),
             reserving: None,
-            owes_reply: false,
+            is_reply_pending: false,
             refer: None,
             transferred_by: None,
             ending: None,
@@ -161,18 +162,18 @@ impl Centre {
 
     pub(super) fn summary(&self) -> Summary {
         let (ending, hangup_reason) = self.ending.expect("`end` sets it before it ends the core");
-        Summary::ClickToCall { ending, hangup_reason }
+        Summary::MultiLeg { ending, hangup_reason }
     }
 
-    pub(super) fn on(&mut self, event: Event, core: &mut Core) {
-        self.advance(core);
+    pub(super) fn handle(&mut self, event: Event, core: &mut Core) {
+        self.advance_clock(core);
         match event {
             Event::Start => self.start(core),
-            // The end of the leg follows.
-            Event::Leg(_, LegEvent::Played(_, PlayEnd::Cut)) => {}
-            Event::Leg(party, LegEvent::Played(what, _)) if what.repeats() => {
-                self.unplayable.push((party, what));
-                if matches!(self.stage, Stage::Waiting(_)) && party == self.routed() {
+            // The leg's end event follows.
+            Event::Leg(_, LegEvent::Played(_, PlayEnd::Interrupted)) => {}
+            Event::Leg(party, LegEvent::Played(segment, _)) if segment.repeats() => {
+                self.unplayable.push((party, segment));
+                if matches!(self.stage, Stage::Waiting(_)) && party == self.routed_party() {
                     self.play_music(party, Segment::RingbackTone, core);
                 }
             }
@@ -187,9 +188,9 @@ impl Centre {
             }
             Event::Leg(party, LegEvent::MediaLost { silent_ms }) => {
                 core.effects.emit(party, EventBody::MediaLost { silent_ms });
-                self.note_silence(party, silent_ms, core);
-                core.hang_up(party, HangUpWhy::MediaLost);
-                return self.on(Event::Leg(party, LegEvent::Left), core);
+                self.on_silence(party, silent_ms, core);
+                core.hang_up(party, HangUpReason::MediaLost);
+                return self.handle(Event::Leg(party, LegEvent::Left), core);
             }
             Event::Leg(party, LegEvent::Left | LegEvent::Failed)
                 if self.customer == Some(party) =>
@@ -197,12 +198,12 @@ impl Centre {
                 self.on_customer_left(party, core)
             }
             Event::Leg(party, LegEvent::Left | LegEvent::Failed) => {
-                self.leave(party, HangUpWhy::Normal, core)
+                self.leave(party, HangUpReason::Normal, core)
             }
-            Event::Leg(party, event) if self.customer.is_some() && self.routed() == party => {
-                self.on_routed(party, event, core)
+            Event::Leg(party, event) if self.customer.is_some() && self.routed_party() == party => {
+                self.on_routed_event(party, event, core)
             }
-            Event::Leg(party, event) => self.on_member(party, event, core),
+            Event::Leg(party, event) => self.on_member_event(party, event, core),
             Event::Timer(Timer::KeyWindow) if self.is_streaming() => self.on_stream_timeout(core),
             Event::Timer(Timer::KeyWindow) => {
                 self.hops = 0;
@@ -210,19 +211,23 @@ impl Centre {
             }
             Event::Timer(Timer::Announcement) => self.announce(core),
             Event::Timer(Timer::MaxWait) => self.on_max_wait(core),
-            Event::Timer(Timer::Bridge(party)) => self.leave(party, HangUpWhy::RingTimeout, core),
+            Event::Timer(Timer::Bridge(party)) => {
+                self.leave(party, HangUpReason::RingTimeout, core)
+            }
             Event::Timer(Timer::BusyTone) if matches!(self.stage, Stage::NotReached) => {
                 self.end_after(self.customer(), core)
             }
-            Event::Timer(Timer::BusyTone) => self.end_second_line(HangUpWhy::OtherPartyLeft, core),
+            Event::Timer(Timer::BusyTone) => {
+                self.end_second_line(HangUpReason::OtherPartyLeft, core)
+            }
             Event::Timer(Timer::MaxDuration) => {
-                self.end(EndedBy::Platform, HangUpWhy::MediaLost, core)
+                self.end(EndedBy::Platform, HangUpReason::MediaLost, core)
             }
             Event::Timer(_) => {}
-            Event::Add(_) => core.effects.put(Output::NotAdded(AddRefusal::NotBridged)),
-            Event::Stop(why) => self.end(
-                if why == HangUpWhy::Requested { EndedBy::Api } else { EndedBy::Platform },
-                why,
+            Event::Add(_) => core.effects.push(Output::NotAdded(AddRefusal::NotBridged)),
+            Event::Stop(reason) => self.end(
+                if reason == HangUpReason::Requested { EndedBy::Api } else { EndedBy::Platform },
+                reason,
                 core,
             ),
         }
@@ -230,22 +235,22 @@ impl Centre {
     }
 
     pub(super) fn on_message(&mut self, message: Message, core: &mut Core) {
-        self.advance(core);
+        self.advance_clock(core);
         match message {
-            Message::Acd(Notice::Offer { visit, agents, decision }) => {
+            Message::Acd(AcdEvent::Offer { visit, agents, decision }) => {
                 self.on_offer(visit, agents, decision, core)
             }
             _ if core.is_ending() => {}
-            Message::Acd(Notice::Diverted { visit, exit }) => {
+            Message::Acd(AcdEvent::Diverted { visit, exit }) => {
                 if self.is_waiting(visit) {
                     self.divert(exit, core);
                 }
             }
-            Message::Acd(Notice::Position { position, wait_min }) => {
+            Message::Acd(AcdEvent::Position { position, wait_min }) => {
                 self.on_position(position, wait_min, core)
             }
-            Message::Acd(Notice::Reserved(assignment)) => self.on_reserved(assignment, core),
-            Message::Reply(reply) => self.on_reply(reply, core),
+            Message::Acd(AcdEvent::Reserved(assignment)) => self.on_reserved(assignment, core),
+            Message::Reply(reply) => self.on_webhook_reply(reply, core),
             Message::StreamConnected => self.mark_served(),
             Message::StreamDone(reply) => self.on_stream_done(reply, core),
             Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
@@ -270,8 +275,8 @@ impl Centre {
         self.report_parties(&groups, core);
     }
 
-    /// Moves the clock, and adds the elapsed time to the answered visit.
-    fn advance(&mut self, core: &Core) {
+    /// Advances the clock and adds the elapsed time to the answered visit.
+    fn advance_clock(&mut self, core: &Core) {
         let elapsed_ms = core.effects.now.ms_since(self.context.now).max(0);
         self.context.now = self.context.now.max(core.effects.now);
         let (owner, is_parked) = (self.owner().and_then(Member::agent), self.is_parked);
@@ -289,8 +294,8 @@ impl Centre {
                 self.customer =
                     Some(self.add_leg(Target::Incoming, LegInfo::customer(true), None, core));
                 match to {
-                    Some(to) => self.go(to, None, core),
-                    None => self.steer(core),
+                    Some(to) => self.route_to(to, None, core),
+                    None => self.request_route(core),
                 }
             }
             Origin::Outbound { customer, ticket, .. } => {
@@ -322,7 +327,7 @@ impl Centre {
             Target::Incoming | Target::Number { .. } => self.dial.no_reply_ms,
         };
         self.legs.push(info.clone());
-        core.put(Effect::NewLeg { party, target, info });
+        core.push_effect(Effect::NewLeg { party, target, info });
         let options = DialOptions {
             ring_ms: ring_s.map_or(self.dial.ring_ms, |seconds| seconds * 1_000),
             no_reply_ms,
@@ -336,12 +341,12 @@ impl Centre {
         party
     }
 
-    fn change_leg(&mut self, party: Party, core: &mut Core, change: impl FnOnce(&mut LegInfo)) {
+    fn update_leg(&mut self, party: Party, core: &mut Core, change: impl FnOnce(&mut LegInfo)) {
         let info = &mut self.legs[usize::from(party.0)];
         let before = info.clone();
         change(info);
         if *info != before {
-            core.put(Effect::LegChanged(party, info.clone()));
+            core.push_effect(Effect::LegChanged(party, info.clone()));
         }
     }
 
@@ -349,23 +354,24 @@ impl Centre {
         self.customer.unwrap_or(Party::FIRST)
     }
 
-    /// The party that flows and queues act on: the customer, or a second line that calls one.
-    pub(super) fn routed(&self) -> Party {
+    /// Returns the party that flows and queues act on: the customer, or a second line that calls a
+    /// flow or queue.
+    pub(super) fn routed_party(&self) -> Party {
         self.routed_line().unwrap_or(self.customer())
     }
 
-    /// The second line, while it leaves a voicemail.
+    /// Returns the second line while it leaves a voicemail.
     pub(super) fn voicemail_line(&self) -> Option<Party> {
         self.routed_line().filter(|_| matches!(self.stage, Stage::Voicemail { .. }))
     }
 
-    fn on_routed(&mut self, party: Party, event: LegEvent, core: &mut Core) {
+    fn on_routed_event(&mut self, party: Party, event: LegEvent, core: &mut Core) {
         if matches!(event, LegEvent::Dtmf(_)) {
             self.hops = 0;
             core.effects.disarm(Timer::MaxDuration);
         }
         match (&self.stage, event) {
-            (Stage::Dialling, LegEvent::Rings { .. }) => self.report_ringing(party, core),
+            (Stage::Dialling, LegEvent::Ringing { .. }) => self.report_ringing(party, core),
             (Stage::Dialling, LegEvent::Answered) => match (self.owner(), self.origin.clone()) {
                 (Some(owner), _) => self.connect(owner.party, core),
                 (None, Origin::Outbound { greeting, mut ticket, .. }) => {
@@ -373,20 +379,20 @@ impl Centre {
                     if ticket.priority == Ticket::BACKGROUND {
                         ticket.priority = Ticket::DEFAULT_PRIORITY;
                     }
-                    self.welcome(ticket, greeting, core);
+                    self.play_welcome(ticket, greeting, core);
                 }
                 (None, Origin::Flow { flow, .. }) => {
                     self.mark_served();
-                    self.go(Destination::Flow(flow), None, core);
+                    self.route_to(Destination::Flow(flow), None, core);
                 }
                 (None, Origin::Agent { .. } | Origin::Inbound(_)) => {}
             },
-            (Stage::Answering(to), LegEvent::Answered) => self.go(to.clone(), None, core),
+            (Stage::Answering(to), LegEvent::Answered) => self.route_to(to.clone(), None, core),
             (Stage::Forwarding { .. }, LegEvent::Answered) => {
                 if let Some(member) = self
                     .members
                     .iter()
-                    .find(|member| member.part == Part::Offered && member.is_ready)
+                    .find(|member| member.role == MemberRole::Offered && member.is_ready)
                 {
                     self.connect(member.party, core);
                 }
@@ -399,15 +405,15 @@ impl Centre {
                 self.record_voicemail(*max_s, core)
             }
             (Stage::Welcome(ticket), LegEvent::Played(..)) => {
-                // A call-back keeps the place that it had.
+                // A call-back retains its queue position.
                 let entered_at =
                     if self.is_dialled_into_queue() { ticket.entered_at } else { self.context.now };
                 self.enqueue(Ticket { entered_at, ..ticket.clone() }, core);
             }
             (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
-            (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_key(key, core),
+            (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_dtmf(key, core),
             (Stage::Goodbye, LegEvent::Played(..)) => {
-                self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core)
+                self.hang_up_routed(EndedBy::Platform, HangUpReason::Normal, core)
             }
             _ => {}
         }
@@ -415,7 +421,7 @@ impl Centre {
 
     fn on_customer_left(&mut self, party: Party, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling) && self.owner().is_some() {
-            self.conclude_after(party, core);
+            self.set_ending_after(party, core);
             self.stage = Stage::NotReached;
             core.effects.arm(Timer::BusyTone, BUSY_TONE_MS);
         } else if self.has_private_line() {
@@ -427,11 +433,11 @@ impl Centre {
 
     /// Ends the call because a party has left or was not reached.
     fn end_after(&mut self, party: Party, core: &mut Core) {
-        self.conclude_after(party, core);
-        self.end(EndedBy::Platform, HangUpWhy::OtherPartyLeft, core);
+        self.set_ending_after(party, core);
+        self.end(EndedBy::Platform, HangUpReason::OtherPartyLeft, core);
     }
 
-    fn conclude_after(&mut self, party: Party, core: &mut Core) {
+    fn set_ending_after(&mut self, party: Party, core: &mut Core) {
         let is_customer_caller = self.customer == Some(Party::FIRST);
         let by = if (self.customer == Some(party)) == is_customer_caller {
             EndedBy::Caller
@@ -439,11 +445,11 @@ impl Centre {
             EndedBy::Callee
         };
         let reason = core.leg(party).and_then(|leg| leg.hangup_reason());
-        self.conclude(by, reason.unwrap_or(HangUpWhy::OtherPartyLeft.name()), core);
+        self.set_ending(by, reason.unwrap_or(HangUpReason::OtherPartyLeft.name()), core);
     }
 
-    /// Fixes the result of the customer's call, unless it has one.
-    fn conclude(&mut self, by: EndedBy, reason: &'static str, core: &mut Core) {
+    /// Sets the result of the customer's call, unless it is already set.
+    fn set_ending(&mut self, by: EndedBy, reason: &'static str, core: &mut Core) {
         let is_reached = self.legs.first().is_some_and(|leg| leg.is_inbound)
             || core.leg(Party::FIRST).is_some_and(|leg| leg.was_answered());
         core.bridged_at = core.bridged_at.or(self.served_at);
@@ -457,23 +463,23 @@ impl Centre {
         self.ending.get_or_insert((Ending { bye_type, by }, reason));
     }
 
-    /// A flow or queue is done with the party that it routes.
-    fn hang_up_routed(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
+    /// Hangs up the routed party when its flow or queue is done.
+    fn hang_up_routed(&mut self, by: EndedBy, reason: HangUpReason, core: &mut Core) {
         if self.routed_line().is_some() {
-            self.end_second_line(why, core);
+            self.end_second_line(reason, core);
         } else {
-            self.end(by, why, core);
+            self.end(by, reason, core);
         }
     }
 
-    fn end(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
-        self.conclude(by, why.name(), core);
-        self.end_second_line(why, core);
+    fn end(&mut self, by: EndedBy, reason: HangUpReason, core: &mut Core) {
+        self.set_ending(by, reason.name(), core);
+        self.end_second_line(reason, core);
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
         self.stage = Stage::Goodbye;
-        self.remove_all(|_| true, why, core);
-        core.end(why);
+        self.remove_all(|_| true, reason, core);
+        core.end(reason);
     }
 }
 

@@ -1,16 +1,16 @@
-//! Tells each agent who else is in the call, and who hears whom.
+//! Reports the other parties in the call, and their audio state, to each agent.
 
-use super::audio::Groups;
-use super::members::{Member, Part};
+use super::audio::AudioGroups;
+use super::members::{Member, MemberRole};
 use super::{AgentEvent, Centre, PartyKind, PartyState, PartyView};
 use crate::centre::operation::Supervision;
 use crate::conversation::Party;
 use crate::conversation::core::Core;
 
 impl Centre {
-    pub(super) fn report_parties(&mut self, groups: &Groups, core: &mut Core) {
+    pub(super) fn report_parties(&mut self, groups: &AudioGroups, core: &mut Core) {
         self.has_had_third_party |=
-            self.members.iter().any(|member| is_listed(member) && member.part != Part::Owner);
+            self.members.iter().any(|member| is_listed(member) && member.role != MemberRole::Owner);
         if !self.has_had_third_party {
             return;
         }
@@ -27,7 +27,7 @@ impl Centre {
         }
     }
 
-    fn parties_for(&self, viewer: &Member, groups: &Groups, core: &Core) -> Vec<PartyView> {
+    fn parties_for(&self, viewer: &Member, groups: &AudioGroups, core: &Core) -> Vec<PartyView> {
         let customer = self.customer();
         let lines_of = |first: Party| {
             let lines =
@@ -61,13 +61,14 @@ impl Centre {
     }
 }
 
-/// A supervisor whom the customer cannot hear stays hidden.
+/// Whether other agents see the member. A supervisor stays hidden unless the customer can hear
+/// them.
 fn is_listed(member: &Member) -> bool {
     matches!(
-        member.part,
-        Part::Owner
-            | Part::Transfer
-            | Part::Consulted { .. }
-            | Part::Supervisor { mode: Supervision::Barge, .. }
+        member.role,
+        MemberRole::Owner
+            | MemberRole::Transfer
+            | MemberRole::Consulted { .. }
+            | MemberRole::Supervisor { mode: Supervision::Barge, .. }
     )
 }

@@ -1,6 +1,6 @@
-//! What a SIP phone does by itself: hold, transfer (REFER), forward (3xx), and send no audio.
+//! Handles actions taken on a SIP phone: hold, transfer (REFER), forward (3xx) and missing audio.
 
-use super::members::{Member, Part};
+use super::members::{Member, MemberRole};
 use super::{AgentEvent, Centre, Effect, Stage, Target};
 use crate::centre::ivr::MAX_HOPS;
 use crate::centre::operation::CallControl;
@@ -8,37 +8,41 @@ use crate::centre::{Destination, PhoneType};
 use crate::conversation::Party;
 use crate::conversation::core::Core;
 
-/// Many phones hang up after a REFER whatever its result. A BYE this soon is not the agent's.
+/// Many phones hang up after a REFER whatever its result. A BYE within this time is treated as
+/// automatic.
 const BYE_AFTER_REFER_MS: i64 = 3_000;
-/// A silence that began this soon after the answer means that audio never connected. The switch
-/// notices its start up to a second late.
+/// Silence that starts this soon after the answer means that audio never connected. The switch
+/// detects the start up to a second late.
 const NO_AUDIO_MS: i64 = 1_500;
 
 impl Centre {
     pub(super) fn on_phone_hold(&mut self, party: Party, is_holding: bool, core: &mut Core) {
         let Some(member) = self.member(party).filter(|_| core.is_up(party)) else { return };
         member.is_holding = is_holding;
-        if !is_holding && member.part == Part::Owner {
+        if !is_holding && member.role == MemberRole::Owner {
             member.refer_failed_at = None;
             self.is_held = false;
         }
     }
 
-    /// Unlike a WebPhone, a SIP phone shows that its audio does not connect only by staying silent.
-    pub(super) fn note_silence(&mut self, party: Party, silent_ms: u64, core: &Core) {
+    /// Detects a SIP phone whose audio never connected. Unlike with a WebPhone, silence is the only
+    /// sign.
+    pub(super) fn on_silence(&mut self, party: Party, silent_ms: u64, core: &Core) {
         let silent_since = self.context.now.plus_ms(-i64::try_from(silent_ms).unwrap_or(0));
         let answered_at = core.leg(party).and_then(|leg| leg.answered_at());
         if let Some(member) = self.member(party).filter(|member| !member.is_holding) {
-            member.has_no_audio =
-                member.assignment.as_ref().is_some_and(|one| one.phone == PhoneType::Sip)
-                    && answered_at.is_some_and(|at| silent_since.ms_since(at).abs() <= NO_AUDIO_MS);
+            member.has_no_audio = member
+                .assignment
+                .as_ref()
+                .is_some_and(|assignment| assignment.phone == PhoneType::Sip)
+                && answered_at.is_some_and(|at| silent_since.ms_since(at).abs() <= NO_AUDIO_MS);
         }
     }
 
     /// Whether the owner holds the customer, by `holdCall` or on their phone.
     pub(super) fn is_on_hold(&self) -> bool {
         let is_on_other_line = self.second_line().is_some_and(|line| !line.is_holding)
-            && self.second().is_some_and(|second| second.part == Part::IN_CONFERENCE);
+            && self.side_target().is_some_and(|target| target.role == MemberRole::IN_CONFERENCE);
         let is_holding = self.owner().is_some_and(|owner| owner.is_bridged && owner.is_holding);
         self.is_held || (is_holding && !is_on_other_line)
     }
@@ -56,13 +60,13 @@ impl Centre {
         // A party on a trunk must not place calls at the account's cost.
         let is_phone =
             self.legs.get(usize::from(party.0)).is_some_and(|leg| leg.endpoint != PhoneType::Pstn);
-        let is_owners = is_phone
-            && self
-                .member(party)
-                .is_some_and(|member| matches!(member.part, Part::Owner | Part::SecondLine { .. }));
-        let Some(owner) = self.owner().filter(|_| is_owners && self.refer.is_none()).cloned()
+        let is_from_owner = is_phone
+            && self.member(party).is_some_and(|member| {
+                matches!(member.role, MemberRole::Owner | MemberRole::SecondLine { .. })
+            });
+        let Some(owner) = self.owner().filter(|_| is_from_owner && self.refer.is_none()).cloned()
         else {
-            return core.put(Effect::ReferResult(party, 403));
+            return core.push_effect(Effect::ReferResult(party, 403));
         };
         self.refer = Some(party);
         match control.map(|control| self.control(&owner, control, core)) {
@@ -74,14 +78,14 @@ impl Centre {
 
     pub(super) fn finish_refer(&mut self, code: u16, core: &mut Core) {
         let Some(party) = self.refer.take() else { return };
-        core.put(Effect::ReferResult(party, code));
+        core.push_effect(Effect::ReferResult(party, code));
         let failed_at = (code != 200).then_some(self.context.now);
         if let Some(owner) = self.owner_mut() {
             owner.refer_failed_at = failed_at;
         }
     }
 
-    /// Whether a phone that hangs up now takes its failed transfer for done.
+    /// Whether a hang-up now means that the phone treats its failed transfer as complete.
     pub(super) fn has_just_failed_transfer(&self, member: &Member) -> bool {
         member.is_bridged
             && member
@@ -89,36 +93,39 @@ impl Centre {
                 .is_some_and(|at| self.context.now.ms_since(at) <= BYE_AFTER_REFER_MS)
     }
 
-    /// The end of the leg follows.
+    /// Stores the forward target. The end of the leg follows.
     pub(super) fn on_forwarded(&mut self, party: Party, to: Destination) {
         if let Some(member) = self.member(party) {
             member.forward_to = Some(to);
         }
     }
 
-    /// Routes a call that was addressed to an agent as if they had dialled their phone's forward
-    /// target. Returns false if it is not forwarded.
+    /// Routes a call addressed to an agent as if they had dialled their phone's forward target.
+    /// Returns false if the call is not forwarded.
     pub(super) fn follow_forward(&mut self, member: &Member, core: &mut Core) -> bool {
         let Some(to) = member.forward_to.clone() else { return false };
         if self.hops >= MAX_HOPS || core.spare_legs() == 0 || self.has_forwarded(&to, core) {
             return false;
         }
         let is_direct = matches!(self.stage, Stage::Forwarding { .. });
-        match (&member.part, to) {
-            (Part::Offered, _) if !is_direct => return false,
-            (Part::Offered | Part::Transfer | Part::Consulted { .. }, Destination::Number(to)) => {
+        match (&member.role, to) {
+            (MemberRole::Offered, _) if !is_direct => return false,
+            (
+                MemberRole::Offered | MemberRole::Transfer | MemberRole::Consulted { .. },
+                Destination::Number(to),
+            ) => {
                 let target = Target::Number { to, by: member.agent() };
-                self.add_member(target, None, member.part.clone(), core);
+                self.add_member(target, None, member.role.clone(), core);
             }
-            (Part::Offered, to) => {
-                self.go(to, self.ring_s(), core);
+            (MemberRole::Offered, to) => {
+                self.route_to(to, self.ring_s(), core);
                 return true;
             }
-            (Part::Transfer | Part::Consulted { .. }, to @ Destination::Agent(_)) => {
-                self.call(to, member.part.clone(), core)
+            (MemberRole::Transfer | MemberRole::Consulted { .. }, to @ Destination::Agent(_)) => {
+                self.ring_destination(to, member.role.clone(), core)
             }
-            (Part::Transfer, to) => self.transfer_to_routing(to, core),
-            (Part::Consulted { .. }, to) if self.second_line().is_some() => {
+            (MemberRole::Transfer, to) => self.transfer_to_routing(to, core),
+            (MemberRole::Consulted { .. }, to) if self.second_line().is_some() => {
                 self.route_second_line(to, core)
             }
             _ => return false,

@@ -3,42 +3,45 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::members::Part;
+use super::members::MemberRole;
 use super::{Centre, Effect, Origin, Stage, Visit};
-use crate::centre::acd::{Assignment, Decision, Exit, Release, Request, Ticket};
+use crate::centre::acd::{AcdRequest, Assignment, Decision, Exit, Release, Ticket};
 use crate::centre::ivr::Ivr;
 use crate::centre::{Name, Prompt, Queue};
 use crate::contents::Content;
 use crate::conversation::core::Core;
-use crate::conversation::{HangUpWhy, Output, Party, Segment, Timer};
+use crate::conversation::{HangUpReason, Output, Party, Segment, Timer};
 use crate::event::EventBody;
 use crate::{Lang, Micros, Number};
 
 const CALL_BACK_REPEAT_S: u32 = 60;
-/// Legs kept for the overflow destination and for transfers.
+/// Legs reserved for the overflow destination and for transfers.
 const OVERFLOW_LEGS: usize = 20;
-const CONNECTING_MS: u32 = 1_000;
+const CONNECT_GRACE_MS: u32 = 1_000;
 
 #[derive(Debug)]
 pub(super) struct QueueVisit {
     pub(super) queue: Arc<Queue>,
     pub(super) ticket: Ticket,
     pub(super) record: Visit,
-    /// The customer was answered, has lost their agent, and waits again. It is still one visit.
+    /// The customer was answered, lost their agent, and is waiting again. This counts as the same
+    /// visit.
     pub(super) is_returned: bool,
 }
 
-/// What the customer has heard in queues, so that returning to one repeats nothing early.
+/// The queue prompts already played to the customer, so that re-entering a queue does not repeat
+/// them early.
 #[derive(Debug, Default)]
-pub(super) struct Heard {
+pub(super) struct PlayedPrompts {
     welcomes: Vec<Prompt>,
-    /// When each queue's announcement may be played again, if ever.
+    /// The earliest time to replay each queue's announcement. `None` means never.
     announcements: BTreeMap<(Name, usize), Option<Micros>>,
 }
 
 #[derive(Debug)]
 pub(super) struct Waiting {
-    /// When each announcement is next due, by index. The call-back offer follows the others.
+    /// The next due time of each announcement, with its index. The call-back offer has the last
+    /// index.
     due: Vec<(Micros, usize)>,
     /// The announcement that is playing, and its interval.
     playing: Option<(usize, u32)>,
@@ -46,13 +49,13 @@ pub(super) struct Waiting {
 }
 
 impl QueueVisit {
-    fn is_serving(&self) -> bool {
+    fn is_active(&self) -> bool {
         matches!(self.record.exit, None | Some(Exit::Answered))
     }
 }
 
 impl Centre {
-    pub(super) fn ticket(&self, queue: Name) -> Ticket {
+    pub(super) fn new_ticket(&self, queue: Name) -> Ticket {
         Ticket::new(queue, self.application.clone(), self.context.now)
     }
 
@@ -61,16 +64,16 @@ impl Centre {
             && self.visit.as_ref().is_some_and(|current| current.ticket.visit == visit)
     }
 
-    /// The queue that the routed party waits in, or that connected them.
-    pub(super) fn serving(&self) -> Option<&QueueVisit> {
-        self.visit.as_deref().filter(|visit| visit.is_serving())
+    /// The visit to the queue that the routed party is waiting in, or that connected them.
+    pub(super) fn active_visit(&self) -> Option<&QueueVisit> {
+        self.visit.as_deref().filter(|visit| visit.is_active())
     }
 
-    pub(super) fn serving_customer(&self) -> Option<&QueueVisit> {
-        self.customer_visit().filter(|visit| visit.is_serving())
+    pub(super) fn active_customer_visit(&self) -> Option<&QueueVisit> {
+        self.customer_visit().filter(|visit| visit.is_active())
     }
 
-    /// Whether we have dialled the customer for the queue that they enter next.
+    /// Whether the platform dialled the customer for the queue that they enter next.
     pub(super) fn is_dialled_into_queue(&self) -> bool {
         matches!(self.origin, Origin::Outbound { .. }) && self.next_visit == 0
     }
@@ -79,33 +82,33 @@ impl Centre {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
-        self.change_leg(self.routed(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
+        self.update_leg(self.routed_party(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         if self.context.routing.is_open(&queue, self.context.now) {
             let prompt =
                 Prompt::fill(queue.application.as_ref(), &queue.welcome, &self.context.variables);
             if self.line_call.is_none() {
-                if self.heard.welcomes.contains(&prompt) {
+                if self.played_prompts.welcomes.contains(&prompt) {
                     return self.enqueue(ticket, core);
                 }
-                self.heard.welcomes.push(prompt.clone());
+                self.played_prompts.welcomes.push(prompt.clone());
             }
-            self.welcome(ticket, prompt, core);
+            self.play_welcome(ticket, prompt, core);
         } else {
             self.open_visit(queue, ticket, core);
             self.divert(Exit::Closed, core);
         }
     }
 
-    pub(super) fn welcome(&mut self, ticket: Ticket, prompt: Prompt, core: &mut Core) {
+    pub(super) fn play_welcome(&mut self, ticket: Ticket, prompt: Prompt, core: &mut Core) {
         if prompt.contents.is_empty() {
             return self.enqueue(ticket, core);
         }
         self.stage = Stage::Welcome(ticket);
-        core.say(self.routed(), prompt);
+        core.play_prompt(self.routed_party(), prompt);
     }
 
     fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) {
-        self.change_leg(self.routed(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
+        self.update_leg(self.routed_party(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         let number = self.next_visit;
         self.next_visit = number.wrapping_add(1);
         let record = Visit {
@@ -120,11 +123,11 @@ impl Centre {
             hold_ms: 0,
             shares: Vec::new(),
         };
-        core.log(EventBody::QueueEntered {
+        core.log_event(EventBody::QueueEntered {
             queue: Arc::clone(&queue.name),
             priority: ticket.priority,
         });
-        core.put(Effect::Visit(record.clone()));
+        core.push_effect(Effect::Visit(record.clone()));
         self.visit = Some(Box::new(QueueVisit { queue, ticket, record, is_returned: false }));
     }
 
@@ -132,49 +135,50 @@ impl Centre {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
-        // A customer whom we have just called back is not offered another call-back at once.
+        // A customer who has just been called back is not offered another call-back at once.
         let first_offer_s = if self.is_dialled_into_queue() { CALL_BACK_REPEAT_S } else { 0 };
         self.open_visit(queue, ticket, core);
-        self.wait(first_offer_s, core);
+        self.start_waiting(first_offer_s, core);
     }
 
-    /// Gives a customer who has lost their agent their old place back. Returns false if no queue
-    /// connected them.
-    pub(super) fn wait_again(&mut self, core: &mut Core) -> bool {
-        let Some(visit) = self.visit.as_deref_mut().filter(|visit| visit.is_serving()) else {
+    /// Returns a customer who has lost their agent to their old queue position. Returns false if no
+    /// queue connected them.
+    pub(super) fn requeue(&mut self, core: &mut Core) -> bool {
+        let Some(visit) = self.visit.as_deref_mut().filter(|visit| visit.is_active()) else {
             return false;
         };
         visit.is_returned = true;
         let (queue, priority) = (Arc::clone(&visit.queue.name), visit.ticket.priority);
-        core.log(EventBody::QueueEntered { queue, priority });
-        self.wait(0, core);
+        core.log_event(EventBody::QueueEntered { queue, priority });
+        self.start_waiting(0, core);
         true
     }
 
-    fn wait(&mut self, first_offer_s: u32, core: &mut Core) {
-        let (routed, is_customer) = (self.routed(), self.line_call.is_none());
+    fn start_waiting(&mut self, first_offer_s: u32, core: &mut Core) {
+        let (routed, is_customer) = (self.routed_party(), self.line_call.is_none());
         let Some(QueueVisit { queue, ticket, .. }) = self.visit.as_deref_mut() else { return };
         let caller = self.context.variables.get("caller").filter(|_| is_customer);
         ticket.caller = caller.and_then(|caller| Number::parse_voice(caller).ok());
         (ticket.visit, ticket.transferred_by) = (self.next_ticket, self.transferred_by.clone());
         self.next_ticket = self.next_ticket.wrapping_add(1);
-        core.put(Effect::Acd(Request::Enqueue(ticket.clone())));
+        core.push_effect(Effect::Acd(AcdRequest::Enqueue(ticket.clone())));
         if let Some(max_wait_s) = queue.max_wait_s {
             core.effects.arm(Timer::MaxWait, max_wait_s * 1_000);
         }
         let offer = queue.call_back.as_ref().filter(|_| ticket.caller.is_some());
-        core.effects.put(Output::AwaitDtmf { party: routed, on: offer.is_some() });
-        let heard = |index| {
+        core.effects.push(Output::AwaitDtmf { party: routed, on: offer.is_some() });
+        let next_allowed = |index| {
             let key = (Arc::clone(&queue.name), index);
-            self.heard.announcements.get(&key).filter(|_| is_customer).copied()
+            self.played_prompts.announcements.get(&key).filter(|_| is_customer).copied()
         };
-        let delays = queue.announcements.iter().map(|one| one.after_s);
+        let delays = queue.announcements.iter().map(|announcement| announcement.after_s);
         let delays = delays.chain(offer.map(|offer| offer.after_s.max(first_offer_s)));
         let due = delays.enumerate().filter_map(|(index, after_s)| {
             let at = self.context.now.plus_ms(i64::from(after_s) * 1_000);
-            Some((heard(index).unwrap_or(Some(at))?.max(at), index))
+            Some((next_allowed(index).unwrap_or(Some(at))?.max(at), index))
         });
-        let is_call_back_offered = offer.is_some() && heard(queue.announcements.len()).is_some();
+        let is_call_back_offered =
+            offer.is_some() && next_allowed(queue.announcements.len()).is_some();
         self.stage =
             Stage::Waiting(Waiting { due: due.collect(), playing: None, is_call_back_offered });
         self.unplayable.clear();
@@ -182,7 +186,8 @@ impl Centre {
         self.announce(core);
     }
 
-    /// An announcement that is longer than its interval is followed by that much music.
+    /// Handles the end of an announcement. If it outlasted its interval, a full interval of music
+    /// follows.
     pub(super) fn on_announced(&mut self, core: &mut Core) {
         let now = self.context.now;
         if let Stage::Waiting(waiting) = &mut self.stage
@@ -198,70 +203,78 @@ impl Centre {
     pub(super) fn announce(&self, core: &mut Core) {
         let Stage::Waiting(waiting) = &self.stage else { return };
         match waiting.due.iter().min().map(|(at, _)| at.ms_since(self.context.now)) {
-            Some(..=1) => return core.put(Effect::Acd(Request::Position)),
+            Some(..=1) => return core.push_effect(Effect::Acd(AcdRequest::Position)),
             Some(after_ms) => {
                 core.effects.arm(Timer::Announcement, u32::try_from(after_ms).unwrap_or(u32::MAX))
             }
             None => {}
         }
-        self.play_music(self.routed(), Segment::RingbackTone, core);
+        self.play_music(self.routed_party(), Segment::RingbackTone, core);
     }
 
     pub(super) fn play_music(&self, party: Party, default: Segment, core: &mut Core) {
-        let visit = if party == self.customer() { self.serving_customer() } else { self.serving() };
+        let visit = if party == self.customer() {
+            self.active_customer_visit()
+        } else {
+            self.active_visit()
+        };
         let music = visit.and_then(|visit| Some((&visit.queue, visit.queue.music.clone()?)));
         let music = music.filter(|_| !self.unplayable.contains(&(party, Segment::QueueMusic)));
-        let what = if music.is_some() { Segment::QueueMusic } else { default };
-        if !self.should_play(party, what, core) {
+        let segment = if music.is_some() { Segment::QueueMusic } else { default };
+        if !self.should_play(party, segment, core) {
             return;
         }
         if let Some((queue, name)) = music {
             let contents = vec![(Content::Voice { name }, Lang::default())];
-            core.put(Effect::Load(Prompt {
+            core.push_effect(Effect::Load(Prompt {
                 library: queue.application.clone(),
                 contents,
                 problems: Vec::new(),
             }));
         }
-        core.play(party, what);
+        core.play(party, segment);
     }
 
     pub(super) fn on_position(&mut self, position: usize, wait_min: i64, core: &mut Core) {
         let (Stage::Waiting(waiting), Some(visit)) = (&mut self.stage, &self.visit) else { return };
         let Some((_, index)) = waiting.due.iter().min().copied() else { return };
-        let (say, every_s) = match (visit.queue.announcements.get(index), &visit.queue.call_back) {
-            (Some(announcement), _) => (&announcement.say, announcement.every_s),
-            (None, Some(offer)) => {
-                waiting.is_call_back_offered = true;
-                (&offer.say, Some(CALL_BACK_REPEAT_S))
-            }
-            (None, None) => return,
-        };
+        let (contents, every_s) =
+            match (visit.queue.announcements.get(index), &visit.queue.call_back) {
+                (Some(announcement), _) => (&announcement.say, announcement.every_s),
+                (None, Some(offer)) => {
+                    waiting.is_call_back_offered = true;
+                    (&offer.say, Some(CALL_BACK_REPEAT_S))
+                }
+                (None, None) => return,
+            };
         waiting.playing = every_s.map(|every_s| (index, every_s));
         waiting.due.retain(|(_, other)| *other != index);
         let next = every_s.map(|every_s| self.context.now.plus_ms(i64::from(every_s) * 1_000));
         waiting.due.extend(next.map(|at| (at, index)));
         if self.line_call.is_none() {
-            self.heard.announcements.insert((Arc::clone(&visit.queue.name), index), next);
+            self.played_prompts.announcements.insert((Arc::clone(&visit.queue.name), index), next);
         }
         let mut variables = self.context.variables.clone();
         variables.extend([
             ("position".to_owned(), position.to_string()),
             ("wait_min".to_owned(), wait_min.to_string()),
         ]);
-        core.say(self.routed(), Prompt::fill(visit.queue.application.as_ref(), say, &variables));
+        core.play_prompt(
+            self.routed_party(),
+            Prompt::fill(visit.queue.application.as_ref(), contents, &variables),
+        );
     }
 
-    pub(super) fn on_queue_key(&self, key: char, core: &mut Core) {
+    pub(super) fn on_queue_dtmf(&self, key: char, core: &mut Core) {
         if let (Stage::Waiting(Waiting { is_call_back_offered: true, .. }), Some(visit)) =
             (&self.stage, &self.visit)
             && visit.queue.call_back.as_ref().is_some_and(|offer| offer.key == key)
         {
-            core.put(Effect::StoreCallBack(visit.ticket.clone()));
+            core.push_effect(Effect::StoreCallBack(visit.ticket.clone()));
         }
     }
 
-    /// The promise is made only once it is stored. Otherwise the caller keeps waiting.
+    /// Confirms the call-back only once it is stored. Otherwise the caller keeps waiting.
     pub(super) fn on_call_back_stored(&mut self, is_stored: bool, core: &mut Core) {
         if is_stored {
             self.leave_queue(Exit::CallBack, core);
@@ -281,25 +294,25 @@ impl Centre {
         }
         if !self.is_waiting(visit) {
             for Assignment { agent, .. } in agents {
-                core.put(Effect::Acd(Request::Release(
+                core.push_effect(Effect::Acd(AcdRequest::Release(
                     Arc::clone(&agent.number),
                     Release::Withdrawn,
                 )));
             }
             return;
         }
-        core.log(EventBody::Routed(Box::new(decision)));
+        core.log_event(EventBody::Routed(Box::new(decision)));
         for assignment in agents {
-            self.add_agent(assignment, Part::Offered, core);
+            self.add_agent(assignment, MemberRole::Offered, core);
         }
     }
 
     pub(super) fn on_max_wait(&mut self, core: &mut Core) {
         // An agent who has picked up is about to be connected.
         if self.members.iter().any(|member| {
-            member.part == Part::Offered && !member.awaits_bridge && core.is_up(member.party)
+            member.role == MemberRole::Offered && !member.awaits_bridge && core.is_up(member.party)
         }) {
-            return core.effects.arm(Timer::MaxWait, CONNECTING_MS);
+            return core.effects.arm(Timer::MaxWait, CONNECT_GRACE_MS);
         }
         self.hops = 0;
         self.divert(Exit::Late, core);
@@ -308,7 +321,7 @@ impl Centre {
     pub(super) fn divert(&mut self, exit: Exit, core: &mut Core) {
         self.leave_queue(exit, core);
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
-            core.effects.put(Output::AwaitDtmf { party: self.routed(), on: true });
+            core.effects.push(Output::AwaitDtmf { party: self.routed_party(), on: true });
             return self.fall_back(core);
         }
         self.ivr = None;
@@ -320,7 +333,7 @@ impl Centre {
             Exit::Answered | Exit::Abandoned | Exit::CallBack => None,
         });
         match to {
-            Some(to) => self.go(to, None, core),
+            Some(to) => self.route_to(to, None, core),
             None => self.say_goodbye(
                 if exit == Exit::Closed { Segment::Closed } else { Segment::AgentsBusy },
                 core,
@@ -330,10 +343,14 @@ impl Centre {
 
     fn leave_queue(&mut self, exit: Exit, core: &mut Core) {
         self.close_visit(exit, core);
-        self.remove_all(|member| member.part == Part::Offered, HangUpWhy::OtherPartyLeft, core);
+        self.remove_all(
+            |member| member.role == MemberRole::Offered,
+            HangUpReason::OtherPartyLeft,
+            core,
+        );
     }
 
-    /// Ends the wait with `exit`, or stores the talk time of a visit that was answered before.
+    /// Ends the wait with `exit`, or stores the talk time of a visit that was already answered.
     pub(super) fn close_visit(&mut self, exit: Exit, core: &mut Core) {
         let Some(QueueVisit { record, is_returned, .. }) = self.visit.as_deref_mut() else {
             return;
@@ -341,19 +358,21 @@ impl Centre {
         if std::mem::take(is_returned) || record.exit.is_none() {
             core.effects.disarm(Timer::MaxWait);
             core.effects.disarm(Timer::Announcement);
-            core.put(Effect::Acd(Request::Leave { is_answered: exit == Exit::Answered }));
+            core.push_effect(Effect::Acd(AcdRequest::Leave {
+                is_answered: exit == Exit::Answered,
+            }));
         } else if !matches!(self.stage, Stage::Connected) {
             return;
         }
         if record.exit.is_none() {
             (record.exit, record.wait_ms) =
                 (Some(exit), self.context.now.ms_since(record.entered_at));
-            core.log(EventBody::QueueLeft {
+            core.log_event(EventBody::QueueLeft {
                 queue: Arc::clone(&record.queue),
                 exit,
                 wait_ms: record.wait_ms,
             });
         }
-        core.put(Effect::Visit(record.clone()));
+        core.push_effect(Effect::Visit(record.clone()));
     }
 }

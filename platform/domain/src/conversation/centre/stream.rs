@@ -4,7 +4,7 @@ use super::{Centre, Effect, Stage};
 use crate::centre::acd::Exit;
 use crate::centre::{Destination, ivr};
 use crate::conversation::core::Core;
-use crate::conversation::{EndedBy, HangUpWhy, Output, Timer};
+use crate::conversation::{EndedBy, HangUpReason, Output, Timer};
 use crate::event::EventBody;
 use crate::stream::StreamSpec;
 
@@ -19,14 +19,14 @@ impl Centre {
 
     pub(super) fn start_stream(&mut self, spec: StreamSpec, max_s: u32, core: &mut Core) {
         // A server that closes at once must not keep a call in a loop.
-        if !self.hop(core) {
+        if !self.count_hop(core) {
             return;
         }
         self.stage = Stage::FlowStream;
         if !spec.listen_only {
             core.effects.arm(Timer::KeyWindow, max_s.saturating_mul(1_000));
         }
-        core.put(Effect::StartStream(spec));
+        core.push_effect(Effect::StartStream(spec));
     }
 
     pub(super) fn join_stream(
@@ -36,25 +36,25 @@ impl Centre {
         core: &mut Core,
     ) {
         let Some(customer) = self.customer.filter(|customer| core.is_up(*customer)) else {
-            return core.put(Effect::StopStream);
+            return core.push_effect(Effect::StopStream);
         };
-        self.end_second_line(HangUpWhy::Requested, core);
+        self.end_second_line(HangUpReason::Requested, core);
         if matches!(self.stage, Stage::Voicemail { .. }) {
             core.stop_recording();
         }
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
-        self.remove_all(|_| true, HangUpWhy::Requested, core);
+        self.remove_all(|_| true, HangUpReason::Requested, core);
         (self.ivr, self.is_held, self.hops) = (None, false, 0);
         self.stage = Stage::ApiStream { otherwise };
         core.stop_play(customer);
-        core.effects.put(Output::AwaitDtmf { party: customer, on: true });
+        core.effects.push(Output::AwaitDtmf { party: customer, on: true });
         core.effects.arm(Timer::KeyWindow, max_s.saturating_mul(1_000));
     }
 
     pub(super) fn on_stream_timeout(&mut self, core: &mut Core) {
         self.hops = 0;
-        core.put(Effect::StopStream);
+        core.push_effect(Effect::StopStream);
         self.on_stream_done(None, core);
     }
 
@@ -72,9 +72,11 @@ impl Centre {
         let to = match reply {
             None => otherwise,
             Some(ivr::Reply { to, keep, .. }) => {
-                self.context.keep(keep);
-                if to.as_ref().is_some_and(|to| !self.context.routing.has(to)) {
-                    core.log(EventBody::AskFailed { why: ivr::UNKNOWN_DESTINATION.to_owned() });
+                self.context.merge_variables(keep);
+                if to.as_ref().is_some_and(|to| !self.context.routing.contains(to)) {
+                    core.log_event(EventBody::AskFailed {
+                        why: ivr::UNKNOWN_DESTINATION.to_owned(),
+                    });
                     otherwise
                 } else {
                     to
@@ -82,8 +84,8 @@ impl Centre {
             }
         };
         match to {
-            Some(to) => self.go(to, None, core),
-            None => self.end(EndedBy::Platform, HangUpWhy::Normal, core),
+            Some(to) => self.route_to(to, None, core),
+            None => self.end(EndedBy::Platform, HangUpReason::Normal, core),
         }
     }
 }

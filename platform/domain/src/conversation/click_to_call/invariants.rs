@@ -1,5 +1,5 @@
-//! What holds for every interleaving: answers, hang-ups, commands and losses at any time, late,
-//! repeated and foreign ones too.
+//! Invariants under any interleaving of answers, hang-ups, commands and losses, including late,
+//! repeated and unrelated inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,23 +11,22 @@ use crate::Micros;
 use crate::conversation::*;
 use crate::{EndKind, Termination};
 
-/// An observer who sees only what goes in and comes out.
+/// Checks a conversation from its inputs and outputs alone.
 struct Observer {
     plan: Plan,
     machine: Conversation,
     now: Micros,
     armed: BTreeMap<Timer, Micros>,
-    legs: BTreeMap<Party, Seen>,
-    /// Somebody has ordered the end.
-    ordered_end: bool,
+    legs: BTreeMap<Party, ObservedLeg>,
+    /// A cancel or shutdown has been requested.
+    end_requested: bool,
     recording: Option<bool>,
     outcome: Option<Outcome>,
 }
 
-/// What was seen of a party.
 #[derive(Debug, Default)]
-struct Seen {
-    /// The engine has a leg for it.
+struct ObservedLeg {
+    /// The engine has a leg for this party.
     is_live: bool,
     dials: u8,
     hung_up: bool,
@@ -38,7 +37,7 @@ struct Seen {
     statuses: Vec<CallStatus>,
 }
 
-type Verdict = Result<(), TestCaseError>;
+type CheckResult = Result<(), TestCaseError>;
 
 impl Observer {
     fn new(plan: Plan) -> Self {
@@ -48,17 +47,17 @@ impl Observer {
             now: Micros(0),
             armed: BTreeMap::new(),
             legs: BTreeMap::new(),
-            ordered_end: false,
+            end_requested: false,
             recording: None,
             outcome: None,
         }
     }
 
-    fn feed(&mut self, input: Input) -> Verdict {
-        let was_over = self.outcome.is_some();
-        self.note(&input);
+    fn feed(&mut self, input: Input) -> CheckResult {
+        let was_finished = self.outcome.is_some();
+        self.observe_input(&input);
         let outputs = self.machine.handle(self.now, input.clone());
-        if was_over {
+        if was_finished {
             let quiet = outputs.iter().all(|output| matches!(output, Output::NotAdded(_)));
             prop_assert!(quiet, "after the end: {outputs:?}");
             return Ok(());
@@ -74,12 +73,12 @@ impl Observer {
         }
         let live = self.legs.values().filter(|leg| leg.is_live && !leg.hung_up).count();
         prop_assert!(live <= 3, "{live} parties");
-        prop_assert_eq!(self.machine.is_over(), self.outcome.is_some());
+        prop_assert_eq!(self.machine.is_finished(), self.outcome.is_some());
         Ok(())
     }
 
-    /// What the input means to somebody who looks on.
-    fn note(&mut self, input: &Input) {
+    /// Updates the observed state from an input.
+    fn observe_input(&mut self, input: &Input) {
         match input {
             Input::Leg(party, input) => {
                 let Some(leg) = self.legs.get_mut(party).filter(|leg| leg.is_live) else { return };
@@ -96,32 +95,34 @@ impl Observer {
             Input::Timer(timer) if self.armed.get(timer).is_some_and(|due| *due <= self.now) => {
                 self.armed.remove(timer);
             }
-            Input::Cancel | Input::Shutdown => self.ordered_end = true,
+            Input::Cancel | Input::Shutdown => self.end_requested = true,
             _ => {}
         }
     }
 
-    fn check(&mut self, output: Output) -> Verdict {
+    fn check(&mut self, output: Output) -> CheckResult {
         match output {
             Output::Centre(effect) => panic!("unexpected {effect:?}"),
             Output::Dial { party, attempt } => {
                 let leg = self.legs.entry(party).or_default();
-                prop_assert!(!self.ordered_end, "{party} dialled though all shall end");
+                prop_assert!(!self.end_requested, "{party} dialled though all shall end");
                 prop_assert!(!leg.is_live, "{party} dialled while it is live");
                 prop_assert!(!leg.reached, "{party} dialled after it was reached");
                 prop_assert_eq!(attempt, leg.dials);
                 (leg.is_live, leg.hung_up) = (true, false);
                 leg.dials += 1;
             }
-            Output::Play { party, play, what } => {
-                let leg = self.up(party)?;
+            Output::Play { party, play, segment } => {
+                let leg = self.answered_leg(party)?;
                 prop_assert_eq!(play, leg.last_play + 1);
                 leg.last_play = play;
-                prop_assert!(what != Segment::LastMinute);
+                prop_assert!(segment != Segment::LastMinute);
             }
-            Output::StopPlay { party, play } => prop_assert_eq!(play, self.up(party)?.last_play),
+            Output::StopPlay { party, play } => {
+                prop_assert_eq!(play, self.answered_leg(party)?.last_play)
+            }
             Output::Announce { party, .. } => {
-                self.up(party)?;
+                self.answered_leg(party)?;
             }
             Output::Listen { party, to } => {
                 let leg = self.legs.entry(party).or_default();
@@ -174,13 +175,13 @@ impl Observer {
         Ok(())
     }
 
-    fn up(&mut self, party: Party) -> Result<&mut Seen, TestCaseError> {
+    fn answered_leg(&mut self, party: Party) -> Result<&mut ObservedLeg, TestCaseError> {
         let leg = self.legs.entry(party).or_default();
         prop_assert!(leg.is_up, "{party} is played something and is not up");
         Ok(leg)
     }
 
-    fn check_connection(&mut self, party: Option<Party>, event: &EventBody) -> Verdict {
+    fn check_connection(&mut self, party: Option<Party>, event: &EventBody) -> CheckResult {
         let (listeners, speakers) = match (party, event) {
             (_, EventBody::Parted) => (Vec::new(), Vec::new()),
             (Some(from), EventBody::EarlyAudio { heard_by }) => {
@@ -194,7 +195,7 @@ impl Observer {
             _ => return Ok(()),
         };
         for party in &listeners {
-            self.up(*party)?;
+            self.answered_leg(*party)?;
         }
         for (party, leg) in self.legs.iter().filter(|(_, leg)| leg.is_live) {
             let heard =
@@ -204,7 +205,7 @@ impl Observer {
         Ok(())
     }
 
-    fn check_outcome(&mut self, outcome: Outcome) -> Verdict {
+    fn check_outcome(&mut self, outcome: Outcome) -> CheckResult {
         prop_assert!(self.armed.is_empty(), "left armed: {:?}", self.armed);
         prop_assert!(self.recording != Some(true), "a recording runs on");
         let parties: BTreeSet<Party> = outcome.legs.iter().map(|leg| leg.party).collect();
@@ -221,7 +222,7 @@ impl Observer {
             prop_assert_eq!(seen.statuses.contains(&CallStatus::Ringing), leg.ring_at.is_some());
             prop_assert!(leg.started_at <= leg.ended_at);
         }
-        let Summary::ClickToCall { ending, .. } = outcome.summary else { panic!("{outcome:?}") };
+        let Summary::MultiLeg { ending, .. } = outcome.summary else { panic!("{outcome:?}") };
         let bye = ending.bye_type;
         let answered = |party: Party| {
             outcome.legs.iter().any(|leg| leg.party == party && leg.answered_at.is_some())
@@ -238,14 +239,15 @@ impl Observer {
         Ok(())
     }
 
-    /// Lets every leg end as an engine would report it, and sees that the conversation is over then.
-    fn wind_up(&mut self) -> Verdict {
+    /// Ends every leg as the engine would report it, and checks that the conversation finishes.
+    fn end_all_legs(&mut self) -> CheckResult {
         self.feed(Input::Cancel)?;
         for _ in 0..8 {
             let live: Vec<_> =
                 self.legs.iter().filter(|(_, leg)| leg.is_live).map(|(party, _)| *party).collect();
             for party in live {
-                // what lets a silent trunk be left for the next one, if anybody still wanted that
+                // A confirmed CANCEL would allow failover from a silent trunk, if the call were
+                // still wanted.
                 let confirmed =
                     Termination { sip_code: Some(487), ..Termination::new(EndKind::Cancelled) };
                 self.feed(Input::Leg(party, LegInput::Ended(confirmed)))?;
@@ -269,8 +271,8 @@ fn voices() -> impl Strategy<Value = Voices> {
     )
 }
 
-fn record() -> impl Strategy<Value = Record> {
-    prop::sample::select(vec![Record::Off, Record::FromRinging, Record::FromAnswer])
+fn record() -> impl Strategy<Value = RecordMode> {
+    prop::sample::select(vec![RecordMode::Off, RecordMode::FromRinging, RecordMode::FromAnswer])
 }
 
 fn plans() -> impl Strategy<Value = Plan> {
@@ -296,17 +298,17 @@ fn terminations() -> impl Strategy<Value = Termination> {
         EndKind::Unreachable,
         EndKind::ConnectionLost,
         EndKind::Refused,
-        EndKind::NoRoom,
+        EndKind::NoCapacity,
         EndKind::EngineFault,
     ]);
     let code = prop::sample::select(vec![404_u16, 408, 480, 486, 487, 503, 603]);
     prop_oneof![kind.prop_map(Termination::new), code.prop_map(Termination::rejected)]
 }
 
-/// Likely ones more often, so that conversations get far.
+/// Leg inputs, weighted towards the common ones so that conversations make progress.
 fn leg_inputs() -> impl Strategy<Value = LegInput> {
     prop_oneof![
-        1 => prop::sample::select(vec![LegInput::Waits, LegInput::Sent, LegInput::Trying]),
+        1 => prop::sample::select(vec![LegInput::WaitingForLine, LegInput::InviteSent, LegInput::Trying]),
         3 => any::<bool>().prop_map(|early_media| LegInput::Ringing { code: 180, early_media }),
         2 => Just(LegInput::EarlyAudio),
         1 => Just(LegInput::EarlyAudioStopped),
@@ -343,7 +345,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn whatever_comes_in_a_conversation_is_sound_and_ends(
+    fn any_input_sequence_holds_the_invariants_and_ends(
         plan in plans(),
         steps in prop::collection::vec((0..20_000_i64, inputs()), 1..60),
     ) {
@@ -353,6 +355,6 @@ proptest! {
             observer.now = observer.now.plus_ms(pause_ms);
             observer.feed(input)?;
         }
-        observer.wind_up()?;
+        observer.end_all_legs()?;
     }
 }

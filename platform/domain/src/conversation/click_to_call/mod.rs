@@ -2,40 +2,40 @@
 //!
 //! Source: RESOLUTIONS, "Click-to-call surface".
 
-mod calling;
+mod call_setup;
 mod plan;
 
-pub use plan::{Addition, Plan, Record, Ringback, Voices};
+pub use plan::{Addition, Plan, RecordMode, Ringback, Voices};
 
 use super::core::{Core, Event};
 use super::leg::LegEvent;
 use super::{
-    AddRefusal, ByeType, EndedBy, Ending, HangUpWhy, LegOutcome, Output, Party, PlayEnd, Segment,
-    Summary, Timer,
+    AddRefusal, ByeType, EndedBy, Ending, HangUpReason, LegOutcome, Output, Party, PlayEnd,
+    Segment, Summary, Timer,
 };
 use crate::event::EventBody;
-use calling::{Called, Calling};
+use call_setup::{CallSetup, SetupProgress};
 
 /// How long before the time limit the parties are warned (RESOLUTIONS, lastMinVoice).
 const LAST_MINUTE_S: u32 = 60;
 
-/// How far a conversation is, as it is shown.
+/// The phase of a conversation, for display.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum ConversationPhase {
     /// The caller is being called.
     Caller,
     /// The callee is being called.
     Callee,
-    /// All who are up hear one another.
+    /// All answered parties hear one another.
     Connected,
     /// A third party is being called.
     Adding,
-    /// It ends, or is over.
+    /// The conversation is ending or has ended.
     Ending,
 }
 
 impl ConversationPhase {
-    /// Its stable name.
+    /// The stable name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Caller => "calling_caller",
@@ -52,17 +52,17 @@ pub(super) struct ClickToCall {
     plan: Plan,
     stage: Stage,
     last_left: Option<Party>,
-    /// The first reason to end counts.
+    /// The first reason for ending wins.
     ending: Option<Ending>,
 }
 
 #[derive(Debug)]
 enum Stage {
     CallingCaller,
-    CallingCallee(Calling),
+    CallingCallee(CallSetup),
     Talking,
-    /// A third party is being called. Its host hears the ringback, and the other party music.
-    Adding(Calling),
+    /// A third party is being called. The host hears the ringback, and the other party hears music.
+    Adding(CallSetup),
 }
 
 impl ClickToCall {
@@ -81,65 +81,69 @@ impl ClickToCall {
 
     pub(super) fn summary(&self, legs: &[LegOutcome]) -> Summary {
         let ending = self.ending.expect("`end` sets it before it ends the core");
-        let of = |leg: Option<&LegOutcome>| {
-            leg.map_or(HangUpWhy::Normal.name(), LegOutcome::hangup_reason)
+        let reason_of = |leg: Option<&LegOutcome>| {
+            leg.map_or(HangUpReason::Normal.name(), LegOutcome::hangup_reason)
         };
         let hangup_reason = match ending.by {
-            EndedBy::Api => HangUpWhy::Requested.name(),
-            EndedBy::TimeLimit => HangUpWhy::MaxDuration.name(),
-            EndedBy::Platform => HangUpWhy::PlatformFault.name(),
-            EndedBy::Caller => of(legs.first()),
-            EndedBy::Callee => of(legs.get(1)),
-            EndedBy::ThirdParty => of(legs.iter().skip(2).max_by_key(|leg| leg.ended_at)),
+            EndedBy::Api => HangUpReason::Requested.name(),
+            EndedBy::TimeLimit => HangUpReason::MaxDuration.name(),
+            EndedBy::Platform => HangUpReason::PlatformFault.name(),
+            EndedBy::Caller => reason_of(legs.first()),
+            EndedBy::Callee => reason_of(legs.get(1)),
+            EndedBy::ThirdParty => reason_of(legs.iter().skip(2).max_by_key(|leg| leg.ended_at)),
         };
-        Summary::ClickToCall { ending, hangup_reason }
+        Summary::MultiLeg { ending, hangup_reason }
     }
 
-    pub(super) fn on(&mut self, event: Event, core: &mut Core) {
+    pub(super) fn on_event(&mut self, event: Event, core: &mut Core) {
         match event {
             Event::Start => core.dial(self.plan.caller),
             Event::Leg(party, LegEvent::MediaLost { silent_ms }) => {
-                // A lost peer does not confirm the BYE, so the others do not wait for that.
+                // A lost peer will not confirm the BYE, so the other parties do not wait for it.
                 core.effects.emit(party, EventBody::MediaLost { silent_ms });
-                core.hang_up(party, HangUpWhy::MediaLost);
+                core.hang_up(party, HangUpReason::MediaLost);
                 self.on_leg(party, LegEvent::Left, core);
             }
-            // The end of its leg follows.
-            Event::Leg(_, LegEvent::Played(_, PlayEnd::Cut)) => {}
+            // The end of the leg follows.
+            Event::Leg(_, LegEvent::Played(_, PlayEnd::Interrupted)) => {}
             Event::Leg(party, event) => self.on_leg(party, event, core),
             Event::Timer(Timer::EarlyAudio(party)) => {
-                if let Stage::CallingCallee(calling) | Stage::Adding(calling) = &mut self.stage
-                    && calling.party == party
+                if let Stage::CallingCallee(setup) | Stage::Adding(setup) = &mut self.stage
+                    && setup.party == party
                 {
-                    calling.on_silence(core);
+                    setup.on_silence(core);
                 }
             }
             Event::Timer(Timer::LastMinute) => {
-                for party in core.up() {
-                    core.effects.put(Output::Announce { party, what: Segment::LastMinute });
+                for party in core.up_parties() {
+                    core.effects.push(Output::Announce { party, segment: Segment::LastMinute });
                 }
             }
             Event::Timer(Timer::MaxDuration) => {
-                self.end(ByeType::TimeLimit, EndedBy::TimeLimit, HangUpWhy::MaxDuration, core);
+                self.end(ByeType::TimeLimit, EndedBy::TimeLimit, HangUpReason::MaxDuration, core);
             }
             Event::Timer(_) => {}
             Event::Add(addition) => {
                 if let Err(refusal) = self.add(addition, core) {
-                    core.effects.put(Output::NotAdded(refusal));
+                    core.effects.push(Output::NotAdded(refusal));
                 }
             }
-            Event::Stop(why) => {
-                let by = if why == HangUpWhy::Requested { EndedBy::Api } else { EndedBy::Platform };
-                self.end(self.bye_type_of_caller(), by, why, core);
+            Event::Stop(reason) => {
+                let by = if reason == HangUpReason::Requested {
+                    EndedBy::Api
+                } else {
+                    EndedBy::Platform
+                };
+                self.end(self.bye_type_of_caller(), by, reason, core);
             }
         }
     }
 
-    /// The `byeType` if the caller's side ends it now.
+    /// The `byeType` if the caller's side ends the call now.
     fn bye_type_of_caller(&self) -> ByeType {
         match &self.stage {
             Stage::CallingCaller => ByeType::CallerNotAnswered,
-            Stage::CallingCallee(calling) if !calling.is_answered() => ByeType::CallerLeftEarly,
+            Stage::CallingCallee(setup) if !setup.is_answered() => ByeType::CallerLeftEarly,
             Stage::CallingCallee(_) | Stage::Talking | Stage::Adding(_) => ByeType::CallerHungUp,
         }
     }
@@ -149,7 +153,7 @@ impl ClickToCall {
             self.last_left = Some(from);
         }
         match (&mut self.stage, from, event) {
-            // Only the callee ends it for three (RESOLUTIONS, hang-up).
+            // Only the callee's hang-up ends a three-party call (RESOLUTIONS, hang-up).
             (_, Party::CALLEE, LegEvent::Left) => {
                 self.party_ended(ByeType::CalleeHungUp, EndedBy::Callee, core)
             }
@@ -161,26 +165,26 @@ impl ClickToCall {
                 let Plan { callee, voices, record, .. } = self.plan;
                 let parties = (Party::CALLER, Party::CALLEE);
                 self.stage =
-                    Stage::CallingCallee(Calling::begin(parties, callee, voices, record, core));
+                    Stage::CallingCallee(CallSetup::start(parties, callee, voices, record, core));
             }
-            (Stage::CallingCallee(calling), ..) => {
+            (Stage::CallingCallee(setup), ..) => {
                 let (bye_type, by) = (ByeType::CalleeNotAnswered, EndedBy::Callee);
-                match calling.on(from, event, core) {
-                    Called::Reached => self.bridge(core),
-                    Called::Lost => self.party_ended(bye_type, by, core),
-                    // It stands even if the caller hangs up during the busy tone.
-                    Called::Pending if calling.has_failed() => {
+                match setup.on_event(from, event, core) {
+                    SetupProgress::Reached => self.bridge(core),
+                    SetupProgress::Failed => self.party_ended(bye_type, by, core),
+                    // This ending applies even if the caller hangs up during the busy tone.
+                    SetupProgress::Pending if setup.has_failed() => {
                         self.ending = Some(Ending { bye_type, by })
                     }
-                    Called::Pending => {}
+                    SetupProgress::Pending => {}
                 }
             }
-            (Stage::Adding(calling), ..) => {
-                let called = match (from, event) == (calling.host, LegEvent::Left) {
-                    true => calling.rehost(Party::CALLEE, core),
-                    false => calling.on(from, event, core),
+            (Stage::Adding(setup), ..) => {
+                let progress = match (from, event) == (setup.host, LegEvent::Left) {
+                    true => setup.change_host(Party::CALLEE, core),
+                    false => setup.on_event(from, event, core),
                 };
-                if called != Called::Pending {
+                if progress != SetupProgress::Pending {
                     self.resume(core);
                 }
             }
@@ -190,26 +194,29 @@ impl ClickToCall {
     }
 
     fn add(&mut self, addition: Addition, core: &mut Core) -> Result<(), AddRefusal> {
-        let up = core.up();
+        let answered_parties = core.up_parties();
         let third = match self.stage {
             _ if core.is_ending() => return Err(AddRefusal::Ended),
             Stage::CallingCaller | Stage::CallingCallee(_) => return Err(AddRefusal::NotBridged),
-            Stage::Talking if up.len() <= 2 => core.next_party().ok_or(AddRefusal::AlreadyThree)?,
+            Stage::Talking if answered_parties.len() <= 2 => {
+                core.next_party().ok_or(AddRefusal::AlreadyThree)?
+            }
             Stage::Talking | Stage::Adding(_) => return Err(AddRefusal::AlreadyThree),
         };
-        let host = if up.contains(&Party::CALLER) { Party::CALLER } else { Party::CALLEE };
-        core.effects.put(Output::Added(third));
+        let host =
+            if answered_parties.contains(&Party::CALLER) { Party::CALLER } else { Party::CALLEE };
+        core.effects.push(Output::Added(third));
         core.effects.emit(third, EventBody::ThirdPartyAdded);
         core.unbridge();
-        for party in up.into_iter().filter(|party| *party != host) {
+        for party in answered_parties.into_iter().filter(|party| *party != host) {
             core.play(party, Segment::HoldMusic);
         }
         let Addition { options, voices, record } = addition;
-        self.stage = Stage::Adding(Calling::begin((host, third), options, voices, record, core));
+        self.stage = Stage::Adding(CallSetup::start((host, third), options, voices, record, core));
         Ok(())
     }
 
-    /// The time limit counts from the first bridge.
+    /// Bridges the parties. The time limit counts from the first bridge.
     fn bridge(&mut self, core: &mut Core) {
         let limit_s = self.plan.max_duration_s.filter(|_| core.bridged_at.is_none());
         self.stage = Stage::Talking;
@@ -223,22 +230,22 @@ impl ClickToCall {
         }
     }
 
-    /// Bridges the remaining parties, or ends if only one is left.
+    /// Bridges the remaining parties, or ends the call if only one is left.
     fn resume(&mut self, core: &mut Core) {
         match self.last_left {
-            _ if core.up().len() >= 2 => self.bridge(core),
+            _ if core.up_parties().len() >= 2 => self.bridge(core),
             Some(Party::CALLER) => self.party_ended(ByeType::CallerHungUp, EndedBy::Caller, core),
             _ => self.party_ended(ByeType::CallerHungUp, EndedBy::ThirdParty, core),
         }
     }
 
     fn party_ended(&mut self, bye_type: ByeType, by: EndedBy, core: &mut Core) {
-        self.end(bye_type, by, HangUpWhy::OtherPartyLeft, core);
+        self.end(bye_type, by, HangUpReason::OtherPartyLeft, core);
     }
 
-    fn end(&mut self, bye_type: ByeType, by: EndedBy, why: HangUpWhy, core: &mut Core) {
+    fn end(&mut self, bye_type: ByeType, by: EndedBy, reason: HangUpReason, core: &mut Core) {
         self.ending.get_or_insert(Ending { bye_type, by });
-        core.end(why);
+        core.end(reason);
     }
 }
 

@@ -2,39 +2,38 @@ use serde::{Deserialize, Serialize};
 
 use crate::conversation::DialOptions;
 
-/// What a conversation is to do: the request's wishes and the settings in force when it began.
+/// The parameters of a conversation: the request's options and the settings in force when it
+/// started.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
-    /// How the caller is reached.
     pub caller: DialOptions,
-    /// How the callee is reached.
     pub callee: DialOptions,
-    /// What is played round the callee's call.
+    /// The prompts for the call to the callee.
     pub voices: Voices,
     /// When recording starts.
-    pub record: Record,
-    /// The longest talk, counted from the first bridge.
+    pub record: RecordMode,
+    /// The maximum talk time, counted from the first bridge.
     pub max_duration_s: Option<u32>,
 }
 
-/// What is played round one party's call.
+/// The prompts for the call to one party.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Voices {
-    /// `greetVoice`: before the party is dialled, to whoever has it called.
+    /// `greetVoice`: played to the calling party before dialling.
     pub greets: bool,
     /// `ringbackMode`.
     pub ringback: Ringback,
-    /// `callerVoice`: once the party has answered, to whoever had it called.
+    /// `callerVoice`: played to the calling party after the answer.
     pub caller_voice: bool,
-    /// `calleeVoice`: once it has answered, to the party.
+    /// `calleeVoice`: played to the called party after the answer.
     pub callee_voice: bool,
 }
 
-/// `ringbackMode`: what is heard while a party is being called.
+/// `ringbackMode`: the audio heard while a party is being called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ringback {
-    /// 0: the party's early media and announcements; tones where none flow.
+    /// 0: the party's early media and announcements, or tones if there are none.
     #[default]
     PassThrough,
     /// 1: `ringbackVoice` and `failVoice`, or their defaults.
@@ -44,23 +43,22 @@ pub enum Ringback {
 /// `record`: when recording starts. It ends with the conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Record {
+pub enum RecordMode {
     /// 0: never.
     #[default]
     Off,
-    /// 1: when the party called rings; with its answer where it never rang.
+    /// 1: when the called party rings, or at the answer if it never rang.
     FromRinging,
-    /// 2: when it answers.
+    /// 2: when the called party answers.
     FromAnswer,
 }
 
-/// An addCall: the third party and what is played round its call.
+/// An addCall request: how to dial the third party, and the prompts for that call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Addition {
-    /// How the third party is reached; its `timeout` is the ring time.
+    /// Dial options for the third party. The request's `timeout` is the ring time.
     pub options: DialOptions,
-    /// What is played round its call.
     pub voices: Voices,
-    /// Starts a recording where none runs.
-    pub record: Record,
+    /// Starts a recording if none is running.
+    pub record: RecordMode,
 }

@@ -1,6 +1,6 @@
-//! Conversations in simulated time, as data: "at ms, input -> outputs". Words of an input: a party
-//! (`caller`, `callee`, `third-2`) and what happened to its leg.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Scripted conversations in simulated time. Each line is "ms input -> outputs". A leg input is a
+//! party (`caller`, `callee`, `third-2`) followed by an event.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 use super::*;
 use crate::Micros;
@@ -14,28 +14,28 @@ struct Script {
     lines: &'static str,
 }
 
-const REACH: DialOptions = DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 };
+const DIAL_OPTIONS: DialOptions = DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 };
 
-fn plain() -> Plan {
+fn default_plan() -> Plan {
     Plan {
-        caller: REACH,
-        callee: REACH,
+        caller: DIAL_OPTIONS,
+        callee: DIAL_OPTIONS,
         voices: Voices::default(),
-        record: Record::Off,
+        record: RecordMode::Off,
         max_duration_s: None,
     }
 }
 
-fn third() -> Addition {
+fn default_addition() -> Addition {
     Addition {
-        options: DialOptions { ring_ms: 120_000, ..REACH },
+        options: DialOptions { ring_ms: 120_000, ..DIAL_OPTIONS },
         voices: Voices::default(),
-        record: Record::Off,
+        record: RecordMode::Off,
     }
 }
 
 fn script(name: &'static str, plan: Plan, lines: &'static str) -> Script {
-    Script { name, plan, addition: third(), lines }
+    Script { name, plan, addition: default_addition(), lines }
 }
 
 fn custom(voices: Voices) -> Voices {
@@ -48,7 +48,7 @@ fn scripts() -> Vec<Script> {
     vec![
         script(
             "the whole way, ringback passed through",
-            plain(),
+            default_plan(),
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              100 caller trying -> disarm no_reply caller
              500 caller ringing 180 -> caller ringing
@@ -62,7 +62,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "a tone where no audio comes",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
              1500 callee ringing 183 media ->
@@ -73,7 +73,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the callee is busy: the tone says so",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 callee ended rejected 486 -> disarm no_reply callee, disarm ring callee, callee completed failed, play caller 1 busy_tone
              4000 caller played 1 -> hang_up caller other_party_left
@@ -81,7 +81,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "our ringback fills the gaps of early media",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
              1100 callee audio -> disarm early_audio callee, callee heard by caller
@@ -91,7 +91,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the network has said why: no tone on top",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
              1100 callee audio -> disarm early_audio callee, callee heard by caller
@@ -99,7 +99,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "custom voices; the caller leaves while it is told",
-            Plan { voices: custom(Voices::default()), record: Record::FromRinging, ..plain() },
+            Plan { voices: custom(Voices::default()), record: RecordMode::FromRinging, ..default_plan() },
             "0 talk-to-callee
              1000 callee ringing 180 -> disarm no_reply callee, callee ringing, record, play caller 1 ringback_voice
              1100 callee ringing 183 media ->
@@ -110,7 +110,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "greeting, private prompts, who is done hears silence",
-            Plan { voices: greeted, record: Record::FromAnswer, ..plain() },
+            Plan { voices: greeted, record: RecordMode::FromAnswer, ..default_plan() },
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              10 caller answered -> disarm no_reply caller, disarm ring caller, caller answered, play caller 1 greeting
              2000 caller played 1 -> callee initiated, dial callee 0, arm no_reply callee 4000, arm ring callee 60000
@@ -124,7 +124,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the caller does not answer",
-            plain(),
+            default_plan(),
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              1 caller ringing 180 -> disarm no_reply caller, caller ringing
              60000 timer ring caller -> hang_up caller ring_timeout
@@ -132,7 +132,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "whoever waits for a line rings for as long as everybody, from its INVITE on",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              100 callee waits -> disarm no_reply callee, disarm ring callee
              2000 callee sent -> arm no_reply callee 4000, arm ring callee 60000
@@ -143,7 +143,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "a cancelled caller who picks up is no answer",
-            plain(),
+            default_plan(),
             "0 start -> caller initiated, dial caller 0, arm no_reply caller 4000, arm ring caller 60000
              1 caller trying -> disarm no_reply caller
              5 cancel -> disarm ring caller, hang_up caller requested
@@ -153,7 +153,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the caller leaves while the callee rings",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 callee ringing 180 -> disarm no_reply callee, callee ringing, play caller 1 ringback_tone
              2000 caller ended remote_bye -> caller completed completed, disarm ring callee, hang_up callee other_party_left
@@ -161,7 +161,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "cancelled while it is being rung, and in the talk",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1000 cancel -> hang_up caller requested, disarm no_reply callee, disarm ring callee, hang_up callee requested
              1100 caller ended local_bye -> caller completed completed
@@ -169,7 +169,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "a silent trunk of the callee is left for the next",
-            Plan { callee: DialOptions { trunks: 2, ..REACH }, ..plain() },
+            Plan { callee: DialOptions { trunks: 2, ..DIAL_OPTIONS }, ..default_plan() },
             "0 talk-to-callee
              4000 timer no_reply callee -> disarm ring callee, hang_up callee no_reply
              4100 callee ended no_reply -> callee trunk-failed 0, dial callee 1, arm no_reply callee 4000, arm ring callee 60000
@@ -177,7 +177,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the talk has an end, and is told so a minute before",
-            Plan { max_duration_s: Some(90), ..plain() },
+            Plan { max_duration_s: Some(90), ..default_plan() },
             "0 talk-to-callee
              1000 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee, arm max_duration 90000, arm last_minute 30000
              31000 timer last_minute -> announce caller last_minute, announce callee last_minute
@@ -187,14 +187,14 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "a talk of a minute is told nothing",
-            Plan { max_duration_s: Some(60), ..plain() },
+            Plan { max_duration_s: Some(60), ..default_plan() },
             "0 talk-to-callee
              1000 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee, arm max_duration 60000",
         ),
         Script {
             name: "a third party: greeting, music for the others, voices, three, two, a fourth",
-            plan: plain(),
-            addition: Addition { voices: greeted, record: Record::FromAnswer, ..third() },
+            plan: default_plan(),
+            addition: Addition { voices: greeted, record: RecordMode::FromAnswer, ..default_addition() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, play caller 1 greeting
              1001 add -> not-added already_three
@@ -212,8 +212,8 @@ fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a third party that is not reached: the two go on",
-            plan: plain(),
-            addition: Addition { voices: custom(Voices::default()), ..third() },
+            plan: default_plan(),
+            addition: Addition { voices: custom(Voices::default()), ..default_addition() },
             lines: "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              1100 third-2 ringing 180 -> disarm no_reply third-2, third-2 ringing, play caller 1 ringback_voice
@@ -225,7 +225,7 @@ fn scripts() -> Vec<Script> {
         },
         script(
             "the caller leaves while a third party rings: the callee takes over",
-            plain(),
+            default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              1100 third-2 ringing 180 -> disarm no_reply third-2, third-2 ringing, play caller 1 ringback_tone
@@ -236,7 +236,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the caller leaves, and then the third party is not reached: nobody is left to talk to",
-            plain(),
+            default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              2000 caller ended remote_bye -> caller completed completed, stop callee 1
@@ -246,7 +246,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the callee ends it for all, also while a third party rings",
-            plain(),
+            default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              2000 callee ended remote_bye -> callee completed completed, hang_up caller other_party_left, disarm no_reply third-2, disarm ring third-2, hang_up third-2 other_party_left
@@ -255,7 +255,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "too early for a third party, and shutdown",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              10 add -> not-added not_bridged
              20 callee answered -> disarm no_reply callee, disarm ring callee, callee answered, together caller callee
@@ -266,7 +266,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "whoever is not heard any more has left; nobody waits for its last word",
-            plain(),
+            default_plan(),
             "0 talk
              1000 callee lost -> hang_up callee media_lost, hang_up caller other_party_left
              1001 callee lost ->
@@ -275,7 +275,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "of three, one that is lost leaves two talking",
-            plain(),
+            default_plan(),
             "0 talk
              1000 add -> added third-2, apart, play callee 1 hold_music, third-2 initiated, dial third-2 0, arm no_reply third-2 4000, arm ring third-2 120000
              2000 third-2 answered -> disarm no_reply third-2, disarm ring third-2, third-2 answered, stop callee 1, together caller callee third-2
@@ -286,18 +286,18 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "the gate says over how many trunks; a refusal tries none",
-            plain(),
+            default_plan(),
             "0 talk-to-callee
              1 callee routed 2 ->
              100 callee ended rejected 503 -> disarm no_reply callee, disarm ring callee, callee trunk-failed 0, dial callee 1, arm no_reply callee 4000, arm ring callee 60000
              200 callee ended refused -> disarm no_reply callee, disarm ring callee, callee completed failed, play caller 1 busy_tone",
         ),
-        script("cancelled before it began", plain(), "0 cancel -> finished 0 api\n 1 start ->"),
+        script("cancelled before it began", default_plan(), "0 cancel -> finished 0 api\n 1 start ->"),
     ]
 }
 
 #[test]
-fn conversations_go_as_written() {
+fn scripts_produce_the_expected_outputs() {
     for script in scripts() {
         run(&script);
     }
@@ -306,11 +306,11 @@ fn conversations_go_as_written() {
 fn run(script: &Script) {
     let mut machine = Conversation::click_to_call(script.plan.clone());
     for line in script.lines.lines().map(str::trim) {
-        if let Some(way) = line.strip_prefix("0 talk") {
+        if let Some(suffix) = line.strip_prefix("0 talk") {
             let to = |input| Input::Leg(Party::CALLER, input);
             machine.handle(Micros(0), Input::Start);
             machine.handle(Micros(0), to(LegInput::Answered));
-            if way.is_empty() {
+            if suffix.is_empty() {
                 machine.handle(Micros(0), Input::Leg(Party::CALLEE, LegInput::Answered));
             }
             continue;
@@ -318,33 +318,33 @@ fn run(script: &Script) {
         let (step, expected) = line.split_once("->").unwrap();
         let (ms, input) = step.trim().split_once(' ').unwrap();
         let now = Micros(0).plus_ms(ms.parse().unwrap());
-        let outputs = machine.handle(now, read_input(input.trim(), script.addition));
+        let outputs = machine.handle(now, parse_input(input.trim(), script.addition));
         let shown: Vec<_> = outputs.iter().filter_map(show).collect();
         assert_eq!(shown.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
 
-fn read_input(text: &str, addition: Addition) -> Input {
-    let words: Vec<&str> = text.split(' ').collect();
-    match words.as_slice() {
+fn parse_input(text: &str, addition: Addition) -> Input {
+    let tokens: Vec<&str> = text.split(' ').collect();
+    match tokens.as_slice() {
         ["start"] => Input::Start,
         ["add"] => Input::Add(addition),
         ["cancel"] => Input::Cancel,
         ["shutdown"] => Input::Shutdown,
-        ["timer", "no_reply", party] => Input::Timer(Timer::NoReply(read_party(party))),
-        ["timer", "ring", party] => Input::Timer(Timer::Ring(read_party(party))),
-        ["timer", "early_audio", party] => Input::Timer(Timer::EarlyAudio(read_party(party))),
+        ["timer", "no_reply", party] => Input::Timer(Timer::NoReply(parse_party(party))),
+        ["timer", "ring", party] => Input::Timer(Timer::Ring(parse_party(party))),
+        ["timer", "early_audio", party] => Input::Timer(Timer::EarlyAudio(parse_party(party))),
         ["timer", "last_minute"] => Input::Timer(Timer::LastMinute),
         ["timer", "max_duration"] => Input::Timer(Timer::MaxDuration),
-        [party, leg @ ..] => Input::Leg(read_party(party), read_leg(leg)),
+        [party, leg @ ..] => Input::Leg(parse_party(party), parse_leg_input(leg)),
         [] => panic!("an input without a word"),
     }
 }
 
-fn read_leg(words: &[&str]) -> LegInput {
-    match words {
-        ["waits"] => LegInput::Waits,
-        ["sent"] => LegInput::Sent,
+fn parse_leg_input(tokens: &[&str]) -> LegInput {
+    match tokens {
+        ["waits"] => LegInput::WaitingForLine,
+        ["sent"] => LegInput::InviteSent,
         ["trying"] => LegInput::Trying,
         ["ringing", code, rest @ ..] => {
             LegInput::Ringing { code: code.parse().unwrap(), early_media: rest == ["media"] }
@@ -361,12 +361,12 @@ fn read_leg(words: &[&str]) -> LegInput {
             sip_code: code.first().map(|code| code.parse().unwrap()),
             ..Termination::new(serde_json::from_value::<EndKind>((*kind).into()).unwrap())
         }),
-        _ => panic!("unknown input {words:?}"),
+        _ => panic!("unknown input {tokens:?}"),
     }
 }
 
-fn read_party(word: &str) -> Party {
-    (0..9).map(Party).find(|party| party.to_string() == word).unwrap()
+fn parse_party(token: &str) -> Party {
+    (0..9).map(Party).find(|party| party.to_string() == token).unwrap()
 }
 
 fn name_of(value: impl serde::Serialize) -> String {
@@ -393,9 +393,11 @@ fn show(output: &Output) -> Option<String> {
     Some(match output {
         Output::Centre(effect) => panic!("unexpected {effect:?}"),
         Output::Dial { party, attempt } => format!("dial {party} {attempt}"),
-        Output::Play { party, play, what } => format!("play {party} {play} {}", name_of(what)),
+        Output::Play { party, play, segment } => {
+            format!("play {party} {play} {}", name_of(segment))
+        }
         Output::StopPlay { party, play } => format!("stop {party} {play}"),
-        Output::Announce { party, what } => format!("announce {party} {}", name_of(what)),
+        Output::Announce { party, segment } => format!("announce {party} {}", name_of(segment)),
         Output::Event(_, EventBody::Parted) => "apart".to_owned(),
         Output::Event(Some(from), EventBody::EarlyAudio { heard_by: to }) => {
             format!("{from} heard by {to}")
@@ -405,7 +407,7 @@ fn show(output: &Output) -> Option<String> {
         }
         Output::StartRecording => "record".to_owned(),
         Output::StopRecording => "record off".to_owned(),
-        Output::HangUp { party, why } => format!("hang_up {party} {}", why.name()),
+        Output::HangUp { party, reason } => format!("hang_up {party} {}", reason.name()),
         Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", show_timer(*timer)),
         Output::Disarm(timer) => format!("disarm {}", show_timer(*timer)),
         Output::Status { party, status, cause: None, .. } => format!("{party} {}", name_of(status)),
@@ -420,7 +422,7 @@ fn show(output: &Output) -> Option<String> {
         Output::NotAdded(AddRefusal::NotBridged) => "not-added not_bridged".to_owned(),
         Output::NotAdded(AddRefusal::AlreadyThree) => "not-added already_three".to_owned(),
         Output::NotAdded(AddRefusal::Ended) => "not-added ended".to_owned(),
-        Output::Finished(Outcome { summary: Summary::ClickToCall { ending, .. }, .. }) => {
+        Output::Finished(Outcome { summary: Summary::MultiLeg { ending, .. }, .. }) => {
             format!("finished {} {}", ending.bye_type.number(), name_of(ending.by))
         }
         // The invariants check that listen sets agree with these events.

@@ -1,4 +1,4 @@
-//! What holds for every interleaving: any input at any time, late, repeated and foreign ones too.
+//! Invariants under any interleaving of inputs, including late, repeated and unrelated ones.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::conversation::*;
 use crate::event::EventBody;
 use crate::termination::{EndKind, Termination};
 
-/// An observer who sees only what goes in and comes out.
+/// Checks a conversation from its inputs and outputs alone.
 struct Observer {
     plan: Plan,
     machine: Conversation,
@@ -20,9 +20,9 @@ struct Observer {
     armed: BTreeMap<Timer, Micros>,
     dials: usize,
     leg_up: bool,
-    /// An 18x or an answer has come for any leg.
-    somebody_reached: bool,
-    /// An answer has come for the leg that is up, before we hung up.
+    /// An 18x or an answer has arrived on any leg.
+    callee_reached: bool,
+    /// The current leg was answered before we hung up.
     answered: bool,
     hung_up: bool,
     awaiting_keys: bool,
@@ -32,7 +32,7 @@ struct Observer {
     outcome: Option<Outcome>,
 }
 
-type Verdict = Result<(), TestCaseError>;
+type CheckResult = Result<(), TestCaseError>;
 
 impl Observer {
     fn new(plan: Plan) -> Self {
@@ -43,7 +43,7 @@ impl Observer {
             armed: BTreeMap::new(),
             dials: 0,
             leg_up: false,
-            somebody_reached: false,
+            callee_reached: false,
             answered: false,
             hung_up: false,
             awaiting_keys: false,
@@ -54,12 +54,12 @@ impl Observer {
         }
     }
 
-    fn feed(&mut self, input: Input) -> Verdict {
-        let was_over = self.outcome.is_some();
+    fn feed(&mut self, input: Input) -> CheckResult {
+        let was_finished = self.outcome.is_some();
         let was_awaiting = self.awaiting_keys;
-        self.note(&input);
+        self.observe_input(&input);
         let outputs = self.machine.handle(self.now, input.clone());
-        prop_assert!(!was_over || outputs.is_empty(), "after the end: {outputs:?}");
+        prop_assert!(!was_finished || outputs.is_empty(), "after the end: {outputs:?}");
         for output in outputs {
             prop_assert!(self.outcome.is_none(), "{output:?} after Finished");
             self.check(output, &input, was_awaiting)?;
@@ -67,14 +67,14 @@ impl Observer {
         Ok(())
     }
 
-    /// What the input means to somebody who looks on.
-    fn note(&mut self, input: &Input) {
+    /// Updates the observed state from an input.
+    fn observe_input(&mut self, input: &Input) {
         match input {
             Input::Leg(CALLEE, LegInput::Ringing { .. }) if self.leg_up => {
-                self.somebody_reached = true
+                self.callee_reached = true
             }
             Input::Leg(CALLEE, LegInput::Answered) if self.leg_up => {
-                self.somebody_reached = true;
+                self.callee_reached = true;
                 self.answered |= !self.hung_up;
             }
             Input::Leg(CALLEE, LegInput::Ended(_)) => self.leg_up = false,
@@ -85,11 +85,11 @@ impl Observer {
         }
     }
 
-    fn check(&mut self, output: Output, input: &Input, was_awaiting: bool) -> Verdict {
+    fn check(&mut self, output: Output, input: &Input, was_awaiting: bool) -> CheckResult {
         match output {
             Output::Dial { attempt, party } => {
                 prop_assert!(!self.leg_up, "dialled while a leg is up");
-                prop_assert!(!self.somebody_reached, "dialled after somebody was reached");
+                prop_assert!(!self.callee_reached, "dialled after somebody was reached");
                 prop_assert_eq!(party, CALLEE);
                 prop_assert_eq!(usize::from(attempt), self.dials);
                 prop_assert!(self.dials < self.plan.trunks);
@@ -97,11 +97,11 @@ impl Observer {
                 self.leg_up = true;
                 self.hung_up = false;
             }
-            Output::Play { play, what, .. } => {
+            Output::Play { play, segment, .. } => {
                 self.check_media("Play")?;
                 prop_assert_eq!(play, self.last_play + 1);
                 self.last_play = play;
-                if what == Segment::Contents {
+                if segment == Segment::Contents {
                     self.contents_played += 1;
                     prop_assert!(self.contents_played <= self.plan.max_plays);
                     let counted = self.contents_played - self.replays;
@@ -151,14 +151,14 @@ impl Observer {
         Ok(())
     }
 
-    fn check_media(&self, what: &str) -> Verdict {
-        prop_assert!(self.leg_up, "{what} after the leg's end");
-        prop_assert!(self.answered, "{what} before the answer");
-        prop_assert!(!self.hung_up, "{what} after our hang-up");
+    fn check_media(&self, action: &str) -> CheckResult {
+        prop_assert!(self.leg_up, "{action} after the leg's end");
+        prop_assert!(self.answered, "{action} before the answer");
+        prop_assert!(!self.hung_up, "{action} after our hang-up");
         Ok(())
     }
 
-    fn check_outcome(&self, outcome: &Outcome) -> Verdict {
+    fn check_outcome(&self, outcome: &Outcome) -> CheckResult {
         let verdict = outcome.verdict;
         let last = outcome.summary.event(verdict.call_cause, verdict.fault);
         let EventBody::Finished { result, reason, input_key, .. } = last else {
@@ -176,9 +176,9 @@ impl Observer {
         Ok(())
     }
 
-    /// From here on nothing happens but what must: timers fire when due, and a leg that we hang up
-    /// ends.
-    fn run_out(&mut self) -> Verdict {
+    /// Runs to the end with no further input, except that timers fire when due and hung-up legs
+    /// end.
+    fn run_to_end(&mut self) -> CheckResult {
         for _ in 0..1_000 {
             if self.outcome.is_some() {
                 return Ok(());
@@ -194,7 +194,7 @@ impl Observer {
                     self.now = self.now.max(due);
                     self.feed(Input::Timer(timer))?;
                 }
-                // only a call that was never started waits for nothing
+                // Only a call that was never started has no timer armed.
                 None => {
                     prop_assert_eq!(self.dials, 0);
                     self.feed(Input::Start)?;
@@ -206,19 +206,19 @@ impl Observer {
     }
 }
 
-/// One step: time goes by, then something happens.
+/// A delay followed by an event.
 #[derive(Debug, Clone)]
 enum Step {
     Input {
         after_ms: i64,
         input: Input,
     },
-    /// The play that is going on gets to its last content, or to its end.
+    /// The current play reaches its last content, or its end.
     CurrentPlay {
         after_ms: i64,
-        what: PlayStep,
+        progress: PlayStep,
     },
-    /// The timer that is due next fires in time.
+    /// The next timer fires on time.
     NextTimer,
 }
 
@@ -263,7 +263,7 @@ fn terminations() -> impl Strategy<Value = Termination> {
         EndKind::Unreachable,
         EndKind::ConnectionLost,
         EndKind::SessionExpired,
-        EndKind::NoRoom,
+        EndKind::NoCapacity,
         EndKind::EngineFault,
     ]);
     let code = prop::sample::select(vec![404_u16, 408, 480, 486, 487, 500, 503, 603]);
@@ -284,7 +284,7 @@ fn inputs() -> impl Strategy<Value = Input> {
         6 => prop::sample::select(vec!['1', '2', '#', '9', 'A']).prop_map(|key| Input::Leg(CALLEE, LegInput::Dtmf(key))),
         2 => (0_u32..8, 0_u32..3).prop_map(|(play, mark)| Input::Leg(CALLEE, LegInput::Mark { play, mark })),
         2 => (0_u32..8, any::<bool>())
-            .prop_map(|(play, completed)| Input::Leg(CALLEE, LegInput::PlayFinished { play, end: if completed { PlayEnd::Completed } else { PlayEnd::Cut } })),
+            .prop_map(|(play, completed)| Input::Leg(CALLEE, LegInput::PlayFinished { play, end: if completed { PlayEnd::Completed } else { PlayEnd::Interrupted } })),
         2 => terminations().prop_map(|end| Input::Leg(CALLEE, LegInput::Ended(end))),
         2 => prop::sample::select(scripts::TIMERS.to_vec()).prop_map(Input::Timer),
         1 => Just(Input::Leg(CALLEE, LegInput::MediaLost { silent_ms: 30_000 })),
@@ -294,7 +294,7 @@ fn inputs() -> impl Strategy<Value = Input> {
 }
 
 fn steps() -> impl Strategy<Value = Vec<Step>> {
-    let what = prop::sample::select(vec![
+    let progress = prop::sample::select(vec![
         PlayStep::Mark,
         PlayStep::Mark,
         PlayStep::Completed,
@@ -304,11 +304,11 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     ]);
     let step = prop_oneof![
         4 => (0_i64..3_000, inputs()).prop_map(|(after_ms, input)| Step::Input { after_ms, input }),
-        3 => (0_i64..3_000, what).prop_map(|(after_ms, what)| Step::CurrentPlay { after_ms, what }),
+        3 => (0_i64..3_000, progress).prop_map(|(after_ms, progress)| Step::CurrentPlay { after_ms, progress }),
         1 => Just(Step::NextTimer),
     ];
-    // Most calls begin as calls do, or hardly any would get to their keys.
-    let beginning = prop::sample::select(vec![
+    // Most calls start normally; otherwise few would reach DTMF collection.
+    let prefix = prop::sample::select(vec![
         vec![],
         vec![Input::Start],
         vec![Input::Start, Input::Leg(CALLEE, LegInput::Answered)],
@@ -318,32 +318,33 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
             Input::Leg(CALLEE, LegInput::Answered),
         ],
     ]);
-    (beginning, prop::collection::vec(step, 0..60)).prop_map(|(beginning, steps)| {
-        let begun = beginning.into_iter().map(|input| Step::Input { after_ms: 10, input });
-        begun.chain(steps).collect()
+    (prefix, prop::collection::vec(step, 0..60)).prop_map(|(prefix, steps)| {
+        let prefix_steps = prefix.into_iter().map(|input| Step::Input { after_ms: 10, input });
+        prefix_steps.chain(steps).collect()
     })
 }
 
-fn play(observer: &mut Observer, steps: Vec<Step>) -> Verdict {
+fn run_steps(observer: &mut Observer, steps: Vec<Step>) -> CheckResult {
     for step in steps {
         match step {
             Step::Input { after_ms, input } => {
                 observer.now = observer.now.plus_ms(after_ms);
                 observer.feed(input)?;
             }
-            Step::CurrentPlay { after_ms, what } => {
+            Step::CurrentPlay { after_ms, progress } => {
                 observer.now = observer.now.plus_ms(after_ms);
                 let play = observer.last_play;
-                observer.feed(match what {
+                observer.feed(match progress {
                     PlayStep::Mark => {
                         Input::Leg(CALLEE, LegInput::Mark { play, mark: LAST_CONTENT_MARK })
                     }
                     PlayStep::Completed => {
                         Input::Leg(CALLEE, LegInput::PlayFinished { play, end: PlayEnd::Completed })
                     }
-                    PlayStep::Cut => {
-                        Input::Leg(CALLEE, LegInput::PlayFinished { play, end: PlayEnd::Cut })
-                    }
+                    PlayStep::Cut => Input::Leg(
+                        CALLEE,
+                        LegInput::PlayFinished { play, end: PlayEnd::Interrupted },
+                    ),
                 })?;
             }
             Step::NextTimer => {
@@ -364,14 +365,14 @@ proptest! {
     #[test]
     fn every_call_ends_once_and_in_order(plan in plans(), steps in steps()) {
         let mut observer = Observer::new(plan);
-        play(&mut observer, steps)?;
-        observer.run_out()?;
+        run_steps(&mut observer, steps)?;
+        observer.run_to_end()?;
     }
 
     #[test]
     fn shutdown_ends_every_call_with_its_leg(plan in plans(), steps in steps()) {
         let mut observer = Observer::new(plan);
-        play(&mut observer, steps)?;
+        run_steps(&mut observer, steps)?;
         observer.feed(Input::Shutdown)?;
         if observer.leg_up {
             prop_assert!(observer.hung_up);

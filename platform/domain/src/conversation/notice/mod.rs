@@ -1,4 +1,4 @@
-//! The program of a notice or verification code: dial, play, take keys, hang up.
+//! The program for a notice or verification code: dial, play, collect DTMF, hang up.
 //!
 //! Source: RESOLUTIONS, "Voice surface".
 
@@ -8,24 +8,26 @@ pub use plan::Plan;
 
 use super::core::{Core, Event};
 use super::leg::LegEvent;
-use super::{AddRefusal, DialOptions, HangUpWhy, Output, Party, PlayEnd, Segment, Summary, Timer};
+use super::{
+    AddRefusal, DialOptions, HangUpReason, Output, Party, PlayEnd, Segment, Summary, Timer,
+};
 use crate::contents::{DialStep, dial_step};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
 
-/// The mark before the last content. Keys are accepted from there on.
+/// The mark before the last content. DTMF keys are accepted from there on.
 pub const LAST_CONTENT_MARK: u32 = 1;
-/// How long to wait for the leg's end after a play was cut.
-const LEG_END_MS: u32 = 2_000;
+/// How long to wait for the leg to end after a play is cut short.
+const LEG_END_TIMEOUT_MS: u32 = 2_000;
 const CALLEE: Party = Party::FIRST;
 
 #[derive(Debug)]
 pub(super) struct Notice {
     plan: Plan,
-    /// Plays started, which is also the number of the current one.
+    /// The number of plays started, which is also the current play's number.
     plays: u32,
-    /// Those that the callee asked for. They do not count towards `times`.
+    /// Replays requested by the callee. They do not count towards `times`.
     replays: u32,
-    /// Steps of dialling the extension that were taken.
+    /// The number of extension dialling steps taken so far.
     extension_steps: usize,
     accepts_keys: bool,
     input_key: Option<char>,
@@ -47,21 +49,21 @@ impl Notice {
         Summary::Notice { input_key: self.input_key }
     }
 
-    pub(super) fn on(&mut self, event: Event, core: &mut Core) {
+    pub(super) fn on_event(&mut self, event: Event, core: &mut Core) {
         let Plan { trunks, ring_ms, no_reply_ms, .. } = self.plan;
         match event {
             Event::Start if trunks > 0 => core.dial(DialOptions { trunks, ring_ms, no_reply_ms }),
-            Event::Start | Event::Timer(Timer::LegEnd) => core.end(HangUpWhy::PlatformFault),
+            Event::Start | Event::Timer(Timer::LegEnd) => core.end(HangUpReason::PlatformFault),
             Event::Leg(_, event) => self.on_leg(event, core),
             Event::Timer(Timer::KeyWindow) => {
                 self.accept_keys(false, core);
                 self.play_or_end(core);
             }
             Event::Timer(Timer::Extension) => self.dial_extension_or_play(core),
-            Event::Timer(Timer::MaxDuration) => core.end(HangUpWhy::MaxDuration),
+            Event::Timer(Timer::MaxDuration) => core.end(HangUpReason::MaxDuration),
             Event::Timer(_) => {}
-            Event::Add(_) => core.effects.put(Output::NotAdded(AddRefusal::NotBridged)),
-            Event::Stop(why) => core.end(why),
+            Event::Add(_) => core.effects.push(Output::NotAdded(AddRefusal::NotBridged)),
+            Event::Stop(reason) => core.end(reason),
         }
     }
 
@@ -72,15 +74,17 @@ impl Notice {
                 self.dial_extension_or_play(core);
             }
             LegEvent::Mark(LAST_CONTENT_MARK) if self.input_key.is_none() => {
-                self.accept_keys(self.plan.listens(), core);
+                self.accept_keys(self.plan.expects_dtmf(), core);
             }
-            LegEvent::Played(what, end) => self.on_played(what, end == PlayEnd::Completed, core),
-            LegEvent::Dtmf(key) => self.on_key(key, core),
-            LegEvent::Left | LegEvent::Failed => core.end(HangUpWhy::Normal),
+            LegEvent::Played(segment, end) => {
+                self.on_played(segment, end == PlayEnd::Completed, core)
+            }
+            LegEvent::Dtmf(key) => self.on_dtmf(key, core),
+            LegEvent::Left | LegEvent::Failed => core.end(HangUpReason::Normal),
             // A callee who only listens may send no media.
             LegEvent::MediaLost { .. }
             | LegEvent::Mark(_)
-            | LegEvent::Rings { .. }
+            | LegEvent::Ringing { .. }
             | LegEvent::EarlyAudio
             | LegEvent::EarlyAudioStopped => {}
         }
@@ -92,20 +96,20 @@ impl Notice {
         let Some(DialStep { digits, wait_ms }) = step else { return self.play_or_end(core) };
         self.extension_steps += 1;
         if !digits.is_empty() {
-            core.effects.put(Output::SendDtmf { party: CALLEE, digits });
+            core.effects.push(Output::SendDtmf { party: CALLEE, digits });
         }
         core.effects.arm(Timer::Extension, wait_ms);
     }
 
-    fn on_played(&mut self, what: Segment, completed: bool, core: &mut Core) {
+    fn on_played(&mut self, segment: Segment, completed: bool, core: &mut Core) {
         core.effects.emit(CALLEE, EventBody::PlayFinished { play: self.plays, completed });
         if !completed {
             // Most likely the callee has hung up.
             self.accepts_keys = false;
-            core.effects.arm(Timer::LegEnd, LEG_END_MS);
-        } else if what == Segment::FinishVoice {
-            core.end(HangUpWhy::Normal);
-        } else if self.plan.listens() {
+            core.effects.arm(Timer::LegEnd, LEG_END_TIMEOUT_MS);
+        } else if segment == Segment::FinishVoice {
+            core.end(HangUpReason::Normal);
+        } else if self.plan.expects_dtmf() {
             // The window opens even if the mark was lost.
             self.accept_keys(true, core);
             core.effects.arm(Timer::KeyWindow, self.plan.key_window_ms);
@@ -114,10 +118,12 @@ impl Notice {
         }
     }
 
-    fn on_key(&mut self, key: char, core: &mut Core) {
-        let meaning = match self.meaning(key) {
+    fn on_dtmf(&mut self, key: char, core: &mut Core) {
+        let meaning = match self.key_meaning(key) {
             Ok(meaning) => meaning,
-            Err(why) => return core.effects.emit(CALLEE, EventBody::KeyIgnored { key, why }),
+            Err(reason) => {
+                return core.effects.emit(CALLEE, EventBody::KeyIgnored { key, why: reason });
+            }
         };
         core.effects.emit(CALLEE, EventBody::KeyPressed { key, meaning });
         core.stop_play(CALLEE);
@@ -129,11 +135,11 @@ impl Notice {
             KeyMeaning::Finish if self.plan.has_finish_voice => {
                 self.play(Segment::FinishVoice, false, core)
             }
-            KeyMeaning::Finish => core.end(HangUpWhy::Normal),
+            KeyMeaning::Finish => core.end(HangUpReason::Normal),
         }
     }
 
-    fn meaning(&self, key: char) -> Result<KeyMeaning, KeyIgnored> {
+    fn key_meaning(&self, key: char) -> Result<KeyMeaning, KeyIgnored> {
         if !self.accepts_keys {
             Err(KeyIgnored::OutsideWindow)
         } else if self.plan.finish_key.is_some_and(|rule| rule.matches(key)) {
@@ -149,7 +155,7 @@ impl Notice {
 
     fn accept_keys(&mut self, on: bool, core: &mut Core) {
         if std::mem::replace(&mut self.accepts_keys, on) != on {
-            core.effects.put(Output::AwaitDtmf { party: CALLEE, on });
+            core.effects.push(Output::AwaitDtmf { party: CALLEE, on });
         }
     }
 
@@ -158,15 +164,16 @@ impl Notice {
         if self.plays - self.replays < u32::from(times) && self.plays < u32::from(max_plays) {
             self.play(Segment::Contents, false, core);
         } else {
-            core.end(HangUpWhy::Normal);
+            core.end(HangUpReason::Normal);
         }
     }
 
-    fn play(&mut self, what: Segment, replay: bool, core: &mut Core) {
+    fn play(&mut self, segment: Segment, replay: bool, core: &mut Core) {
         self.plays += 1;
         self.replays += u32::from(replay);
-        core.effects.emit(CALLEE, EventBody::PlayStarted { play: self.plays, what, replay });
-        core.play(CALLEE, what);
+        core.effects
+            .emit(CALLEE, EventBody::PlayStarted { play: self.plays, what: segment, replay });
+        core.play(CALLEE, segment);
     }
 }
 

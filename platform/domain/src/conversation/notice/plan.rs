@@ -1,29 +1,29 @@
 use crate::contents::{KeyRule, NoticeSpec};
 
-/// What one call is to do: the request's wishes and the settings in force when it began.
+/// The parameters of one call: the request's options and the settings in force when it started.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
-    /// How many trunks may be tried, in order; at least 1.
+    /// The number of trunks that may be tried, in order. At least 1.
     pub trunks: usize,
-    /// How often the contents are played, 1 to 3, replays not counted.
+    /// The number of times to play the contents, 1 to 3, excluding replays.
     pub times: u8,
-    /// The key that confirms; wins where both match.
+    /// The DTMF key that confirms. It wins if `repeat_key` also matches.
     pub finish_key: Option<KeyRule>,
-    /// The key that asks for a replay.
+    /// The DTMF key that requests a replay.
     pub repeat_key: Option<KeyRule>,
-    /// Something is played after the confirming key.
+    /// Whether a prompt follows the confirming key.
     pub has_finish_voice: bool,
     /// Sent as DTMF after the answer, before the first play.
     pub extension: Option<String>,
-    /// How long a dialled phone may ring, from the dial on.
+    /// The ring timeout, counted from dialling.
     pub ring_ms: u32,
-    /// How long a trunk may keep silent before the next one is tried.
+    /// How long to wait for a trunk's response before trying the next trunk.
     pub no_reply_ms: u32,
-    /// The longest call, from the answer on.
+    /// The maximum call duration, counted from the answer.
     pub max_duration_ms: u32,
-    /// How long keys are still taken after the last content.
+    /// How long DTMF keys are still accepted after the last content.
     pub key_window_ms: u32,
-    /// The most plays of the contents in all, replays counted.
+    /// The maximum number of plays, including replays.
     pub max_plays: u8,
 }
 
@@ -39,7 +39,7 @@ impl Plan {
     /// Default of `max_plays` (RESOLUTIONS, times).
     pub const MAX_PLAYS: u8 = 10;
 
-    /// The plan of a request with every setting at its default.
+    /// Creates the plan for a request, with every setting at its default.
     pub fn new(spec: &NoticeSpec, trunks: usize) -> Self {
         Self {
             trunks,
@@ -56,8 +56,8 @@ impl Plan {
         }
     }
 
-    /// Whether any key means something.
-    pub(super) const fn listens(&self) -> bool {
+    /// Whether a finish or repeat key is set.
+    pub(super) const fn expects_dtmf(&self) -> bool {
         self.finish_key.is_some() || self.repeat_key.is_some()
     }
 }

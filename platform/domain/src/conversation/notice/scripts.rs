@@ -1,6 +1,6 @@
-//! Calls in simulated time, as data: "at ms, input -> outputs". Events are left out of the outputs
-//! here; [`the_story_of_a_call`] has them.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Scripted calls in simulated time. Each line is "ms input -> outputs". The outputs omit events,
+//! which [`event_log_of_a_call`] covers.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
 mod answered;
 mod unanswered;
@@ -12,7 +12,7 @@ use crate::conversation::*;
 use crate::termination::{EndKind, Termination};
 
 /// One trunk, two plays, no keys.
-fn plain() -> Plan {
+fn default_plan() -> Plan {
     Plan {
         trunks: 1,
         times: 2,
@@ -28,20 +28,20 @@ fn plain() -> Plan {
     }
 }
 
-/// The published sample's keys: 1 confirms, 2 repeats, and a voice follows 1.
-fn keyed() -> Plan {
+/// The published sample's keys: 1 confirms and is followed by a prompt, and 2 repeats.
+fn plan_with_keys() -> Plan {
     Plan {
         finish_key: Some("1".parse().unwrap()),
         repeat_key: Some("2".parse().unwrap()),
         has_finish_voice: true,
-        ..plain()
+        ..default_plan()
     }
 }
 
 struct Script {
     name: &'static str,
     plan: Plan,
-    /// A line a step. `answered` lines stand for the whole way to an answer.
+    /// One step per line. The line `0 up` stands for all steps up to the answer.
     lines: &'static str,
 }
 
@@ -70,21 +70,21 @@ fn run(script: &Script) {
         let (step, expected) = line.split_once("->").unwrap();
         let (ms, input) = step.trim().split_once(' ').unwrap();
         let now = Micros(0).plus_ms(ms.parse().unwrap());
-        let outputs = machine.handle(now, read_input(input.trim()));
+        let outputs = machine.handle(now, parse_input(input.trim()));
         let is_play =
-            |output: &&Output| matches!(output, Output::Play { what: Segment::Contents, .. });
+            |output: &&Output| matches!(output, Output::Play { segment: Segment::Contents, .. });
         plays += outputs.iter().filter(is_play).count();
         let shown: Vec<_> = outputs.iter().filter_map(|output| show(output, plays)).collect();
         assert_eq!(shown.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
 
-fn read_input(text: &str) -> Input {
-    let words: Vec<&str> = text.split(' ').collect();
-    let number = |word: &str| word.parse::<u32>().unwrap();
-    match words.as_slice() {
+fn parse_input(text: &str) -> Input {
+    let tokens: Vec<&str> = text.split(' ').collect();
+    let number = |token: &str| token.parse::<u32>().unwrap();
+    match tokens.as_slice() {
         ["start"] => Input::Start,
-        ["sent"] => Input::Leg(CALLEE, LegInput::Sent),
+        ["sent"] => Input::Leg(CALLEE, LegInput::InviteSent),
         ["trying"] => Input::Leg(CALLEE, LegInput::Trying),
         ["ringing", code, rest @ ..] => Input::Leg(
             CALLEE,
@@ -99,18 +99,19 @@ fn read_input(text: &str) -> Input {
             CALLEE,
             LegInput::PlayFinished { play: number(play), end: PlayEnd::Completed },
         ),
-        ["cut", play] => {
-            Input::Leg(CALLEE, LegInput::PlayFinished { play: number(play), end: PlayEnd::Cut })
-        }
+        ["cut", play] => Input::Leg(
+            CALLEE,
+            LegInput::PlayFinished { play: number(play), end: PlayEnd::Interrupted },
+        ),
         ["ended", kind, code] => Input::Leg(
             CALLEE,
             LegInput::Ended(Termination {
                 sip_code: Some(code.parse().unwrap()),
-                ..Termination::new(read_name::<EndKind>(kind))
+                ..Termination::new(parse_name::<EndKind>(kind))
             }),
         ),
         ["ended", kind] => {
-            Input::Leg(CALLEE, LegInput::Ended(Termination::new(read_name::<EndKind>(kind))))
+            Input::Leg(CALLEE, LegInput::Ended(Termination::new(parse_name::<EndKind>(kind))))
         }
         ["timer", reason] => {
             Input::Timer(TIMERS.into_iter().find(|timer| timer_name(timer) == *reason).unwrap())
@@ -121,7 +122,7 @@ fn read_input(text: &str) -> Input {
     }
 }
 
-fn read_name<T: serde::de::DeserializeOwned>(name: &str) -> T {
+fn parse_name<T: serde::de::DeserializeOwned>(name: &str) -> T {
     serde_json::from_value(name.into()).unwrap()
 }
 
@@ -133,11 +134,11 @@ fn show(output: &Output, plays: usize) -> Option<String> {
     Some(match output {
         Output::Event(..) | Output::Status { .. } => return None,
         Output::Dial { attempt, .. } => format!("dial {attempt}"),
-        Output::Play { play, what, .. } => format!("play {play} {}", name_of(what)),
+        Output::Play { play, segment, .. } => format!("play {play} {}", name_of(segment)),
         Output::StopPlay { play, .. } => format!("stop {play}"),
         Output::AwaitDtmf { on, .. } => format!("await {}", if *on { "on" } else { "off" }),
         Output::SendDtmf { digits, .. } => format!("dtmf {digits}"),
-        Output::HangUp { why, .. } => format!("hang_up {}", why.name()),
+        Output::HangUp { reason, .. } => format!("hang_up {}", reason.name()),
         Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", timer_name(timer)),
         Output::Disarm(timer) => format!("disarm {}", timer_name(timer)),
         Output::Finished(outcome) => show_outcome(outcome, plays),
@@ -179,8 +180,8 @@ fn show_outcome(outcome: &Outcome, plays: usize) -> String {
 }
 
 #[test]
-fn the_story_of_a_call() {
-    let mut machine = Conversation::notice(Plan { trunks: 2, ..keyed() });
+fn event_log_of_a_call() {
+    let mut machine = Conversation::notice(Plan { trunks: 2, ..plan_with_keys() });
     let steps = [
         (0, "start"),
         (0, "sent"),
@@ -201,9 +202,9 @@ fn the_story_of_a_call() {
         (18_000, "played 3"),
         (18_030, "ended local_bye"),
     ];
-    let mut story = Vec::new();
+    let mut event_log = Vec::new();
     for (ms, input) in steps {
-        for output in machine.handle(Micros(0).plus_ms(ms), read_input(input)) {
+        for output in machine.handle(Micros(0).plus_ms(ms), parse_input(input)) {
             let body = match output {
                 Output::Event(_, body) => Some(body),
                 Output::Finished(outcome) => Some(last_event(&outcome)),
@@ -211,7 +212,7 @@ fn the_story_of_a_call() {
             };
             if let Some(body) = body {
                 let at = Micros(0).plus_ms(ms);
-                let seq = u32::try_from(story.len()).unwrap();
+                let seq = u32::try_from(event_log.len()).unwrap();
                 let event = crate::event::ConversationEvent { seq, at, party: None, body };
                 let stored = serde_json::to_value(&event).unwrap();
                 assert_eq!(stored["kind"], event.kind());
@@ -219,10 +220,10 @@ fn the_story_of_a_call() {
                     serde_json::from_value::<crate::event::ConversationEvent>(stored).unwrap(),
                     event
                 );
-                story.push(serde_json::to_string(&event).unwrap());
+                event_log.push(serde_json::to_string(&event).unwrap());
             }
         }
     }
-    assert!(machine.is_over());
-    insta::assert_snapshot!(story.join("\n"));
+    assert!(machine.is_finished());
+    insta::assert_snapshot!(event_log.join("\n"));
 }

@@ -12,7 +12,7 @@ use yunling_domain::centre::operation::Params;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::Caller;
-use crate::api::admin::once::{OnceAnswer, keyed};
+use crate::api::admin::idempotent::{IdempotentResponse, request_key};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -46,7 +46,7 @@ struct AcceptedFlowCall {
 }
 
 #[derive(ApiResponse)]
-enum Stored {
+enum CreateResponse {
     /// The call is stored.
     #[oai(status = 201)]
     Created(Json<AcceptedFlowCall>),
@@ -74,11 +74,12 @@ impl FlowCallsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewFlowCall>,
-    ) -> Result<OnceAnswer<Stored>, Problem> {
-        let (key, fields) = (keyed(&idempotency_key, "", &body.0)?, super::fields(&body.0));
+    ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
+        let (key, fields) =
+            (request_key(&idempotency_key, "", &body.0)?, super::cti_params(&body.0));
         let stored = agents::flow_calls::submit(&app, &caller.0, Params(&fields), key).await?;
-        Ok(OnceAnswer::of(stored, |id| {
-            Stored::Created(Json(AcceptedFlowCall { conversation_sid: id.to_string() }))
+        Ok(IdempotentResponse::new(stored, |id| {
+            CreateResponse::Created(Json(AcceptedFlowCall { conversation_sid: id.to_string() }))
         }))
     }
 }

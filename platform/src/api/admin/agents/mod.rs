@@ -14,7 +14,7 @@ use yunling_app::{App, agents};
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Params;
 
-use super::query::shown;
+use super::query::format_time;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::{Caller, UserCaller};
@@ -146,7 +146,7 @@ impl From<AgentView> for AgentState {
             agent_no: view.agent.number.to_string(),
             name: view.agent.name.clone(),
             activity: view.activity.name().to_owned(),
-            since: shown(view.since),
+            since: format_time(view.since),
             is_signed_in: view.sign_in.is_some(),
             pause_cause: view.sign_in.and_then(|sign_in| sign_in.pause),
             phone_type: view.phone.map(|phone| phone.code().to_owned()),
@@ -173,8 +173,8 @@ impl From<QueueView> for QueueState {
     }
 }
 
-/// A body as the parameters that CTI would carry.
-fn fields(body: &impl ToJSON) -> serde_json::Map<String, serde_json::Value> {
+/// Converts a body to the equivalent CTI parameters.
+fn cti_params(body: &impl ToJSON) -> serde_json::Map<String, serde_json::Value> {
     body.to_json().and_then(|body| body.as_object().cloned()).unwrap_or_default()
 }
 
@@ -248,7 +248,7 @@ impl AgentsApi {
             &caller.0,
             &agent_no.0,
             &body.0.action,
-            Params(&fields(&body.0)),
+            Params(&cti_params(&body.0)),
         )
         .await?;
         Ok(Json(AgentActionResult { conversation_sid: conversation.map(|id| id.to_string()) }))
@@ -268,7 +268,7 @@ impl AgentsApi {
         caller: UserCaller,
         app: Data<&App>,
     ) -> Result<Json<AgentToken>, Problem> {
-        let session = agents::session::of_user(&app, &caller.0)?;
+        let session = agents::session::for_user(&app, &caller.0)?;
         Ok(Json(AgentToken {
             app_sid: session.agent.application.to_string(),
             agent_no: session.agent.number.to_string(),

@@ -1,4 +1,4 @@
-//! Customers to dial into a queue.
+//! Outbound calls that dial a customer into a queue.
 
 use poem::web::Data;
 use poem_openapi::param::Path;
@@ -12,8 +12,8 @@ use yunling_domain::centre::operation::Params;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::Caller;
-use crate::api::admin::once::{OnceAnswer, keyed};
-use crate::api::admin::query::shown;
+use crate::api::admin::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -70,14 +70,14 @@ struct QueueCalls {
 }
 
 #[derive(ApiResponse)]
-enum Stored {
+enum CreateResponse {
     /// The call is stored.
     #[oai(status = 201)]
     Created(Json<AcceptedQueueCall>),
 }
 
 #[derive(ApiResponse)]
-enum Cancelled {
+enum CancelResponse {
     /// The customer will not be dialled.
     #[oai(status = 204)]
     NoContent,
@@ -105,13 +105,13 @@ impl QueueCallsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewQueueCall>,
-    ) -> Result<OnceAnswer<Stored>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
+    ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.0)?;
         let stored =
-            agents::queue_calls::submit(&app, &caller.0, Params(&super::fields(&body.0)), key)
+            agents::queue_calls::submit(&app, &caller.0, Params(&super::cti_params(&body.0)), key)
                 .await?;
-        Ok(OnceAnswer::of(stored, |id| {
-            Stored::Created(Json(AcceptedQueueCall { conversation_sid: id.to_string() }))
+        Ok(IdempotentResponse::new(stored, |id| {
+            CreateResponse::Created(Json(AcceptedQueueCall { conversation_sid: id.to_string() }))
         }))
     }
 
@@ -137,7 +137,7 @@ impl QueueCallsApi {
                     to,
                     is_call_back: call.is_call_back,
                     tries: call.tries,
-                    queued_at: shown(call.ticket.entered_at),
+                    queued_at: format_time(call.ticket.entered_at),
                 }
             });
         Ok(Json(QueueCalls { calls: calls.collect() }))
@@ -160,8 +160,8 @@ impl QueueCallsApi {
         /// The queue call's ID.
         #[oai(name = "queueCallId")]
         id: Path<String>,
-    ) -> Result<Cancelled, Problem> {
+    ) -> Result<CancelResponse, Problem> {
         agents::queue_calls::cancel(&app, &caller.0, ConversationId::new(id.0)).await?;
-        Ok(Cancelled::NoContent)
+        Ok(CancelResponse::NoContent)
     }
 }

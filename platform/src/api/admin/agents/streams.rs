@@ -15,7 +15,7 @@ use yunling_domain::centre::operation::Params;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::Caller;
-use crate::api::admin::once::{OnceAnswer, keyed};
+use crate::api::admin::idempotent::{IdempotentResponse, request_key};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -71,14 +71,14 @@ struct MediaStreamHandover {
 }
 
 #[derive(ApiResponse)]
-enum Started {
+enum StartResponse {
     /// The stream is connected.
     #[oai(status = 201)]
     Created(Json<MediaStream>),
 }
 
 #[derive(ApiResponse)]
-enum Stopped {
+enum StopResponse {
     /// The stream ends once its queued audio has been played.
     #[oai(status = 204)]
     NoContent,
@@ -112,12 +112,14 @@ impl StreamsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewMediaStream>,
-    ) -> Result<OnceAnswer<Started>, Problem> {
-        let key = keyed(&idempotency_key, &conversation.0, &body.0)?;
-        let (id, fields) = (ConversationId::new(conversation.0), super::fields(&body.0));
+    ) -> Result<IdempotentResponse<StartResponse>, Problem> {
+        let key = request_key(&idempotency_key, &conversation.0, &body.0)?;
+        let (id, fields) = (ConversationId::new(conversation.0), super::cti_params(&body.0));
         let started =
             streams::start(&app, &caller.0, &id, Params(&fields), body.0.max_s, key).await?;
-        Ok(OnceAnswer::of(started, |stream_sid| Started::Created(Json(MediaStream { stream_sid }))))
+        Ok(IdempotentResponse::new(started, |stream_sid| {
+            StartResponse::Created(Json(MediaStream { stream_sid }))
+        }))
     }
 
     /// Stop a media stream
@@ -141,9 +143,9 @@ impl StreamsApi {
         #[oai(name = "streamSid")]
         stream: Path<String>,
         body: JsonBody<MediaStreamHandover>,
-    ) -> Result<Stopped, Problem> {
-        let (id, fields) = (ConversationId::new(conversation.0), super::fields(&body.0));
+    ) -> Result<StopResponse, Problem> {
+        let (id, fields) = (ConversationId::new(conversation.0), super::cti_params(&body.0));
         streams::stop(&app, &caller.0, &id, stream.0, Params(&fields)).await?;
-        Ok(Stopped::NoContent)
+        Ok(StopResponse::NoContent)
     }
 }

@@ -1,13 +1,13 @@
-//! A campaign as it is asked for and as it is shown.
+//! A campaign's definition in requests and responses.
 
 use poem_openapi::{Enum, Object};
 use yunling_app::AppError;
 use yunling_app::campaigns::get::CampaignView;
-use yunling_app::campaigns::{Definition, ItemText, RetryText, WindowText};
+use yunling_app::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};
 
-use crate::api::admin::query::{range, shown};
+use crate::api::admin::query::{format_time, time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]
@@ -148,18 +148,18 @@ pub(super) struct CampaignRetry {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "snake_case")]
 pub(super) enum RetryAfter {
-    /// The callee was on the phone.
+    /// The callee was busy.
     Busy,
-    /// Nobody answered.
+    /// The callee did not answer.
     NoAnswer,
-    /// The carriers or we could not connect it.
+    /// The carriers or the platform could not connect the call.
     Failed,
-    /// Somebody answered and did not press the confirming key.
+    /// The callee answered but did not press the confirmation key.
     Unconfirmed,
 }
 
 impl RetryAfter {
-    const fn rule(self) -> RetryOn {
+    const fn to_domain(self) -> RetryOn {
         match self {
             Self::Busy => RetryOn::Busy,
             Self::NoAnswer => RetryOn::NoAnswer,
@@ -168,7 +168,7 @@ impl RetryAfter {
         }
     }
 
-    const fn of(on: RetryOn) -> Self {
+    const fn from_domain(on: RetryOn) -> Self {
         match on {
             RetryOn::Busy => Self::Busy,
             RetryOn::NoAnswer => Self::NoAnswer,
@@ -225,22 +225,22 @@ pub(super) struct CallerIdRest {
 }
 
 impl NewCampaign {
-    pub(super) fn definition(self) -> Result<Definition, AppError> {
-        let instant = |field: &str, text: Option<&str>| -> Result<Option<Micros>, AppError> {
-            // Both fields are read as a query's are; a refusal names the field here.
-            range(text, None)
+    pub(super) fn into_definition(self) -> Result<CampaignDefinition, AppError> {
+        let parse_instant = |field: &str, text: Option<&str>| -> Result<Option<Micros>, AppError> {
+            // Parsed like a query parameter, but the error names this field.
+            time_range(text, None)
                 .map(|range| range.from)
-                .map_err(|refusal| AppError::field(refusal.code, field, refusal.detail.clone()))
+                .map_err(|error| AppError::field(error.code, field, error.detail.clone()))
         };
         let caps = self
             .caps
             .map_or(Caps::default(), |caps| Caps { a_day: caps.a_day, a_week: caps.a_week });
-        let starts_at = instant("startsAt", self.starts_at.as_deref())?;
-        let ends_at = instant("endsAt", self.ends_at.as_deref())?;
-        let mut definition = Definition {
+        let starts_at = parse_instant("startsAt", self.starts_at.as_deref())?;
+        let ends_at = parse_instant("endsAt", self.ends_at.as_deref())?;
+        let mut definition = CampaignDefinition {
             name: self.name,
             appid: self.appid,
-            contents: self.contents.into_iter().map(CampaignContent::text).collect(),
+            contents: self.contents.into_iter().map(CampaignContent::into_text).collect(),
             queue: self.queue,
             flow: self.flow,
             lang: self.lang,
@@ -253,16 +253,16 @@ impl NewCampaign {
             finished_url: self.finished_url,
             starts_at,
             ends_at,
-            windows: self.windows.into_iter().map(CallingWindow::text).collect(),
+            windows: self.windows.into_iter().map(CallingWindow::into_text).collect(),
             holidays: self.holidays,
             schedule: self.schedule,
             national_calendar: self.national_calendar.unwrap_or(false),
             zone: self.zone,
-            zones: self.zones.into_iter().map(|one| (one.prefix, one.zone)).collect(),
-            retries: self.retries.into_iter().map(CampaignRetry::text).collect(),
+            zones: self.zones.into_iter().map(|entry| (entry.prefix, entry.zone)).collect(),
+            retries: self.retries.into_iter().map(CampaignRetry::into_text).collect(),
             caps,
             cron: self.cron,
-            ..Definition::default()
+            ..CampaignDefinition::default()
         };
         if let Some(ids) = self.caller_ids {
             definition.caller_ids = ids.numbers;
@@ -279,8 +279,8 @@ impl NewCampaign {
         Ok(definition)
     }
 
-    /// As it is stored.
-    pub(super) fn shown(view: &CampaignView) -> Self {
+    /// Builds the definition of a stored campaign.
+    pub(super) fn from_view(view: &CampaignView) -> Self {
         let (campaign, contents) = (&view.progress.campaign, &view.contents);
         let rules = &campaign.rules;
         let schedule = &rules.schedule;
@@ -294,7 +294,7 @@ impl NewCampaign {
             zone: zone.name().to_owned(),
         });
         let retries = rules.retries.iter().map(|rule| CampaignRetry {
-            on: RetryAfter::of(rule.on),
+            on: RetryAfter::from_domain(rule.on),
             after_min: rule.after_min.clone(),
             other_caller_id: rule.other_caller_id,
         });
@@ -313,9 +313,9 @@ impl NewCampaign {
             cdr_url: view.cdr_url.clone().or_else(|| view.inherited_cdr_url.clone()),
             inherited_cdr_url: view.inherited_cdr_url.clone(),
             finished_url: view.finished_url.clone(),
-            starts_at: schedule.starts_at.map(shown),
-            ends_at: schedule.ends_at.map(shown),
-            windows: schedule.windows.iter().map(CallingWindow::of).collect(),
+            starts_at: schedule.starts_at.map(format_time),
+            ends_at: schedule.ends_at.map(format_time),
+            windows: schedule.windows.iter().map(CallingWindow::from_window).collect(),
             holidays: schedule.holidays.iter().map(ToString::to_string).collect(),
             schedule: schedule.workdays.schedule.as_deref().map(str::to_owned),
             national_calendar: schedule.workdays.national_calendar.then_some(true),
@@ -323,24 +323,24 @@ impl NewCampaign {
             zones: zones.collect(),
             retries: retries.collect(),
             caps: Some(CampaignCaps { a_day: rules.caps.a_day, a_week: rules.caps.a_week }),
-            caller_ids: Some(CampaignCallerIds::of(rules)),
+            caller_ids: Some(CampaignCallerIds::from_rules(rules)),
             cron: campaign.cron.clone(),
         }
     }
 }
 
 impl CampaignContent {
-    fn text(self) -> ItemText {
-        ItemText { kind: self.kind, content: self.content, lang: self.lang }
+    fn into_text(self) -> ContentInput {
+        ContentInput { kind: self.kind, content: self.content, lang: self.lang }
     }
 }
 
 impl CallingWindow {
-    fn text(self) -> WindowText {
-        WindowText { days: self.days, from: self.from, to: self.to }
+    fn into_text(self) -> WindowInput {
+        WindowInput { days: self.days, from: self.from, to: self.to }
     }
 
-    fn of(window: &Window) -> Self {
+    fn from_window(window: &Window) -> Self {
         Self {
             days: window.days.iter().map(|day| day.to_string().to_lowercase()).collect(),
             from: window.from.to_string(),
@@ -350,9 +350,9 @@ impl CallingWindow {
 }
 
 impl CampaignRetry {
-    fn text(self) -> RetryText {
-        RetryText {
-            on: self.on.rule().name().to_owned(),
+    fn into_text(self) -> RetryInput {
+        RetryInput {
+            on: self.on.to_domain().name().to_owned(),
             after_min: self.after_min,
             other_caller_id: self.other_caller_id,
         }
@@ -360,10 +360,10 @@ impl CampaignRetry {
 }
 
 impl CampaignCallerIds {
-    fn of(rules: &Rules) -> Self {
-        let lines = &rules.lines;
+    fn from_rules(rules: &Rules) -> Self {
+        let lines = &rules.caller_ids;
         Self {
-            numbers: lines.numbers.iter().map(|number| national(number)).collect(),
+            numbers: lines.numbers.iter().map(|number| to_national(number)).collect(),
             pool: None,
             rotate: lines.rotate,
             sticky: lines.sticky,
@@ -377,7 +377,7 @@ impl CampaignCallerIds {
     }
 }
 
-fn national(stored: &str) -> String {
+fn to_national(stored: &str) -> String {
     Number::parse_dialable(stored)
         .map_or_else(|_| stored.to_owned(), |number| number.national().to_owned())
 }

@@ -1,4 +1,5 @@
-//! Campaigns: made, given their list, started and stopped, tried dry, and reported on.
+//! Campaigns: creation, contact lists, control, dry runs and reports.
+//!
 //! Long because one `impl` holds all operations with their descriptions.
 
 mod definition;
@@ -13,15 +14,15 @@ use poem_openapi::payload::{Binary, Json};
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::campaigns::change::{self, Change};
+use yunling_app::campaigns::change::{self, CampaignAction};
 use yunling_app::campaigns::{
     create, get, list, plan, preview_list, preview_message, redefine, report, upload_list,
 };
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::BAD_PARAMETER;
-use yunling_store::MAX_PAGE;
-use yunling_store::campaigns::{ListKind, NumberFilter};
+use yunling_store::MAX_PAGE_SIZE;
+use yunling_store::campaigns::{ListMode, NumberFilter};
 
 use self::definition::NewCampaign;
 use self::view::{
@@ -31,12 +32,12 @@ use self::view::{
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::cdr_conditions::search_text;
+use super::cdr_conditions::validate_search_text;
 use super::csv_body::CsvBody;
 use super::csv_file::CsvFile;
+use super::idempotent::{IdempotentResponse, request_key};
 use super::list_preview::ListPreview;
-use super::media::SoundAnswer;
-use super::once::{OnceAnswer, keyed};
+use super::media::AudioResponse;
 use super::query::page;
 use super::spelling::SpellChecked;
 use super::url_warnings;
@@ -44,11 +45,10 @@ use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::request_language;
 use crate::api::tags::Tags;
 
-/// The numbers of one page where nothing is said.
-const USUAL_PAGE: u32 = 50;
+const DEFAULT_PAGE_SIZE: u32 = 50;
 
 #[derive(ApiResponse)]
-enum CreatedAnswer {
+enum CreateResponse {
     /// The campaign was created as a draft without numbers.
     #[oai(status = 201)]
     Created(Json<Campaign>),
@@ -62,7 +62,6 @@ struct CampaignSample {
     variables: BTreeMap<String, String>,
 }
 
-/// The operations.
 pub(super) struct CampaignsApi;
 
 #[OpenApi]
@@ -87,13 +86,14 @@ impl CampaignsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: SpellChecked<NewCampaign>,
-    ) -> Result<OnceAnswer<CreatedAnswer>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.value)?;
+    ) -> Result<IdempotentResponse<CreateResponse>, Problem> {
+        let key = request_key(&idempotency_key, "", &body.value)?;
         let sent = body.value.to_json().unwrap_or_default();
-        let made = create::run(&app, &caller.0, &body.value.definition()?, key).await?;
-        let warnings = [body.warnings, url_warnings::of(&app, &sent).await].concat();
-        Ok(OnceAnswer::of(made, |view| {
-            CreatedAnswer::Created(Json(Campaign::with_warnings(view, warnings)))
+        let created =
+            create::create_campaign(&app, &caller.0, &body.value.into_definition()?, key).await?;
+        let warnings = [body.warnings, url_warnings::for_document(&app, &sent).await].concat();
+        Ok(IdempotentResponse::new(created, |view| {
+            CreateResponse::Created(Json(Campaign::with_warnings(view, warnings)))
         }))
     }
 
@@ -121,7 +121,7 @@ impl CampaignsApi {
     ) -> Result<Json<CampaignPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
         let parent = run_of.0.map(RequestId::new);
-        let found = list::run(&app, &caller.0, parent.as_ref(), &page).await?;
+        let found = list::list_campaigns(&app, &caller.0, parent.as_ref(), &page).await?;
         Ok(Json(CampaignPage {
             campaigns: found.rows.iter().map(CampaignSummary::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -146,7 +146,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        let view = get::run(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let view = get::get_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(view.into()))
     }
 
@@ -172,9 +172,9 @@ impl CampaignsApi {
         body: SpellChecked<NewCampaign>,
     ) -> Result<Json<Campaign>, Problem> {
         let sent = body.value.to_json().unwrap_or_default();
-        let (id, definition) = (RequestId::new(campaign_id.0), body.value.definition()?);
-        let view = redefine::run(&app, &caller.0, &id, &definition).await?;
-        let warnings = [body.warnings, url_warnings::of(&app, &sent).await].concat();
+        let (id, definition) = (RequestId::new(campaign_id.0), body.value.into_definition()?);
+        let view = redefine::redefine_campaign(&app, &caller.0, &id, &definition).await?;
+        let warnings = [body.warnings, url_warnings::for_document(&app, &sent).await].concat();
         Ok(Json(Campaign::with_warnings(view, warnings)))
     }
 
@@ -201,7 +201,7 @@ impl CampaignsApi {
         campaign_id: Path<String>,
         body: CsvBody,
     ) -> Result<Json<UploadedList>, Problem> {
-        uploaded(&app, &caller, campaign_id.0, ListKind::Whole, body).await
+        store_list(&app, &caller, campaign_id.0, ListMode::Replace, body).await
     }
 
     /// Add to a contact list
@@ -225,7 +225,7 @@ impl CampaignsApi {
         campaign_id: Path<String>,
         body: CsvBody,
     ) -> Result<Json<UploadedList>, Problem> {
-        uploaded(&app, &caller, campaign_id.0, ListKind::More, body).await
+        store_list(&app, &caller, campaign_id.0, ListMode::Append, body).await
     }
 
     /// Preview a contact list
@@ -248,8 +248,8 @@ impl CampaignsApi {
         body: CsvBody,
     ) -> Result<Json<ListPreview>, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let (file, _place) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(preview_list::run(&app, &caller.0, &id, file).await?.into()))
+        let (file, _permit) = body.read(&app, caller.0.account()).await?;
+        Ok(Json(preview_list::preview_list(&app, &caller.0, &id, file).await?.into()))
     }
 
     /// Play a campaign's message
@@ -270,10 +270,10 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: JsonBody<CampaignSample>,
-    ) -> Result<SoundAnswer, Problem> {
+    ) -> Result<AudioResponse, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let sound = preview_message::run(&app, &caller.0, &id, &body.0.variables).await?;
-        Ok(SoundAnswer::Sound(Binary(sound)))
+        let wav = preview_message::preview_message(&app, &caller.0, &id, &body.0.variables).await?;
+        Ok(AudioResponse::Wav(Binary(wav)))
     }
 
     /// List a campaign's numbers
@@ -303,17 +303,17 @@ impl CampaignsApi {
         /// Only rows with this state or outcome.
         status: Query<Option<CampaignNumberStatus>>,
     ) -> Result<Json<CampaignNumberPage>, Problem> {
-        let limit = limit.0.unwrap_or(USUAL_PAGE);
-        if !(1..=MAX_PAGE).contains(&limit) {
-            let expected = format!("expected 1 to {MAX_PAGE}");
+        let limit = limit.0.unwrap_or(DEFAULT_PAGE_SIZE);
+        if !(1..=MAX_PAGE_SIZE).contains(&limit) {
+            let expected = format!("expected 1 to {MAX_PAGE_SIZE}");
             return Err(AppError::field(BAD_PARAMETER, "limit", expected).into());
         }
         let id = RequestId::new(campaign_id.0);
         let filter = NumberFilter {
-            search: search_text("search", search.0)?,
-            status: status.0.map(CampaignNumberStatus::stored),
+            search: validate_search_text("search", search.0)?,
+            status: status.0.map(CampaignNumberStatus::to_stored),
         };
-        let rows = report::numbers(&app, &caller.0, &id, &filter, after.0, limit).await?;
+        let rows = report::list_numbers(&app, &caller.0, &id, &filter, after.0, limit).await?;
         let is_full = rows.len() == limit as usize;
         Ok(Json(CampaignNumberPage {
             next_after: rows.last().map(|row| row.n).filter(|_| is_full),
@@ -341,7 +341,7 @@ impl CampaignsApi {
     ) -> Result<CsvFile, Problem> {
         let id = RequestId::new(campaign_id.0);
         let (app, caller) = (app.clone(), Arc::new(caller.0));
-        CsvFile::stretched("numbers.csv", move |after| {
+        CsvFile::streamed("numbers.csv", move |after| {
             let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
             async move { report::numbers_csv(&app, &caller, &id, after).await }
         })
@@ -370,7 +370,7 @@ impl CampaignsApi {
         let id = RequestId::new(campaign_id.0);
         let (app, caller) = (app.clone(), Arc::new(caller.0));
         let lang = request_language();
-        CsvFile::stretched("rejected.csv", move |after| {
+        CsvFile::streamed("rejected.csv", move |after| {
             let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
             async move { report::rejected_csv(&app, &caller, &id, after, lang).await }
         })
@@ -397,7 +397,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignPlan>, Problem> {
-        let plan = plan::run(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let plan = plan::plan_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(plan.into()))
     }
 
@@ -419,14 +419,14 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignReport>, Problem> {
-        let report = report::run(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let report = report::get_report(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(CampaignReport::from(&report)))
     }
 
     /// Download a campaign report
     ///
-    /// Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
-    /// talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
+    /// Returns hourly and total statistics as CSV with the columns hour, calls, answered, confirmed
+    /// and talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/report.csv",
         method = "get",
@@ -441,9 +441,9 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
-        let report = report::run(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let report = report::get_report(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
         let zone = report.progress.campaign.rules.zones.default_zone();
-        Ok(CsvFile::whole("report.csv", &report.to_csv(zone)))
+        Ok(CsvFile::from_text("report.csv", &report.to_csv(zone)))
     }
 
     /// Start a campaign
@@ -464,7 +464,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        changed(&app, &caller, campaign_id.0, Change::Start).await
+        change_state(&app, &caller, campaign_id.0, CampaignAction::Start).await
     }
 
     /// Pause a campaign
@@ -485,7 +485,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        changed(&app, &caller, campaign_id.0, Change::Pause).await
+        change_state(&app, &caller, campaign_id.0, CampaignAction::Pause).await
     }
 
     /// Resume a campaign
@@ -506,7 +506,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        changed(&app, &caller, campaign_id.0, Change::Resume).await
+        change_state(&app, &caller, campaign_id.0, CampaignAction::Resume).await
     }
 
     /// Cancel a campaign
@@ -528,33 +528,33 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        changed(&app, &caller, campaign_id.0, Change::Cancel).await
+        change_state(&app, &caller, campaign_id.0, CampaignAction::Cancel).await
     }
 }
 
-async fn uploaded(
+async fn store_list(
     app: &App,
     caller: &Caller<SendNotices>,
     id: String,
-    kind: ListKind,
+    kind: ListMode,
     body: CsvBody,
 ) -> Result<Json<UploadedList>, Problem> {
     let id = RequestId::new(id);
-    let (file, place) = body.read(app, caller.0.account()).await?;
-    let taken = upload_list::run(app, &caller.0, &id, kind, file, place).await?;
+    let (file, permit) = body.read(app, caller.0.account()).await?;
+    let uploaded = upload_list::upload_list(app, &caller.0, &id, kind, file, permit).await?;
     Ok(Json(UploadedList {
-        total: taken.now.total,
-        added: taken.added,
-        rejected: taken.now.rejected,
-        duplicates: taken.now.duplicates,
+        total: uploaded.counts.total,
+        added: uploaded.added,
+        rejected: uploaded.counts.rejected,
+        duplicates: uploaded.counts.duplicates,
     }))
 }
 
-async fn changed(
+async fn change_state(
     app: &App,
     caller: &Caller<SendNotices>,
     id: String,
-    change: Change,
+    change: CampaignAction,
 ) -> Result<Json<Campaign>, Problem> {
-    Ok(Json(change::run(app, &caller.0, &RequestId::new(id), change).await?.into()))
+    Ok(Json(change::change_campaign(app, &caller.0, &RequestId::new(id), change).await?.into()))
 }

@@ -1,16 +1,16 @@
-//! How campaigns, plans and reports are shown.
+//! Response types for campaigns, dry runs and reports.
 
 use poem_openapi::{Enum, Object};
 use std::collections::BTreeMap;
 use yunling_app::campaigns::get::CampaignView;
-use yunling_app::campaigns::plan::{Fate, Plan, Planned};
-use yunling_app::campaigns::report::{Report, state};
+use yunling_app::campaigns::plan::{DryRun, DryRunNumber, DryRunOutcome};
+use yunling_app::campaigns::report::{CampaignResults, state_name};
 use yunling_domain::campaign::{CallResult, NumberResult};
-use yunling_domain::words;
-use yunling_store::campaigns::{CampaignState, NumberRow, NumberStatus, Progress};
+use yunling_domain::i18n;
+use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
 use super::definition::NewCampaign;
-use crate::api::admin::query::shown;
+use crate::api::admin::query::format_time;
 use crate::api::language::request_language;
 
 /// A campaign's progress.
@@ -81,12 +81,12 @@ pub(super) struct CampaignCounts {
     cancelled: u32,
 }
 
-impl From<&Progress> for CampaignCounts {
-    fn from(progress: &Progress) -> Self {
+impl From<&CampaignProgress> for CampaignCounts {
+    fn from(progress: &CampaignProgress) -> Self {
         let count = |result| progress.campaign.count(result);
         Self {
             waiting: progress.waiting(),
-            out: progress.out,
+            out: progress.dispatched,
             confirmed: count(NumberResult::Confirmed),
             answered: count(NumberResult::Answered),
             busy: count(NumberResult::Busy),
@@ -100,10 +100,10 @@ impl From<&Progress> for CampaignCounts {
     }
 }
 
-impl From<&Progress> for CampaignSummary {
-    fn from(progress: &Progress) -> Self {
+impl From<&CampaignProgress> for CampaignSummary {
+    fn from(progress: &CampaignProgress) -> Self {
         let campaign = &progress.campaign;
-        let comes_round = campaign.state == CampaignState::Running;
+        let is_running = campaign.state == CampaignState::Running;
         Self {
             campaign_id: campaign.id.to_string(),
             name: campaign.name.clone(),
@@ -111,11 +111,11 @@ impl From<&Progress> for CampaignSummary {
             state: campaign.state.as_str().to_owned(),
             pause_reason: campaign.pause_reason.clone(),
             run_of: campaign.parent.as_ref().map(ToString::to_string),
-            next_run_at: campaign.next_fire_at.filter(|_| comes_round).map(shown),
-            skipped_run_at: campaign.skipped_at.map(shown),
-            created_at: shown(campaign.created_at),
-            started_at: campaign.started_at.map(shown),
-            finished_at: campaign.finished_at.map(shown),
+            next_run_at: campaign.next_fire_at.filter(|_| is_running).map(format_time),
+            skipped_run_at: campaign.skipped_at.map(format_time),
+            created_at: format_time(campaign.created_at),
+            started_at: campaign.started_at.map(format_time),
+            finished_at: campaign.finished_at.map(format_time),
             total: campaign.total,
             rejected: campaign.rejected,
             duplicates: campaign.duplicates,
@@ -151,7 +151,7 @@ impl From<CampaignView> for Campaign {
     fn from(view: CampaignView) -> Self {
         Self {
             progress: CampaignSummary::from(&view.progress),
-            definition: NewCampaign::shown(&view),
+            definition: NewCampaign::from_view(&view),
             stored_numbers: view.stored_numbers,
             warnings: None,
         }
@@ -196,13 +196,13 @@ pub(super) struct CampaignNumber {
 impl From<NumberRow> for CampaignNumber {
     fn from(row: NumberRow) -> Self {
         Self {
-            state: state(&row).to_owned(),
+            state: state_name(&row).to_owned(),
             result: row.result.map(|result| result.name().to_owned()),
             number: row.to_shown,
             userdata: row.userdata,
             rule: row.rule,
             calls: row.calls,
-            next_at: row.due_at.map(shown),
+            next_at: row.due_at.map(format_time),
         }
     }
 }
@@ -225,10 +225,10 @@ pub(super) enum CampaignNumberStatus {
 }
 
 impl CampaignNumberStatus {
-    pub(super) const fn stored(self) -> NumberStatus {
+    pub(super) const fn to_stored(self) -> NumberStatus {
         NumberStatus::Done(match self {
             Self::Waiting => return NumberStatus::Waiting,
-            Self::Out => return NumberStatus::Out,
+            Self::Out => return NumberStatus::Dispatched,
             Self::Confirmed => NumberResult::Confirmed,
             Self::Answered => NumberResult::Answered,
             Self::Busy => NumberResult::Busy,
@@ -316,9 +316,9 @@ pub(super) struct PlannedNumber {
     because: Option<String>,
 }
 
-impl From<Planned> for PlannedNumber {
-    fn from(planned: Planned) -> Self {
-        let plain = |fate: &str| Self {
+impl From<DryRunNumber> for PlannedNumber {
+    fn from(planned: DryRunNumber) -> Self {
+        let base = |fate: &str| Self {
             number: planned.to.clone(),
             fate: fate.to_owned(),
             caller_id: None,
@@ -327,38 +327,40 @@ impl From<Planned> for PlannedNumber {
             because: None,
         };
         let text = |text: &str| Some(text.to_owned());
-        let because = |rule: &str| Some(words::rule(rule).into_lang(request_language()));
-        match planned.fate {
-            Fate::Called { from } => Self { caller_id: Some(from), ..plain("called") },
-            Fate::Later { at, rule } => Self {
-                at: Some(shown(at)),
+        let describe = |rule: &str| Some(i18n::describe_rule(rule).into_lang(request_language()));
+        match planned.outcome {
+            DryRunOutcome::Called { from } => Self { caller_id: Some(from), ..base("called") },
+            DryRunOutcome::Later { at, rule } => Self {
+                at: Some(format_time(at)),
                 rule: text(rule.name()),
-                because: because(rule.name()),
-                ..plain("later")
+                because: describe(rule.name()),
+                ..base("later")
             },
-            Fate::Never { rule } => {
-                Self { rule: text(rule.name()), because: because(rule.name()), ..plain("never") }
+            DryRunOutcome::Never { rule } => {
+                Self { rule: text(rule.name()), because: describe(rule.name()), ..base("never") }
             }
-            Fate::Refused { rule } => {
-                Self { rule: text(rule.name()), because: because(rule.name()), ..plain("refused") }
+            DryRunOutcome::Refused { rule } => {
+                Self { rule: text(rule.name()), because: describe(rule.name()), ..base("refused") }
             }
         }
     }
 }
 
-impl From<Plan> for CampaignPlan {
-    fn from(plan: Plan) -> Self {
-        let named = |counts: BTreeMap<&'static str, u32>| {
+impl From<DryRun> for CampaignPlan {
+    fn from(plan: DryRun) -> Self {
+        let owned_keys = |counts: BTreeMap<&'static str, u32>| {
             counts.into_iter().map(|(rule, count)| (rule.to_owned(), count)).collect()
         };
         let later = plan.later.into_iter();
         Self {
-            at: shown(plan.at),
+            at: format_time(plan.at),
             waiting: plan.waiting,
             now: plan.now,
-            later: later.map(|(at, numbers)| PlannedHour { at: shown(at), numbers }).collect(),
-            never: named(plan.never),
-            refused: named(plan.refused),
+            later: later
+                .map(|(at, numbers)| PlannedHour { at: format_time(at), numbers })
+                .collect(),
+            never: owned_keys(plan.never),
+            refused: owned_keys(plan.refused),
             numbers: plan.numbers.into_iter().map(PlannedNumber::from).collect(),
         }
     }
@@ -414,17 +416,17 @@ pub(super) struct ReportHour {
     talk_s: u64,
 }
 
-impl From<&Report> for CampaignReport {
-    fn from(report: &Report) -> Self {
+impl From<&CampaignResults> for CampaignReport {
+    fn from(report: &CampaignResults) -> Self {
         let campaign = &report.progress.campaign;
-        let (all, answered) = (report.all_calls(), report.answered());
-        let ratio = |part: f64, whole: u32| {
-            if whole == 0 { 0.0 } else { (part / f64::from(whole) * 1_000.0).round() / 1_000.0 }
+        let (all, answered) = (report.total_calls(), report.answered());
+        let ratio = |part: f64, total: u32| {
+            if total == 0 { 0.0 } else { (part / f64::from(total) * 1_000.0).round() / 1_000.0 }
         };
-        #[expect(clippy::cast_precision_loss, reason = "seconds of talk, far below 2^52")]
+        #[expect(clippy::cast_precision_loss, reason = "talk time in seconds, far below 2^52")]
         let talk_s = report.talk_s() as f64;
         let hours = report.hours.iter().map(|hour| ReportHour {
-            at: shown(hour.at),
+            at: format_time(hour.at),
             calls: hour.calls,
             answered: hour.answered,
             confirmed: hour.confirmed,

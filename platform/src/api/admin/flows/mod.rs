@@ -18,13 +18,13 @@ use self::simulation::{FlowSimulation, FlowSimulationRequest};
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::condition::condition;
-use super::query::{instant, shown};
+use super::precondition::parse_precondition;
+use super::query::{format_time, parse_time};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 
-/// Room for the largest document that can be saved, and the inputs.
-const BODY_BYTES: usize = 320 * 1024;
+/// Fits the largest document that can be saved, plus the simulation inputs.
+const MAX_BODY_BYTES: usize = 320 * 1024;
 
 /// A flow as it was saved.
 #[derive(Debug, Object)]
@@ -40,7 +40,7 @@ impl From<flow_versions::FlowVersion> for FlowVersion {
     fn from(saved: flow_versions::FlowVersion) -> Self {
         Self {
             version: saved.version,
-            created_at: shown(saved.created_at),
+            created_at: format_time(saved.created_at),
             document: saved.document,
         }
     }
@@ -131,7 +131,8 @@ impl FlowsApi {
         if_match: Header<Option<String>>,
         body: JsonBody<FlowRollback>,
     ) -> Result<Json<FlowVersion>, Problem> {
-        let (version, condition) = (body.0.version.into(), condition(if_match.0.as_deref(), None)?);
+        let (version, condition) =
+            (body.0.version.into(), parse_precondition(if_match.0.as_deref(), None)?);
         let saved = ivr::versions::roll_back(&app, &caller.0, &flow.0, version, condition).await?;
         Ok(Json(saved.into()))
     }
@@ -150,7 +151,7 @@ impl FlowsApi {
         &self,
         caller: Caller<ReadSettings>,
         app: Data<&App>,
-        body: JsonBody<FlowDraft, BODY_BYTES>,
+        body: JsonBody<FlowDraft, MAX_BODY_BYTES>,
     ) -> Result<Json<FlowValidation>, Problem> {
         let problems =
             ivr::validate(&app, &caller.0, Value::from_iter(body.0.document)).await?.into_iter();
@@ -175,12 +176,12 @@ impl FlowsApi {
         &self,
         caller: Caller<ReadSettings>,
         app: Data<&App>,
-        body: JsonBody<FlowSimulationRequest, BODY_BYTES>,
+        body: JsonBody<FlowSimulationRequest, MAX_BODY_BYTES>,
     ) -> Result<Json<FlowSimulation>, Problem> {
         let request = body.0;
         let inputs: Vec<_> = request.inputs.into_iter().flatten().map(Into::into).collect();
         let call = Call {
-            at: instant("at", request.at.as_deref())?.unwrap_or_else(|| app.clock().now()),
+            at: parse_time("at", request.at.as_deref())?.unwrap_or_else(|| app.clock().now()),
             caller: request.caller.as_deref().unwrap_or_default(),
             called: request.called.as_deref().unwrap_or_default(),
             inputs: &inputs,

@@ -104,7 +104,7 @@ impl From<Simulation> for FlowSimulation {
 
 impl From<Event> for FlowEvent {
     fn from(event: Event) -> Self {
-        let say = event.say.map(|prompt| {
+        let speech = event.say.map(|prompt| {
             prompt
                 .contents
                 .iter()
@@ -119,13 +119,13 @@ impl From<Event> for FlowEvent {
             kind: event.kind.to_owned(),
             flow: event.flow.to_string(),
             step: event.step.to_string(),
-            // Other details are keys and names.
+            // Other details are DTMF keys and names, which are not translated.
             detail: if event.kind == "ask_failed" {
                 event.detail.map(localized)
             } else {
                 event.detail
             },
-            say,
+            say: speech,
         }
     }
 }

@@ -14,7 +14,7 @@ use self::view::{AgentHistory, AgentReport, QueueReport};
 use super::Problem;
 use super::caller::Caller;
 use super::csv_file::CsvFile;
-use super::query::{page, range};
+use super::query::{page, time_range};
 use crate::api::tags::Tags;
 
 /// The length of a report's intervals, in the account's zone.
@@ -26,7 +26,7 @@ enum ReportInterval {
     Day,
 }
 
-fn length(interval: Option<ReportInterval>) -> Interval {
+fn interval_or_default(interval: Option<ReportInterval>) -> Interval {
     match interval {
         Some(ReportInterval::HalfHour) => Interval::HalfHour,
         Some(ReportInterval::Hour) | None => Interval::Hour,
@@ -61,9 +61,15 @@ impl ReportsApi {
         /// Only this queue.
         queue: Query<Option<String>>,
     ) -> Result<Json<QueueReport>, Problem> {
-        let range = range(since.0.as_deref(), until.0.as_deref())?;
-        let report =
-            queues::report(&app, &caller.0, range, length(interval.0), queue.0.as_deref()).await?;
+        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let report = queues::report(
+            &app,
+            &caller.0,
+            range,
+            interval_or_default(interval.0),
+            queue.0.as_deref(),
+        )
+        .await?;
         Ok(Json(report.into()))
     }
 
@@ -89,10 +95,16 @@ impl ReportsApi {
         /// Only this queue.
         queue: Query<Option<String>>,
     ) -> Result<CsvFile, Problem> {
-        let range = range(since.0.as_deref(), until.0.as_deref())?;
-        let report =
-            queues::report(&app, &caller.0, range, length(interval.0), queue.0.as_deref()).await?;
-        Ok(CsvFile::whole("queues.csv", &report.to_csv()))
+        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let report = queues::report(
+            &app,
+            &caller.0,
+            range,
+            interval_or_default(interval.0),
+            queue.0.as_deref(),
+        )
+        .await?;
+        Ok(CsvFile::from_text("queues.csv", &report.to_csv()))
     }
 
     /// Get the agent report
@@ -114,7 +126,7 @@ impl ReportsApi {
         /// The exclusive end (RFC 3339). Default: now.
         until: Query<Option<String>>,
     ) -> Result<Json<AgentReport>, Problem> {
-        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
         Ok(Json(agents::report(&app, &caller.0, range).await?.into()))
     }
 
@@ -136,8 +148,11 @@ impl ReportsApi {
         /// The exclusive end (RFC 3339). Default: now.
         until: Query<Option<String>>,
     ) -> Result<CsvFile, Problem> {
-        let range = range(since.0.as_deref(), until.0.as_deref())?;
-        Ok(CsvFile::whole("agents.csv", &agents::report(&app, &caller.0, range).await?.to_csv()))
+        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
+        Ok(CsvFile::from_text(
+            "agents.csv",
+            &agents::report(&app, &caller.0, range).await?.to_csv(),
+        ))
     }
 
     /// List an agent's state history
@@ -166,9 +181,9 @@ impl ReportsApi {
         /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AgentHistory>, Problem> {
-        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        let range = time_range(since.0.as_deref(), until.0.as_deref())?;
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = agents::history(&app, &caller.0, &agent.0, range, &page).await?;
-        Ok(Json(AgentHistory::of(found, app.clock().now())))
+        Ok(Json(AgentHistory::new(found, app.clock().now())))
     }
 }

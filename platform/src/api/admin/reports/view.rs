@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use poem_openapi::Object;
-use yunling_app::reports::{Metrics, agents, queues};
+use yunling_app::reports::{QueueStats, agents, queues};
 use yunling_domain::Micros;
 use yunling_store::Page;
 use yunling_store::centre::reports::Period;
 
-use crate::api::admin::query::shown;
+use crate::api::admin::query::format_time;
 
-/// Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+/// Metrics for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
 /// `callBacks` and `closed`. A ratio or average of no visits is null.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
@@ -44,8 +44,8 @@ struct QueueMetrics {
     average_handle_ms: Option<i64>,
 }
 
-impl From<Metrics> for QueueMetrics {
-    fn from(metrics: Metrics) -> Self {
+impl From<QueueStats> for QueueMetrics {
+    fn from(metrics: QueueStats) -> Self {
         Self {
             offered: metrics.offered,
             answered: metrics.answered,
@@ -76,7 +76,7 @@ struct QueueInterval {
     metrics: QueueMetrics,
 }
 
-/// One queue's figures.
+/// One queue's metrics.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct QueueSummary {
@@ -106,8 +106,8 @@ pub(super) struct QueueReport {
     queues: Vec<QueueSummary>,
 }
 
-impl From<queues::Report> for QueueReport {
-    fn from(queues::Report { window, total, queues }: queues::Report) -> Self {
+impl From<queues::QueueReport> for QueueReport {
+    fn from(queues::QueueReport { window, total, queues }: queues::QueueReport) -> Self {
         let queues = queues.into_iter().map(|(queue, summary)| {
             let config = summary.config.as_deref();
             let intervals = summary.intervals.into_iter().map(|(start, metrics)| QueueInterval {
@@ -125,8 +125,8 @@ impl From<queues::Report> for QueueReport {
             }
         });
         Self {
-            since: shown(window.range.start),
-            until: shown(window.range.end),
+            since: format_time(window.range.start),
+            until: format_time(window.range.end),
             zone: window.zone.name().to_owned(),
             total: total.into(),
             queues: queues.collect(),
@@ -134,7 +134,7 @@ impl From<queues::Report> for QueueReport {
     }
 }
 
-/// One agent's figures.
+/// One agent's metrics.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct AgentSummary {
@@ -167,8 +167,8 @@ pub(super) struct AgentReport {
     agents: Vec<AgentSummary>,
 }
 
-impl From<agents::Report> for AgentReport {
-    fn from(agents::Report { window, agents }: agents::Report) -> Self {
+impl From<agents::AgentReport> for AgentReport {
+    fn from(agents::AgentReport { window, agents }: agents::AgentReport) -> Self {
         let agents = agents.into_iter().map(|agent| AgentSummary {
             agent_no: agent.number,
             name: agent.name,
@@ -182,8 +182,8 @@ impl From<agents::Report> for AgentReport {
             activity_ms: agent.totals.activity_ms,
         });
         Self {
-            since: shown(window.range.start),
-            until: shown(window.range.end),
+            since: format_time(window.range.start),
+            until: format_time(window.range.end),
             zone: window.zone.name().to_owned(),
             agents: agents.collect(),
         }
@@ -216,12 +216,12 @@ pub(super) struct AgentHistory {
 }
 
 impl AgentHistory {
-    pub(super) fn of(page: Page<Period>, now: Micros) -> Self {
+    pub(super) fn new(page: Page<Period>, now: Micros) -> Self {
         let periods = page.rows.into_iter().map(|period| AgentPeriod {
             activity: period.activity,
             pause_cause: period.pause_cause,
-            started_at: shown(period.started_at),
-            ended_at: period.ended_at.map(shown),
+            started_at: format_time(period.started_at),
+            ended_at: period.ended_at.map(format_time),
             duration_ms: period.ended_at.unwrap_or(now).ms_since(period.started_at).max(0),
         });
         Self { periods: periods.collect(), next_cursor: page.next.map(|cursor| cursor.encode()) }

@@ -1,4 +1,4 @@
-//! Which collections there are, and what their operations are called.
+//! The table of collections and the names of their operations.
 
 use poem::http::Method;
 use yunling_app::config::documents::ResourceKind;
@@ -8,43 +8,41 @@ use crate::api::tags::Tags;
 /// A collection of resources of one kind.
 pub(super) struct Collection {
     pub(super) kind: ResourceKind,
-    pub(super) whose: Whose,
-    /// The chapter of the description.
+    pub(super) access: Access,
+    /// The section of the API reference.
     pub(super) tag: Tags,
-    /// `/api/v1/applications`
+    /// The base path, such as `/api/v1/applications`.
     pub(super) path: &'static str,
-    /// What the path calls the resource's name: `appid`.
+    /// The name of the key's path parameter, such as `appid`.
     pub(super) key: &'static str,
-    /// What the names of its schemas begin with: `Application`.
+    /// The prefix of its schema names, such as `Application`.
     pub(super) schema: &'static str,
-    /// What one of its resources is called in the names of operations.
-    pub(super) one: &'static str,
-    /// What its resources are.
-    pub(super) about: &'static str,
-    /// Each operation's identifier and summary, in the order of [`Operation`].
+    /// The name of one resource in operation IDs.
+    pub(super) singular: &'static str,
+    pub(super) description: &'static str,
+    /// Each operation's ID and summary, in the order of [`Operation`].
     names: [(&'static str, &'static str); 6],
-    /// Whether the platform mints their names as well.
-    mints: bool,
+    /// Whether the platform can also generate keys.
+    generates_keys: bool,
 }
 
-/// Whose resources are in a collection.
+/// Determines who may read and change a collection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Whose {
-    /// An account's: it works on its own.
+pub(super) enum Access {
+    /// An account's own resources.
     Accounts,
-    /// An account's sub-accounts: whoever may manage them does.
+    /// An account's sub-accounts, for callers that may manage them.
     Parents,
-    /// The platform's: its operator does.
+    /// The platform's resources, for the operator.
     Platforms,
-    /// An account's users: whoever may manage them does. They are invited and taken out by operations of
-    /// their own.
+    /// An account's users, for callers that may manage them. Separate operations invite and remove
+    /// users.
     Users,
-    /// An account's recordings: whoever may change media libraries does. They are uploaded and deleted by
-    /// operations of their own.
+    /// An account's audio files, for callers with access to media libraries. Separate operations
+    /// upload and delete files.
     Media,
 }
 
-/// What can be done with a collection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Operation {
     List,
@@ -67,31 +65,29 @@ impl Operation {
 }
 
 impl Collection {
-    /// The operations that it has.
+    /// Returns the operations that the collection supports.
     pub(super) fn operations(&self) -> impl Iterator<Item = Operation> + use<> {
         use Operation::{Create, Delete, Detach, Get, List, Put};
-        let deletes = !matches!(self.whose, Whose::Users | Whose::Media);
-        let mints = self.mints;
+        let can_delete = !matches!(self.access, Access::Users | Access::Media);
+        let generates_keys = self.generates_keys;
         [List, Create, Get, Put, Delete, Detach].into_iter().filter(
             move |operation| match operation {
                 List | Get | Put | Detach => true,
-                Create => mints,
-                Delete => deletes,
+                Create => generates_keys,
+                Delete => can_delete,
             },
         )
     }
 
-    /// An operation's identifier.
     pub(super) const fn id(&self, operation: Operation) -> &'static str {
         self.names[operation as usize].0
     }
 
-    /// An operation's summary.
     pub(super) const fn summary(&self, operation: Operation) -> &'static str {
         self.names[operation as usize].1
     }
 
-    /// An operation's path, with the name's place written so.
+    /// Returns an operation's path, with `key` as the key's placeholder.
     fn path_with(&self, operation: Operation, key: &str) -> String {
         match operation {
             Operation::List | Operation::Create => self.path.to_owned(),
@@ -100,42 +96,42 @@ impl Collection {
         }
     }
 
-    /// As the description has it.
+    /// Returns the path for the OpenAPI document.
     pub(super) fn path(&self, operation: Operation) -> String {
         self.path_with(operation, &format!("{{{}}}", self.key))
     }
 
-    /// As the router has it: every operation of the API calls its first parameter the same there.
+    /// Returns the path for the router, in which all operations use the same name for their first
+    /// parameter.
     pub(super) fn route(&self, operation: Operation) -> String {
         self.path_with(operation, &format!(":{ROUTE_KEY}"))
     }
 }
 
-/// What poem-openapi calls the first parameter of a path.
+/// poem-openapi's name for the first path parameter.
 pub(super) const ROUTE_KEY: &str = "param0";
 
 macro_rules! collections {
-    ($($path:literal $key:literal $whose:ident $kind:ident $tag:ident $mints:literal
-        $one:literal $many:literal $one_words:literal $many_words:literal $about:literal;)+) => {
-        /// Every collection.
+    ($($path:literal $key:literal $access:ident $kind:ident $tag:ident $generates_keys:literal
+        $singular:literal $plural:literal $singular_text:literal $plural_text:literal $description:literal;)+) => {
         pub(super) static COLLECTIONS: [Collection; [$($path),+].len()] = [$(Collection {
             kind: ResourceKind::$kind,
-            whose: Whose::$whose,
+            access: Access::$access,
             tag: Tags::$tag,
             path: $path,
             key: $key,
             schema: stringify!($kind),
-            one: $one,
-            about: $about,
+            singular: $singular,
+            description: $description,
             names: [
-                (concat!("list", $many), concat!("List ", $many_words)),
-                (concat!("create", $one), concat!("Create ", $one_words)),
-                (concat!("get", $one), concat!("Get ", $one_words)),
-                (concat!("put", $one), concat!("Create or update ", $one_words)),
-                (concat!("delete", $one), concat!("Delete ", $one_words)),
-                (concat!("detach", $one), concat!("Detach ", $one_words, " from its file set")),
+                (concat!("list", $plural), concat!("List ", $plural_text)),
+                (concat!("create", $singular), concat!("Create ", $singular_text)),
+                (concat!("get", $singular), concat!("Get ", $singular_text)),
+                (concat!("put", $singular), concat!("Create or update ", $singular_text)),
+                (concat!("delete", $singular), concat!("Delete ", $singular_text)),
+                (concat!("detach", $singular), concat!("Detach ", $singular_text, " from its file set")),
             ],
-            mints: $mints,
+            generates_keys: $generates_keys,
         }),+];
     };
 }

@@ -1,5 +1,5 @@
-//! The description of the collections. What poem-openapi can say is made of its parts; the schemas of
-//! documents come from their declarations and take their places in the finished description.
+//! OpenAPI metadata for the collections. Operations use poem-openapi's types. Document schemas come
+//! from their declarations and replace placeholders in the finished OpenAPI document.
 
 use std::collections::HashMap;
 
@@ -14,27 +14,28 @@ use serde_json::{Value, json};
 use yunling_app::auth::{ReadSettings, WriteSettings};
 use yunling_app::config::documents;
 
-use super::collection::{COLLECTIONS, Collection, Operation, Whose};
+use super::collection::{Access, COLLECTIONS, Collection, Operation};
 use crate::api::admin::Problem;
 use crate::api::admin::caller::{Caller, OperatorCaller};
-use crate::api::admin::once::replayed_header;
+use crate::api::admin::idempotent::replayed_header;
 use crate::api::idempotency_key::IdempotencyKey;
 
 const JSON: &str = "application/json";
 const YAML: &str = "application/yaml";
 
-/// What can stand in a collection's place in the names of schemas.
-const OF_COLLECTION: [&str; 4] = ["Document", "Resource", "Resources", "Written"];
-const CHANGES: &str = "ResourceChanges";
+/// The suffixes of a collection's schema names.
+const SCHEMA_SUFFIXES: [&str; 4] = ["Document", "Resource", "Resources", "Written"];
+const CHANGES_SCHEMA: &str = "ResourceChanges";
 
-/// The paths of a collection, each once with all its operations: the description keeps one entry a path.
+/// Returns a collection's paths. Operations are grouped, because the OpenAPI document has one entry
+/// per path.
 pub(super) fn paths(collection: &Collection) -> Vec<MetaPath> {
     let mut paths: Vec<MetaPath> = Vec::new();
     for operation in collection.operations() {
-        let (path, described) = (collection.path(operation), described(collection, operation));
+        let (path, meta) = (collection.path(operation), operation_meta(collection, operation));
         match paths.iter_mut().find(|known| known.path == path) {
-            Some(known) => known.operations.push(described),
-            None => paths.push(MetaPath { path, operations: vec![described] }),
+            Some(known) => known.operations.push(meta),
+            None => paths.push(MetaPath { path, operations: vec![meta] }),
         }
     }
     paths
@@ -46,22 +47,22 @@ pub(super) fn register(registry: &mut Registry) {
     Problem::register(registry);
     for collection in &COLLECTIONS {
         collection.tag.register(registry);
-        let names = OF_COLLECTION.map(|part| format!("{}{part}", collection.schema));
-        for name in names.into_iter().chain(new_schema(collection)) {
-            // Its place; `put_schemas` fills it.
+        let names = SCHEMA_SUFFIXES.map(|suffix| format!("{}{suffix}", collection.schema));
+        for name in names.into_iter().chain(create_schema_name(collection)) {
+            // A placeholder that `put_schemas` replaces.
             registry.schemas.insert(name, MetaSchema::new("object"));
         }
     }
-    registry.schemas.insert(CHANGES.to_owned(), MetaSchema::new("object"));
+    registry.schemas.insert(CHANGES_SCHEMA.to_owned(), MetaSchema::new("object"));
 }
 
-fn described(collection: &Collection, operation: Operation) -> MetaOperation {
+fn operation_meta(collection: &Collection, operation: Operation) -> MetaOperation {
     let request = request(collection, operation);
     MetaOperation {
         method: operation.method(),
         tags: vec![collection.tag.name()],
         summary: Some(collection.summary(operation)),
-        description: Some(words(collection, operation)),
+        description: Some(operation_description(collection, operation)),
         external_docs: None,
         params: parameters(collection, operation),
         request,
@@ -74,25 +75,25 @@ fn described(collection: &Collection, operation: Operation) -> MetaOperation {
 }
 
 fn security(collection: &Collection) -> Vec<HashMap<&'static str, Vec<&'static str>>> {
-    let schemes = match collection.whose {
-        Whose::Accounts | Whose::Parents | Whose::Users | Whose::Media => {
+    let schemes = match collection.access {
+        Access::Accounts | Access::Parents | Access::Users | Access::Media => {
             Caller::<WriteSettings>::security_schemes()
         }
-        Whose::Platforms => OperatorCaller::security_schemes(),
+        Access::Platforms => OperatorCaller::security_schemes(),
     };
     schemes.into_iter().map(|scheme| HashMap::from([(scheme, Vec::new())])).collect()
 }
 
-const fn words(collection: &Collection, operation: Operation) -> &'static str {
+const fn operation_description(collection: &Collection, operation: Operation) -> &'static str {
     match operation {
-        Operation::List | Operation::Get => collection.about,
+        Operation::List | Operation::Get => collection.description,
         Operation::Create => {
             "The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them."
         }
-        Operation::Put if matches!(collection.whose, Whose::Users) => {
+        Operation::Put if matches!(collection.access, Access::Users) => {
             "Replaces the user's document. As when updating a user, you cannot grant permissions that you lack or demote the last owner. It cannot create a user or set a password. Use `plan=true` to preview the changes without applying them."
         }
-        Operation::Put if matches!(collection.whose, Whose::Media) => {
+        Operation::Put if matches!(collection.access, Access::Media) => {
             "Creates or replaces an audio file's document. `sha256` must identify a file that is already in one of the account's libraries. Add new files by upload or with `yunling apply`. Use `plan=true` to preview the changes without applying them."
         }
         Operation::Put => {
@@ -154,32 +155,33 @@ fn parameters(collection: &Collection, operation: Operation) -> Vec<MetaOperatio
     }
 }
 
-fn schema(name: &str, part: &str) -> MetaSchemaRef {
-    MetaSchemaRef::Reference(format!("{name}{part}"))
+fn schema(name: &str, suffix: &str) -> MetaSchemaRef {
+    MetaSchemaRef::Reference(format!("{name}{suffix}"))
 }
 
 /// The name of the create request's schema, if the collection has that operation.
-fn new_schema(collection: &Collection) -> Option<String> {
+fn create_schema_name(collection: &Collection) -> Option<String> {
     let creates = collection.operations().any(|operation| operation == Operation::Create);
     creates.then(|| format!("New{}", collection.schema))
 }
 
-fn text() -> MetaMediaType {
+fn yaml_media_type() -> MetaMediaType {
     MetaMediaType { content_type: YAML, schema: String::schema_ref() }
 }
 
 fn request(collection: &Collection, operation: Operation) -> Option<MetaRequest> {
     let json = |schema| MetaMediaType { content_type: JSON, schema };
     let content = match operation {
-        Operation::Put => vec![json(schema(collection.schema, "Document")), text()],
-        Operation::Create => vec![json(MetaSchemaRef::Reference(new_schema(collection)?))],
+        Operation::Put => vec![json(schema(collection.schema, "Document")), yaml_media_type()],
+        Operation::Create => vec![json(MetaSchemaRef::Reference(create_schema_name(collection)?))],
         Operation::List | Operation::Get | Operation::Delete | Operation::Detach => return None,
     };
     Some(MetaRequest { description: None, content, required: operation == Operation::Put })
 }
 
 fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
-    let of = |part| MetaMediaType { content_type: JSON, schema: schema(collection.schema, part) };
+    let json_content =
+        |suffix| MetaMediaType { content_type: JSON, schema: schema(collection.schema, suffix) };
     let response = |status, description, content| MetaResponse {
         description,
         status: Some(status),
@@ -193,28 +195,32 @@ fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
             schema: String::schema_ref(),
         }],
     };
-    let made = || response(201, "The resource was created.", vec![of("Written")]);
+    let created = || response(201, "The resource was created.", vec![json_content("Written")]);
     let mut responses = match operation {
         Operation::List => {
-            let page = response(200, "A page of resources, sorted by name.", vec![of("Resources")]);
+            let page = response(
+                200,
+                "A page of resources, sorted by name.",
+                vec![json_content("Resources")],
+            );
             vec![MetaResponse { headers: Vec::new(), ..page }]
         }
         Operation::Create => {
-            let mut made = made();
-            made.headers.push(replayed_header());
-            vec![made]
+            let mut created = created();
+            created.headers.push(replayed_header());
+            vec![created]
         }
         Operation::Get => vec![response(
             200,
             "The resource. With `Accept: application/yaml`, a file for `yunling apply`.",
-            vec![of("Resource"), text()],
+            vec![json_content("Resource"), yaml_media_type()],
         )],
         Operation::Put => {
-            let done = MetaSchema {
-                any_of: vec![schema(collection.schema, "Written"), schema(CHANGES, "")],
+            let result_schema = MetaSchema {
+                any_of: vec![schema(collection.schema, "Written"), schema(CHANGES_SCHEMA, "")],
                 ..MetaSchema::ANY
             };
-            let schema = MetaSchemaRef::Inline(Box::new(done));
+            let schema = MetaSchemaRef::Inline(Box::new(result_schema));
             let content = vec![MetaMediaType { content_type: JSON, schema }];
             vec![
                 response(
@@ -222,37 +228,41 @@ fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
                     "The resource was updated or is unchanged. With `plan=true`, the planned changes.",
                     content,
                 ),
-                made(),
+                created(),
             ]
         }
         Operation::Delete => {
-            let gone = response(204, "The resource was deleted.", Vec::new());
-            vec![MetaResponse { headers: Vec::new(), ..gone }]
+            let deleted = response(204, "The resource was deleted.", Vec::new());
+            vec![MetaResponse { headers: Vec::new(), ..deleted }]
         }
         Operation::Detach => {
-            vec![response(200, "The console now manages the resource.", vec![of("Resource")])]
+            vec![response(
+                200,
+                "The console now manages the resource.",
+                vec![json_content("Resource")],
+            )]
         }
     };
     responses.extend(Problem::meta().responses);
     MetaResponses { responses }
 }
 
-/// Puts the schemas of the collections into the finished description.
+/// Inserts the collections' schemas into the finished OpenAPI document.
 pub(in crate::api) fn put_schemas(document: &mut Value) {
     let Some(schemas) = document["components"]["schemas"].as_object_mut() else {
         return;
     };
     schemas.extend(documents::schemas());
     for collection in &COLLECTIONS {
-        let of = |part: &str| json!({ "$ref": format!("#/components/schemas/{}{part}", collection.schema) });
-        let own = [
-            ("Resource", resource(&of("Document"))),
+        let reference = |suffix: &str| json!({ "$ref": format!("#/components/schemas/{}{suffix}", collection.schema) });
+        let collection_schemas = [
+            ("Resource", resource_schema(&reference("Document"))),
             (
                 "Resources",
                 json!({
                     "type": "object", "required": ["resources"],
                     "properties": {
-                        "resources": { "type": "array", "items": of("Resource") },
+                        "resources": { "type": "array", "items": reference("Resource") },
                         "nextCursor": {
                             "type": "string",
                             "description": "The cursor for the next page. Absent on the last page.",
@@ -260,17 +270,17 @@ pub(in crate::api) fn put_schemas(document: &mut Value) {
                     },
                 }),
             ),
-            ("Written", written(&of("Resource"))),
+            ("Written", written_schema(&reference("Resource"))),
         ];
-        for (part, schema) in own {
-            schemas.insert(format!("{}{part}", collection.schema), schema);
+        for (suffix, schema) in collection_schemas {
+            schemas.insert(format!("{}{suffix}", collection.schema), schema);
         }
-        if let Some(name) = new_schema(collection) {
+        if let Some(name) = create_schema_name(collection) {
             let schema = without_sid(schemas[&format!("{}Document", collection.schema)].clone());
             schemas.insert(name, schema);
         }
     }
-    schemas.insert(CHANGES.to_owned(), changes());
+    schemas.insert(CHANGES_SCHEMA.to_owned(), changes_schema());
 }
 
 /// A create request has no `sid`, which is the document's only required field.
@@ -285,7 +295,7 @@ fn without_sid(mut document: Value) -> Value {
     document
 }
 
-fn resource(document: &Value) -> Value {
+fn resource_schema(document: &Value) -> Value {
     json!({
         "type": "object",
         "required": ["key", "owner", "version", "updatedAt", "document", "secrets"],
@@ -313,12 +323,12 @@ fn resource(document: &Value) -> Value {
     })
 }
 
-fn written(resource: &Value) -> Value {
+fn written_schema(resource: &Value) -> Value {
     json!({
         "type": "object", "required": ["resource"],
         "properties": {
             "resource": resource,
-            "warnings": warnings(),
+            "warnings": warnings_schema(),
             "minted": {
                 "type": "array",
                 "description": "Generated secrets. They are returned only once.",
@@ -331,14 +341,14 @@ fn written(resource: &Value) -> Value {
     })
 }
 
-fn warnings() -> Value {
+fn warnings_schema() -> Value {
     json!({
         "type": "array", "items": { "type": "string" },
         "description": "Callback URLs that this server blocks. They do not prevent saving.",
     })
 }
 
-fn changes() -> Value {
+fn changes_schema() -> Value {
     let change = json!({
         "type": "object", "required": ["path"],
         "properties": {
@@ -355,7 +365,7 @@ fn changes() -> Value {
         "type": "object", "required": ["changes", "problems"],
         "properties": {
             "changes": { "type": "array", "items": change },
-            "warnings": warnings(),
+            "warnings": warnings_schema(),
             "problems": {
                 "type": "array", "items": { "type": "string" },
                 "description": "Problems that must be fixed before any change can be applied.",

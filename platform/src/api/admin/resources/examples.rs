@@ -1,27 +1,31 @@
-//! The examples of the collections' operations, made of one document a collection.
+//! Examples for the collections' operations, generated from one document per collection.
 
 use serde_json::{Map, Value, json};
 
 use super::collection::{COLLECTIONS, Collection, Operation};
 
-/// A document by what its operations call it, with the secrets that it has.
+/// Example documents and their secrets, keyed by the resource's name in operation IDs.
 const DOCUMENTS: &str = include_str!("examples.json");
 
-/// The examples by operation, as the description adds them.
+/// Returns the examples by operation ID, for the OpenAPI document.
 pub(in crate::api) fn examples() -> Map<String, Value> {
     let documents: Value =
         serde_json::from_str(DOCUMENTS).expect("our own text, which a test reads");
-    let of = |collection: &'static Collection| {
-        let example = &documents[collection.one];
+    let for_collection = |collection: &'static Collection| {
+        let example = &documents[collection.singular];
         collection.operations().map(move |operation| {
-            (collection.id(operation).to_owned(), of_operation(collection, example, operation))
+            (
+                collection.id(operation).to_owned(),
+                operation_examples(collection, example, operation),
+            )
         })
     };
-    COLLECTIONS.iter().flat_map(of).collect()
+    COLLECTIONS.iter().flat_map(for_collection).collect()
 }
 
-fn of_operation(collection: &Collection, example: &Value, operation: Operation) -> Value {
-    let named = |value: Value| json!({ "one": { "summary": collection.about, "value": value } });
+fn operation_examples(collection: &Collection, example: &Value, operation: Operation) -> Value {
+    let named =
+        |value: Value| json!({ "one": { "summary": collection.description, "value": value } });
     let (document, key) = (&example["document"], &example["key"]);
     let secrets: Map<String, Value> = example["secrets"]
         .as_array()
@@ -43,11 +47,11 @@ fn of_operation(collection: &Collection, example: &Value, operation: Operation) 
             json!({ "responses": { "200": named(resource) } })
         }
         Operation::Create => {
-            let mut nameless = document.clone();
-            if let Some(fields) = nameless.as_object_mut() {
+            let mut without_sid = document.clone();
+            if let Some(fields) = without_sid.as_object_mut() {
                 fields.remove("sid");
             }
-            json!({ "request": named(nameless), "responses": { "201": named(written) } })
+            json!({ "request": named(without_sid), "responses": { "201": named(written) } })
         }
         Operation::Put => json!({
             "request": named(document.clone()),
@@ -57,17 +61,20 @@ fn of_operation(collection: &Collection, example: &Value, operation: Operation) 
     }
 }
 
-/// Each account's collection with the key and the document of its example, whoever is referred to first.
+/// Returns each account collection with its example's key and document. Referenced resources come
+/// first.
 #[cfg(test)]
-pub(in crate::api) fn of_accounts()
+pub(in crate::api) fn account_examples()
 -> Vec<(yunling_app::config::documents::ResourceKind, &'static str, String, Value)> {
     let documents: Value = serde_json::from_str(DOCUMENTS).expect("it is sound");
-    let accounts = COLLECTIONS.iter().filter(|one| one.whose == super::collection::Whose::Accounts);
+    let accounts = COLLECTIONS
+        .iter()
+        .filter(|collection| collection.access == super::collection::Access::Accounts);
     let mut all: Vec<_> = accounts
-        .map(|one| {
-            let example = &documents[one.one];
+        .map(|collection| {
+            let example = &documents[collection.singular];
             let key = example["key"].as_str().unwrap_or_default().to_owned();
-            (one.kind, one.path, key, example["document"].clone())
+            (collection.kind, collection.path, key, example["document"].clone())
         })
         .collect();
     all.sort_by_key(|(kind, ..)| *kind);

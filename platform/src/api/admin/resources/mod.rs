@@ -1,13 +1,13 @@
-//! Configuration, one resource at a time: the documents of `yunling apply` as collections. All of them
-//! work alike, so that there is one set of handlers, and a table says which collections there are. It
-//! implements poem-openapi's trait by hand: its macro would need the same operations written out for
-//! each collection.
+//! The resource documents of `yunling apply` as REST collections.
+//!
+//! All collections share one set of handlers and are listed in a table. poem-openapi's trait is
+//! implemented by hand, because its macro would need the operations repeated for each collection.
 
-mod answer;
 mod collection;
 mod describe;
 mod examples;
 mod operations;
+mod response;
 
 use std::collections::HashMap;
 
@@ -19,11 +19,10 @@ use poem_openapi::registry::{MetaApi, Registry};
 
 use self::collection::{COLLECTIONS, Collection, Operation};
 pub(in crate::api) use self::describe::put_schemas;
-pub(in crate::api) use self::examples::examples;
 #[cfg(test)]
-pub(in crate::api) use self::examples::of_accounts;
+pub(in crate::api) use self::examples::account_examples;
+pub(in crate::api) use self::examples::examples;
 
-/// Every collection.
 pub(super) struct ResourcesApi;
 
 impl OpenApi for ResourcesApi {
@@ -40,7 +39,7 @@ impl OpenApi for ResourcesApi {
             for operation in collection.operations() {
                 let endpoint = make(move |request: Request| async move {
                     let (request, mut body) = request.split();
-                    carry_out(collection, operation, &request, &mut body).await
+                    dispatch(collection, operation, &request, &mut body).await
                 });
                 routes
                     .entry(collection.route(operation))
@@ -51,7 +50,7 @@ impl OpenApi for ResourcesApi {
     }
 }
 
-async fn carry_out(
+async fn dispatch(
     collection: &'static Collection,
     operation: Operation,
     request: &Request,

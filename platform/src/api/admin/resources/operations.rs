@@ -1,5 +1,5 @@
-//! What each operation does, for whatever collection: read the request, call the use case, translate
-//! the answer.
+//! The handlers shared by all collections. Each parses the request, calls the use case and builds
+//! the response.
 
 use poem::http::{StatusCode, header};
 use poem::{Request, RequestBody, Response, Result};
@@ -10,28 +10,30 @@ use yunling_app::auth::{
     ManageAccounts, ManageUsers, ReadMedia, ReadSettings, WriteMedia, WriteSettings,
 };
 use yunling_app::provisioning::resources;
-use yunling_app::provisioning::resources::{Editor, Put, Reader, Sent};
-use yunling_app::requests::condition::Condition;
+use yunling_app::provisioning::resources::{
+    PutOutcome, ResourceEditor, ResourceReader, SubmittedDocument,
+};
+use yunling_app::requests::condition::Precondition;
 use yunling_app::requests::json_body;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
-use super::answer::{json_answer, planned, resource, written, yaml_answer};
-use super::collection::{Collection, ROUTE_KEY, Whose};
+use super::collection::{Access, Collection, ROUTE_KEY};
+use super::response::{json_response, plan_json, resource_json, written_json, yaml_response};
 use crate::api::admin::Problem;
 use crate::api::admin::caller::{Caller, OperatorCaller};
-use crate::api::admin::condition::condition;
+use crate::api::admin::precondition::parse_precondition;
 use crate::api::admin::query::page;
 use crate::api::admin::url_warnings;
-use crate::api::answer::REPLAYED;
 use crate::api::body;
 use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::response::REPLAYED_HEADER;
 
-/// A flow of a hundred steps fits several times.
-const DOCUMENT_BYTES: usize = 256 * 1024;
+/// Several times the size of a flow with a hundred steps.
+const MAX_DOCUMENT_BYTES: usize = 256 * 1024;
 
-/// Takes a part of the request as the extractors of poem-openapi do. No function: the compiler cannot tell
-/// that a generic one's future may be sent.
+/// Runs a poem-openapi extractor. This is a macro because the compiler cannot prove that a generic
+/// function's future is `Send`.
 macro_rules! take {
     ($type:ty, $request:expr, $body:expr, $name:expr) => {{
         let options = ExtractParamOptions { name: $name, ..ExtractParamOptions::default() };
@@ -43,23 +45,37 @@ fn app(request: &Request) -> Result<&App, Problem> {
     request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))
 }
 
-async fn reader(whose: Whose, request: &Request, body: &mut RequestBody) -> Result<Reader> {
-    Ok(match whose {
-        Whose::Accounts => Reader::from(&take!(Caller<ReadSettings>, request, body, "").0),
-        Whose::Parents => Reader::from(&take!(Caller<ManageAccounts>, request, body, "").0),
-        Whose::Platforms => Reader::from(&take!(OperatorCaller, request, body, "").0),
-        Whose::Users => Reader::from(&take!(Caller<ManageUsers>, request, body, "").0),
-        Whose::Media => Reader::from(&take!(Caller<ReadMedia>, request, body, "").0),
+async fn reader(
+    access: Access,
+    request: &Request,
+    body: &mut RequestBody,
+) -> Result<ResourceReader> {
+    Ok(match access {
+        Access::Accounts => ResourceReader::from(&take!(Caller<ReadSettings>, request, body, "").0),
+        Access::Parents => {
+            ResourceReader::from(&take!(Caller<ManageAccounts>, request, body, "").0)
+        }
+        Access::Platforms => ResourceReader::from(&take!(OperatorCaller, request, body, "").0),
+        Access::Users => ResourceReader::from(&take!(Caller<ManageUsers>, request, body, "").0),
+        Access::Media => ResourceReader::from(&take!(Caller<ReadMedia>, request, body, "").0),
     })
 }
 
-async fn editor(whose: Whose, request: &Request, body: &mut RequestBody) -> Result<Editor> {
-    Ok(match whose {
-        Whose::Accounts => Editor::from(&take!(Caller<WriteSettings>, request, body, "").0),
-        Whose::Parents => Editor::from(&take!(Caller<ManageAccounts>, request, body, "").0),
-        Whose::Platforms => Editor::from(&take!(OperatorCaller, request, body, "").0),
-        Whose::Users => Editor::from(&take!(Caller<ManageUsers>, request, body, "").0),
-        Whose::Media => Editor::from(&take!(Caller<WriteMedia>, request, body, "").0),
+async fn editor(
+    access: Access,
+    request: &Request,
+    body: &mut RequestBody,
+) -> Result<ResourceEditor> {
+    Ok(match access {
+        Access::Accounts => {
+            ResourceEditor::from(&take!(Caller<WriteSettings>, request, body, "").0)
+        }
+        Access::Parents => {
+            ResourceEditor::from(&take!(Caller<ManageAccounts>, request, body, "").0)
+        }
+        Access::Platforms => ResourceEditor::from(&take!(OperatorCaller, request, body, "").0),
+        Access::Users => ResourceEditor::from(&take!(Caller<ManageUsers>, request, body, "").0),
+        Access::Media => ResourceEditor::from(&take!(Caller<WriteMedia>, request, body, "").0),
     })
 }
 
@@ -67,13 +83,13 @@ async fn key(request: &Request, body: &mut RequestBody) -> Result<String> {
     Ok(take!(Path<String>, request, body, ROUTE_KEY).0)
 }
 
-async fn conditions(request: &Request, body: &mut RequestBody) -> Result<Condition> {
+async fn precondition(request: &Request, body: &mut RequestBody) -> Result<Precondition> {
     let if_match = take!(Header<Option<String>>, request, body, "If-Match");
     let if_none_match = take!(Header<Option<String>>, request, body, "If-None-Match");
-    Ok(condition(if_match.0.as_deref(), if_none_match.0.as_deref()).map_err(Problem)?)
+    Ok(parse_precondition(if_match.0.as_deref(), if_none_match.0.as_deref()).map_err(Problem)?)
 }
 
-fn speaks_yaml(request: &Request, name: header::HeaderName) -> bool {
+fn header_has_yaml(request: &Request, name: header::HeaderName) -> bool {
     let value = request.headers().get(name).and_then(|value| value.to_str().ok());
     value.is_some_and(|value| value.contains("yaml"))
 }
@@ -83,18 +99,18 @@ pub(super) async fn list(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let reader = reader(collection.whose, request, body).await?;
+    let reader = reader(collection.access, request, body).await?;
     let limit = take!(Query<Option<u32>>, request, body, "limit");
     let cursor = take!(Query<Option<String>>, request, body, "cursor");
     let page = page(limit.0, cursor.0.as_deref()).map_err(Problem)?;
     let found =
         resources::list(app(request)?, &reader, collection.kind, &page).await.map_err(Problem)?;
-    let rows: Vec<_> = found.rows.into_iter().map(resource).collect();
-    let mut answer = json!({ "resources": rows });
+    let rows: Vec<_> = found.rows.into_iter().map(resource_json).collect();
+    let mut reply = json!({ "resources": rows });
     if let Some(next) = found.next {
-        answer["nextCursor"] = Value::String(next.encode());
+        reply["nextCursor"] = Value::String(next.encode());
     }
-    Ok(json_answer(StatusCode::OK, &answer, None))
+    Ok(json_response(StatusCode::OK, &reply, None))
 }
 
 pub(super) async fn get(
@@ -102,15 +118,15 @@ pub(super) async fn get(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let reader = reader(collection.whose, request, body).await?;
+    let reader = reader(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let view =
         resources::get(app(request)?, &reader, collection.kind, &key).await.map_err(Problem)?;
-    if speaks_yaml(request, header::ACCEPT) {
-        return Ok(yaml_answer(&view).map_err(Problem)?);
+    if header_has_yaml(request, header::ACCEPT) {
+        return Ok(yaml_response(&view).map_err(Problem)?);
     }
     let version = view.version;
-    Ok(json_answer(StatusCode::OK, &resource(view), Some(version)))
+    Ok(json_response(StatusCode::OK, &resource_json(view), Some(version)))
 }
 
 pub(super) async fn put(
@@ -118,40 +134,40 @@ pub(super) async fn put(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.whose, request, body).await?;
+    let editor = editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
-    let condition = conditions(request, body).await?;
-    let only_plan = take!(Query<Option<bool>>, request, body, "plan");
-    let sent = sent(request, body).await?;
+    let condition = precondition(request, body).await?;
+    let plan_only = take!(Query<Option<bool>>, request, body, "plan");
+    let sent = read_document(request, body).await?;
     let (app, kind) = (app(request)?, collection.kind);
-    if only_plan.0 == Some(true) {
+    if plan_only.0 == Some(true) {
         let plan = resources::plan(app, &editor, kind, &key, sent, condition).await;
         let plan = plan.map_err(Problem)?;
         let changes = plan.steps.iter().flat_map(|step| &step.changes);
         let changed: Map<String, Value> = changes
             .filter_map(|change| Some((change.field.clone(), change.new.clone()?)))
             .collect();
-        let mut answer = planned(&plan);
-        warn(&mut answer, url_warnings::of(app, &Value::Object(changed)).await);
-        return Ok(json_answer(StatusCode::OK, &answer, None));
+        let mut reply = plan_json(&plan);
+        add_warnings(&mut reply, url_warnings::for_document(app, &Value::Object(changed)).await);
+        return Ok(json_response(StatusCode::OK, &reply, None));
     }
     let put = resources::put(app, &editor, kind, &key, sent, condition).await.map_err(Problem)?;
     let status = if put.is_new { StatusCode::CREATED } else { StatusCode::OK };
     let version = put.resource.version;
-    Ok(json_answer(status, &checked(app, put).await, Some(version)))
+    Ok(json_response(status, &written_with_warnings(app, put).await, Some(version)))
 }
 
-/// What was written, with warnings about its URLs.
-async fn checked(app: &App, put: Put) -> Value {
-    let mut answer = written(put);
-    let warnings = url_warnings::of(app, &answer["resource"]["document"]).await;
-    warn(&mut answer, warnings);
-    answer
+/// Returns the written resource, with warnings about its URLs.
+async fn written_with_warnings(app: &App, put: PutOutcome) -> Value {
+    let mut reply = written_json(put);
+    let warnings = url_warnings::for_document(app, &reply["resource"]["document"]).await;
+    add_warnings(&mut reply, warnings);
+    reply
 }
 
-fn warn(answer: &mut Value, warnings: Vec<String>) {
+fn add_warnings(reply: &mut Value, warnings: Vec<String>) {
     if !warnings.is_empty() {
-        answer["warnings"] = json!(warnings);
+        reply["warnings"] = json!(warnings);
     }
 }
 
@@ -160,21 +176,21 @@ pub(super) async fn create(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.whose, request, body).await?;
+    let editor = editor(collection.access, request, body).await?;
     let idempotency = take!(IdempotencyKey, request, body, "Idempotency-Key");
-    let bytes = body::read_json(body.take()?, DOCUMENT_BYTES).await.map_err(Problem)?;
-    let idempotency = idempotency.of(&bytes).map_err(Problem)?;
-    let document = if bytes.is_empty() { Map::new() } else { fields(&bytes)? };
+    let bytes = body::read_json(body.take()?, MAX_DOCUMENT_BYTES).await.map_err(Problem)?;
+    let idempotency = idempotency.for_body(&bytes).map_err(Problem)?;
+    let document = if bytes.is_empty() { Map::new() } else { parse_fields(&bytes)? };
     let created =
         resources::create(app(request)?, &editor, collection.kind, document, idempotency).await;
     let created = created.map_err(Problem)?;
     let version = created.put.resource.version;
-    let answer = checked(app(request)?, created.put).await;
-    let mut answer = json_answer(StatusCode::CREATED, &answer, Some(version));
+    let reply = written_with_warnings(app(request)?, created.put).await;
+    let mut reply = json_response(StatusCode::CREATED, &reply, Some(version));
     if created.replayed {
-        answer.headers_mut().insert(REPLAYED, header::HeaderValue::from_static("true"));
+        reply.headers_mut().insert(REPLAYED_HEADER, header::HeaderValue::from_static("true"));
     }
-    Ok(answer)
+    Ok(reply)
 }
 
 pub(super) async fn delete(
@@ -182,9 +198,9 @@ pub(super) async fn delete(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.whose, request, body).await?;
+    let editor = editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
-    let condition = conditions(request, body).await?;
+    let condition = precondition(request, body).await?;
     let deleted = resources::delete(app(request)?, &editor, collection.kind, &key, condition).await;
     deleted.map_err(Problem)?;
     Ok(StatusCode::NO_CONTENT.into())
@@ -195,25 +211,25 @@ pub(super) async fn detach(
     request: &Request,
     body: &mut RequestBody,
 ) -> Result<Response> {
-    let editor = editor(collection.whose, request, body).await?;
+    let editor = editor(collection.access, request, body).await?;
     let key = key(request, body).await?;
     let view =
         resources::detach(app(request)?, &editor, collection.kind, &key).await.map_err(Problem)?;
     let version = view.version;
-    Ok(json_answer(StatusCode::OK, &resource(view), Some(version)))
+    Ok(json_response(StatusCode::OK, &resource_json(view), Some(version)))
 }
 
-async fn sent(request: &Request, body: &mut RequestBody) -> Result<Sent> {
-    let is_yaml = speaks_yaml(request, header::CONTENT_TYPE);
-    let bytes = body::read_json(body.take()?, DOCUMENT_BYTES).await.map_err(Problem)?;
+async fn read_document(request: &Request, body: &mut RequestBody) -> Result<SubmittedDocument> {
+    let is_yaml = header_has_yaml(request, header::CONTENT_TYPE);
+    let bytes = body::read_json(body.take()?, MAX_DOCUMENT_BYTES).await.map_err(Problem)?;
     if !is_yaml {
-        return Ok(Sent::Json(fields(&bytes)?));
+        return Ok(SubmittedDocument::Json(parse_fields(&bytes)?));
     }
     let text = String::from_utf8(bytes)
         .map_err(|_| Problem(AppError::new(BAD_PARAMETER).with_detail("expected UTF-8")))?;
-    Ok(Sent::Yaml(text))
+    Ok(SubmittedDocument::Yaml(text))
 }
 
-fn fields(bytes: &[u8]) -> Result<Map<String, Value>, Problem> {
+fn parse_fields(bytes: &[u8]) -> Result<Map<String, Value>, Problem> {
     json_body::parse(bytes).map_err(Problem)
 }

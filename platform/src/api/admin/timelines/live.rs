@@ -1,9 +1,9 @@
-//! Conversations that are under way, as the admin API lists them.
+//! Active conversations, as the admin API lists them.
 
 use poem_openapi::Object;
 use yunling_app::conversations::timeline;
 
-use super::super::query::shown;
+use super::super::query::format_time;
 
 /// Current call activity.
 #[derive(Debug, Object)]
@@ -43,7 +43,7 @@ impl From<timeline::LiveConversation> for LiveConversation {
             from: live.from,
             to: live.to,
             state: live.state.to_owned(),
-            started_at: shown(live.started_at),
+            started_at: format_time(live.started_at),
             node: live.node,
         }
     }

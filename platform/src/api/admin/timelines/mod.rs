@@ -1,4 +1,4 @@
-//! The whole story of a conversation: read at once, or followed as it happens.
+//! Conversation timelines, as a snapshot or a live stream.
 
 mod live;
 mod view;
@@ -25,11 +25,12 @@ use super::caller::Caller;
 use super::query::page;
 use crate::api::tags::Tags;
 
-/// How often a stream without news says that it lives: proxies close what is silent for a minute.
+/// The keep-alive interval of an idle stream. Proxies close connections that are silent for a
+/// minute.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
 #[derive(ApiResponse)]
-enum Followed {
+enum StreamResponse {
     /// The `data` of each `timeline` event is one of the timeline's `events`. The last event is `end`,
     /// whose `detail` has a `reason`: `ended`, `token_expired` or `credential_revoked`.
     #[oai(status = 200)]
@@ -37,13 +38,12 @@ enum Followed {
 }
 
 #[derive(ApiResponse)]
-enum HungUp {
+enum HangUpResponse {
     /// The conversation is ending or has ended.
     #[oai(status = 204)]
     NoContent,
 }
 
-/// The operations.
 pub(super) struct TimelinesApi;
 
 #[OpenApi]
@@ -69,7 +69,7 @@ impl TimelinesApi {
         conversation_id: Path<String>,
     ) -> Result<Json<ConversationTimeline>, Problem> {
         let found = timeline::get(&app, &caller.0, &conversation_id.0).await?;
-        Ok(Json(ConversationTimeline::of(&app, found)))
+        Ok(Json(ConversationTimeline::new(&app, found)))
     }
 
     /// List live conversations
@@ -90,7 +90,7 @@ impl TimelinesApi {
         limit: Query<Option<u32>>,
     ) -> Result<Json<LiveConversations>, Problem> {
         let limit = page(limit.0, None)?.limit;
-        let live = timeline::live(&app, &caller.0, limit).await?;
+        let live = timeline::list_live(&app, &caller.0, limit).await?;
         let conversations = live.into_iter().map(LiveConversation::from).collect();
         Ok(Json(LiveConversations { conversations }))
     }
@@ -113,9 +113,9 @@ impl TimelinesApi {
         /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
-    ) -> Result<HungUp, Problem> {
+    ) -> Result<HangUpResponse, Problem> {
         hang_up(&app, &caller.0, &ConversationId::new(conversation_id.0)).await?;
-        Ok(HungUp::NoContent)
+        Ok(HangUpResponse::NoContent)
     }
 
     /// Stream a conversation's timeline
@@ -136,15 +136,15 @@ impl TimelinesApi {
         /// The ID of the conversation, one of its calls, or its request (`requestid`).
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
-    ) -> Result<Followed, Problem> {
-        let following = timeline::follow(&app, caller.0, &conversation_id.0).await?;
-        let told = unfold((following, None), |(mut following, began)| async move {
-            let entry = following.next().await?;
-            let began = began.unwrap_or(entry.at);
-            Some((TimelineEvent::of(entry, began), (following, Some(began))))
+    ) -> Result<StreamResponse, Problem> {
+        let subscription = timeline::follow(&app, caller.0, &conversation_id.0).await?;
+        let events = unfold((subscription, None), |(mut subscription, started_at)| async move {
+            let entry = subscription.next().await?;
+            let started_at = started_at.unwrap_or(entry.at);
+            Some((TimelineEvent::new(entry, started_at), (subscription, Some(started_at))))
         });
-        let told = EventStream::new(told.boxed()).keep_alive(KEEP_ALIVE);
-        Ok(Followed::Stream(told.to_event(|event: TimelineEvent| {
+        let events = EventStream::new(events.boxed()).keep_alive(KEEP_ALIVE);
+        Ok(StreamResponse::Stream(events.to_event(|event: TimelineEvent| {
             let kind = if event.kind == Entry::END { Entry::END } else { "timeline" };
             let id = event.seq.to_string();
             Event::message(event.to_json_string()).event_type(kind).id(id)

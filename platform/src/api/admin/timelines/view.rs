@@ -1,4 +1,4 @@
-//! A timeline as the admin API shows it.
+//! Response types for timelines.
 
 use poem_openapi::Object;
 use poem_openapi::types::Any;
@@ -10,7 +10,7 @@ use yunling_domain::call_quality::Mos;
 
 use super::super::bilingual::Bilingual;
 use super::super::deliveries::CallbackDelivery;
-use super::super::query::shown;
+use super::super::query::format_time;
 use super::super::recordings::Recording;
 
 /// A conversation's complete history.
@@ -153,38 +153,50 @@ struct MediaQuality {
 }
 
 impl ConversationTimeline {
-    pub(super) fn of(app: &App, found: Timeline) -> Self {
-        let began = found.started_at;
+    pub(super) fn new(app: &App, timeline: Timeline) -> Self {
+        let started_at = timeline.started_at;
         let result = |is_answered| if is_answered { "answered" } else { "failed" }.to_owned();
         Self {
             conversation: TimelineHead {
-                id: found.conversation.to_string(),
-                kind: found.kind.as_str().to_owned(),
-                state: found.state.to_owned(),
-                started_at: shown(began),
-                ended_at: found.ended_at.map(shown),
-                request_id: found.request.to_string(),
-                application_sid: found.application.to_string(),
-                from: found.from,
-                to: found.to,
-                user_data: found.user_data,
-                result: found.is_answered.map(result),
-                reason: found.why.map(Bilingual::from),
+                id: timeline.conversation.to_string(),
+                kind: timeline.kind.as_str().to_owned(),
+                state: timeline.state.to_owned(),
+                started_at: format_time(started_at),
+                ended_at: timeline.ended_at.map(format_time),
+                request_id: timeline.request.to_string(),
+                application_sid: timeline.application.to_string(),
+                from: timeline.from,
+                to: timeline.to,
+                user_data: timeline.user_data,
+                result: timeline.is_answered.map(result),
+                reason: timeline.failure_reason.map(Bilingual::from),
             },
-            events: found.entries.into_iter().map(|one| TimelineEvent::of(one, began)).collect(),
-            legs: found.legs.into_iter().map(TimelineLeg::from).collect(),
-            recordings: found.recordings.into_iter().map(|one| Recording::of(app, one)).collect(),
-            deliveries: found.deliveries.into_iter().map(CallbackDelivery::with_attempts).collect(),
+            events: timeline
+                .entries
+                .into_iter()
+                .map(|item| TimelineEvent::new(item, started_at))
+                .collect(),
+            legs: timeline.legs.into_iter().map(TimelineLeg::from).collect(),
+            recordings: timeline
+                .recordings
+                .into_iter()
+                .map(|item| Recording::new(app, item))
+                .collect(),
+            deliveries: timeline
+                .deliveries
+                .into_iter()
+                .map(CallbackDelivery::with_attempts)
+                .collect(),
         }
     }
 }
 
 impl TimelineEvent {
-    pub(super) fn of(entry: Entry, began: Micros) -> Self {
+    pub(super) fn new(entry: Entry, started_at: Micros) -> Self {
         Self {
             seq: entry.seq,
-            at: shown(entry.at),
-            offset_ms: entry.at.ms_since(began),
+            at: format_time(entry.at),
+            offset_ms: entry.at.ms_since(started_at),
             kind: entry.kind.to_owned(),
             leg: entry.leg,
             title: entry.title.into(),
@@ -206,12 +218,12 @@ impl From<Leg> for TimelineLeg {
             line: leg.line,
             trunk: leg.trunk,
             state: leg.state.to_owned(),
-            started_at: leg.started_at.map(shown),
-            ring_at: leg.ring_at.map(shown),
-            answered_at: leg.answered_at.map(shown),
-            ended_at: leg.ended_at.map(shown),
+            started_at: leg.started_at.map(format_time),
+            ring_at: leg.ring_at.map(format_time),
+            answered_at: leg.answered_at.map(format_time),
+            ended_at: leg.ended_at.map(format_time),
             outcome: leg.outcome,
-            reason: leg.why.map(Bilingual::from),
+            reason: leg.failure_reason.map(Bilingual::from),
             sip_code: leg.sip_code,
             quality: leg.quality.map(MediaQuality::from),
             mos: leg.mos.map(Mos::value),

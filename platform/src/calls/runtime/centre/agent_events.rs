@@ -1,4 +1,4 @@
-//! Sends call events to agents, and follows other calls to their PSTN phones.
+//! Sends call events to agents, and tracks other calls to their PSTN phones.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -11,7 +11,7 @@ use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{
     AgentEvent, CallEvent, LegRole, PartyKind, PartyView, Subtype,
 };
-use yunling_domain::conversation::{CallStatus, HangUpWhy, Party};
+use yunling_domain::conversation::{CallStatus, HangUpReason, Party};
 use yunling_domain::{Number, NumberClass};
 use yunling_store::attempts::AttemptLane;
 
@@ -27,7 +27,7 @@ impl Task<'_> {
         }
     }
 
-    /// The other party, as an agent sees them.
+    /// Returns the other party as shown to `agent`.
     pub(super) fn customer_for(&mut self, agent: &Name) -> Arc<Customer> {
         let caller =
             self.leg(self.customer_party()).row.info.as_ref().and_then(|info| info.agent.as_ref());
@@ -57,7 +57,7 @@ impl Task<'_> {
         }))
     }
 
-    pub(super) fn tell_agent(&mut self, number: Name, event: AgentEvent) {
+    pub(super) fn notify_agent(&mut self, number: Name, event: AgentEvent) {
         let (customer, agent, hub) =
             (self.customer_for(&number), self.agent_ref(number), &self.context.hub);
         let data = match &event {
@@ -132,28 +132,29 @@ impl Task<'_> {
             "callSubtype": (call.subtype as u8).to_string(),
             "callState": call.state,
             "userNumberType": number_type,
-            "userArea": number.as_ref().and_then(yunling_assets::area::of).unwrap_or_default(),
+            "userArea": number.as_ref().and_then(yunling_assets::area::name_of).unwrap_or_default(),
             "isBridged": if call.name == "answered" { flag(call.is_bridged) } else { json!("") },
             "coAgentNo": call.co_agent.as_deref().unwrap_or_default(),
             "userData": self.user_data.as_deref().unwrap_or_default(),
             "queue": queue.unwrap_or_default(),
             "dispositions": routing.dispositions(&agent.number, queue),
-            "variables": json!(self.collected()).to_string(),
+            "variables": json!(self.collected_variables()).to_string(),
             "canControl": flag(call.can_control),
             "isResumed": "0",
         })
     }
 
-    /// Keeps agents' state in step with a leg's status.
-    pub(crate) fn follow_agents(&mut self, party: Party, status: CallStatus) {
+    /// Updates agent state after a leg's status changes.
+    pub(crate) fn update_agent_state(&mut self, party: Party, status: CallStatus) {
         let (hub, row, leg) = (&self.context.hub, &self.row.queued, self.leg(party));
         if let Some(info) =
             leg.row.info.as_ref().filter(|info| info.is_inbound || info.agent.is_some())
         {
             if let (PhoneType::Browser, Some(agent)) = (info.endpoint, info.agent.clone()) {
                 hub.with_stream(&self.agent_ref(agent), |stream| {
-                    match (stream.web_leg.as_mut().filter(|web| web.leg == leg.id), status) {
-                        (Some(web), CallStatus::Answered) => web.auto_answer = true,
+                    match (stream.web_leg.as_mut().filter(|web_leg| web_leg.leg == leg.id), status)
+                    {
+                        (Some(web_leg), CallStatus::Answered) => web_leg.auto_answer = true,
                         (Some(_), CallStatus::Completed) => stream.web_leg = None,
                         _ => {}
                     }
@@ -169,39 +170,46 @@ impl Task<'_> {
             let agent = agent.filter(|agent| hub.serves_agent(&row.account, agent));
             if let Some(agent) = agent.clone() {
                 self.live.uses_acd.store(true, Ordering::Relaxed);
-                hub.request(&row.account, &row.conversation_id, acd::Request::Occupy(agent));
+                hub.send_acd_request(
+                    &row.account,
+                    &row.conversation_id,
+                    acd::AcdRequest::Occupy(agent),
+                );
             }
-            self.leg_mut(party).occupies = agent;
+            self.leg_mut(party).occupied_agent = agent;
         }
-        let is_click = self.centre.is_none() && row.lane == AttemptLane::Talk;
+        let is_click_to_call = self.centre.is_none() && row.lane == AttemptLane::Interactive;
         // An agent's events describe one call at a time.
         let is_current = |agent: &Name| {
             hub.agent(&row.account, agent)
                 .is_some_and(|view| view.conversation.as_ref() == Some(&row.conversation_id))
         };
-        if is_click && let Some(agent) = self.leg(Party::CALLER).occupies.clone().filter(is_current)
+        if is_click_to_call
+            && let Some(agent) = self.leg(Party::CALLER).occupied_agent.clone().filter(is_current)
         {
-            self.report_click(agent, party, status);
+            self.report_click_to_call(agent, party, status);
         }
-        let Some(agent) = self.leg(party).occupies.clone() else { return };
+        let Some(agent) = self.leg(party).occupied_agent.clone() else { return };
         let request = match status {
-            CallStatus::Answered => acd::Request::Bridged(agent),
+            CallStatus::Answered => acd::AcdRequest::Bridged(agent),
             CallStatus::Completed => {
-                self.leg_mut(party).occupies = None;
-                let has_talked =
-                    is_click && party == Party::CALLER && self.leg(Party::CALLEE).is_answered;
-                acd::Request::Release(
+                self.leg_mut(party).occupied_agent = None;
+                let has_talked = is_click_to_call
+                    && party == Party::CALLER
+                    && self.leg(Party::CALLEE).is_answered;
+                acd::AcdRequest::Release(
                     agent,
                     if has_talked { Release::Talked { visit: None } } else { Release::Withdrawn },
                 )
             }
             CallStatus::Initiated | CallStatus::Ringing => return,
         };
-        hub.request(&row.account, &row.conversation_id, request);
+        hub.send_acd_request(&row.account, &row.conversation_id, request);
     }
 
-    /// The call events of a click-to-call from an agent's phone. The last comes when it hangs up.
-    fn report_click(&mut self, agent: Name, party: Party, status: CallStatus) {
+    /// Sends the call events of a click-to-call from an agent's phone. The last is sent when that
+    /// phone hangs up.
+    fn report_click_to_call(&mut self, agent: Name, party: Party, status: CallStatus) {
         let is_bridged = self.leg(Party::CALLEE).is_answered;
         let (party, name, state, cause) = match (party, status) {
             (Party::CALLER, CallStatus::Completed) => {
@@ -210,11 +218,11 @@ impl Task<'_> {
                 let outcome = self.machine.leg_outcome(subject).filter(|outcome| {
                     !matches!(
                         outcome.hung_up,
-                        Some(HangUpWhy::Requested | HangUpWhy::OtherPartyLeft)
+                        Some(HangUpReason::Requested | HangUpReason::OtherPartyLeft)
                     )
                 });
                 match is_bridged {
-                    true if hung_up == Some(HangUpWhy::MaxDuration) => {
+                    true if hung_up == Some(HangUpReason::MaxDuration) => {
                         (subject, "completed", "idle", "time-limit")
                     }
                     true => (subject, "completed", "idle", ""),
@@ -243,6 +251,6 @@ impl Task<'_> {
             phone: PhoneType::Pstn,
             visit: None,
         };
-        self.tell_agent(agent, AgentEvent::Call(event));
+        self.notify_agent(agent, AgentEvent::Call(event));
     }
 }

@@ -33,11 +33,13 @@ impl Task<'_> {
             Effect::LegChanged(party, info) => {
                 let leg = self.leg_mut(party);
                 leg.row.info = Some(info.clone());
-                leg.writer.changed(info);
+                leg.writer.update_info(info);
             }
             Effect::Ring(party) => {
-                self.engine.direct(engine::Command::Ring { leg: self.leg(party).id.clone() }).await;
-                self.leg_mut(party).writer.ringing(at);
+                self.engine
+                    .send_or_hang_up(engine::Command::Ring { leg: self.leg(party).id.clone() })
+                    .await;
+                self.leg_mut(party).writer.mark_ringing(at);
                 self.feed(
                     at,
                     Input::Leg(party, LegInput::Ringing { code: 180, early_media: false }),
@@ -45,12 +47,12 @@ impl Task<'_> {
             }
             Effect::Answer(party) => {
                 self.engine
-                    .direct(engine::Command::Answer { leg: self.leg(party).id.clone() })
+                    .send_or_hang_up(engine::Command::Answer { leg: self.leg(party).id.clone() })
                     .await
             }
             Effect::ReferResult(party, code) => {
                 self.engine
-                    .direct(engine::Command::TransferResult {
+                    .send_or_hang_up(engine::Command::TransferResult {
                         leg: self.leg(party).id.clone(),
                         code,
                     })
@@ -58,25 +60,30 @@ impl Task<'_> {
             }
             Effect::SendDtmf(party, digits) => {
                 self.engine
-                    .direct(engine::Command::SendDtmf { leg: self.leg(party).id.clone(), digits })
+                    .send_or_hang_up(engine::Command::SendDtmf {
+                        leg: self.leg(party).id.clone(),
+                        digits,
+                    })
                     .await
             }
             Effect::ShowCustomer(party) => self.show_customer(party).await,
             Effect::SecondCall(party, to) => {
                 let call = self.centre();
-                (call.second_call, call.customer) = (Some(party), to.dialled());
+                (call.second_call, call.customer) = (Some(party), to.dial_string());
                 self.customer = None;
             }
             Effect::Load(prompt) => self.centre().pending.prompt = prompt,
             Effect::Acd(mut request) => {
-                if let acd::Request::Enqueue(ticket) = &mut request {
+                if let acd::AcdRequest::Enqueue(ticket) = &mut request {
                     ticket.last_agent = self.last_agent(&ticket.queue, at).await;
                 }
-                if let Some(notice) = hub.request(&row.account, &row.conversation_id, request) {
+                if let Some(notice) =
+                    hub.send_acd_request(&row.account, &row.conversation_id, request)
+                {
                     self.feed_next(at, Message::Acd(notice));
                 }
             }
-            Effect::Ask { url, step, wait_s } => self.ask(at, url, step, wait_s),
+            Effect::CallWebhook { url, step, wait_s } => self.query_backend(at, url, step, wait_s),
             Effect::StartStream(spec) => self.start_flow_stream(at, spec),
             Effect::StopStream => self.stop_awaited_stream(at).await,
             Effect::Voicemail(flow, step) => {
@@ -97,7 +104,7 @@ impl Task<'_> {
             Effect::Visit(visit) => {
                 hub.journal.add(&row.account, Entry::Visit(row.conversation_id.clone(), visit))
             }
-            Effect::Agent(agent, event) => self.tell_agent(agent, event),
+            Effect::Agent(agent, event) => self.notify_agent(agent, event),
             Effect::Reply(result) => {
                 if let Some(reply) = self.centre().pending.reply.take() {
                     let _ = reply.send(result);
@@ -111,7 +118,7 @@ impl Task<'_> {
         let since =
             now.plus_days(-i64::from(call.account.routing.queues.get(queue)?.same_agent_days?));
         let number = Number::parse_dialable(&call.customer).ok()?.stored();
-        let found = yunling_store::centre::agents::last_for(
+        let found = yunling_store::centre::agents::last_agent_for(
             app.store().reader(),
             &call.account.id,
             &number,
@@ -126,7 +133,8 @@ impl Task<'_> {
 
     async fn store_call_back(&mut self, now: Micros, mut ticket: Ticket) -> Option<()> {
         ticket.last_agent = self.last_agent(&ticket.queue, now).await;
-        let (context, row, variables) = (self.context, &self.row.queued, self.collected());
+        let (context, row, variables) =
+            (self.context, &self.row.queued, self.collected_variables());
         let centre = self.centre();
         let call = QueueCall {
             id: ConversationId::new(context.app.ids().mint(IdKind::Conversation)),
@@ -142,7 +150,7 @@ impl Task<'_> {
             tries: 0,
             due_at: now,
         };
-        // Promise nothing that the gate would refuse.
+        // Do not promise a call-back that the gate would refuse.
         centre.application.open_classes.get(&call.to.class())?;
         if context.hub.has_call_back(&row.account, &call) {
             return Some(());
@@ -159,12 +167,18 @@ impl Task<'_> {
         Some(())
     }
 
-    fn ask(&mut self, now: Micros, url: Option<String>, step: Option<(Name, Name)>, wait_s: u32) {
+    fn query_backend(
+        &mut self,
+        now: Micros,
+        url: Option<String>,
+        step: Option<(Name, Name)>,
+        wait_s: u32,
+    ) {
         let (hub, live, row, variables) = (
             Arc::clone(&self.context.hub),
             Arc::clone(&self.live),
             &self.row.queued,
-            self.collected(),
+            self.collected_variables(),
         );
         let (call, (flow, step)) = (self.centre(), step.unwrap_or_default());
         let body = json!({
@@ -185,8 +199,8 @@ impl Task<'_> {
         tokio::spawn(async move {
             let reply = match url.as_deref().or(application.inbound_url.as_deref()) {
                 Some(url) => {
-                    hub.asker()
-                        .ask(
+                    hub.http_client()
+                        .request(
                             url,
                             (&id, &body.to_string()),
                             &application.webhook_secrets,
@@ -203,8 +217,8 @@ impl Task<'_> {
         });
     }
 
-    /// Takes a message from the ACD, the back end or an agent.
-    pub(crate) fn receive(
+    /// Handles a message from the ACD, the back end or an agent.
+    pub(crate) fn on_centre_message(
         &mut self,
         message: Message,
         invite: Option<Box<Invite>>,
@@ -215,10 +229,10 @@ impl Task<'_> {
             (centre.pending.reply, centre.invite) = (reply, invite);
             return self.feed_next(now, message);
         }
-        // Of the operations, a notice or click-to-call on an agent's phone has only `hangup`.
+        // A notice or click-to-call on an agent's phone supports only `hangup`.
         let is_hang_up = match message {
             Message::Command(agent, Command::Control(CallControl::HangUp)) => {
-                self.legs.iter().take(2).any(|leg| leg.occupies.as_ref() == Some(&agent))
+                self.legs.iter().take(2).any(|leg| leg.occupied_agent.as_ref() == Some(&agent))
             }
             _ => false,
         };
@@ -230,14 +244,14 @@ impl Task<'_> {
         }
     }
 
-    /// Translates what a SIP phone's own keys do.
+    /// Translates a SIP phone's hold, transfer or forward into a message.
     pub(crate) fn phone_message(&self, party: Party, event: &EventKind) -> Option<Message> {
         let account = &self.centre.as_ref()?.account;
         // A phone may name a colleague by their SIP user, `1002.<account sid>`.
         let dialled = |user: &str| {
             let number =
                 user.strip_suffix(account.id.as_str()).and_then(|user| user.strip_suffix('.'));
-            account.routing.dialled(number.unwrap_or(user))
+            account.routing.resolve_dialled(number.unwrap_or(user))
         };
         Some(match event {
             EventKind::Held => Message::PhoneHold(party, true),

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use yunling_app::compliance::caller_id_pools;
-use yunling_app::requests::click_spec::Side;
+use yunling_app::requests::click_spec::PartySpec;
 use yunling_domain::centre::{Name, PhoneType};
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
@@ -11,7 +11,7 @@ use yunling_switch_contract as engine;
 use yunling_switch_contract::{Codec, PhoneId};
 
 use crate::calls::centre::loops::Forward;
-use crate::calls::runtime::leg::Place;
+use crate::calls::runtime::leg::LegStage;
 use crate::calls::runtime::task::Task;
 use crate::calls::runtime::{CentreCall, Invite};
 use crate::calls::trunks::trunk;
@@ -27,18 +27,18 @@ impl Task<'_> {
         let agent = info.agent.as_deref().unwrap_or_default().to_owned();
         let side = match &target {
             // The dispatcher has chosen a campaign's caller ID.
-            _ if party == Party::FIRST && self.leg(party).passed.is_some() => return,
-            Target::Number { to, by } => Side {
+            _ if party == Party::FIRST && self.leg(party).clearance.is_some() => return,
+            Target::Number { to, by: dialling_agent } => PartySpec {
                 number: to.stored(),
                 shown: to.to_string(),
                 line: self
-                    .caller_id(to, by.as_ref())
+                    .caller_id(to, dialling_agent.as_ref())
                     .await
                     .map(|from| from.stored())
                     .unwrap_or_default(),
             },
             Target::Incoming | Target::Phone { .. } => {
-                Side { number: agent.clone(), shown: agent, line: String::new() }
+                PartySpec { number: agent.clone(), shown: agent, line: String::new() }
             }
         };
         let from = Some(side.line.clone()).filter(|line| !line.is_empty());
@@ -55,15 +55,16 @@ impl Task<'_> {
         }
     }
 
-    /// The agent's pool or caller ID, else the call's, else the application's first.
-    async fn caller_id(&mut self, to: &Number, by: Option<&Name>) -> Option<Number> {
+    /// Chooses the caller ID from the agent's pool or number, then the call's, then the
+    /// application's first number.
+    async fn caller_id(&mut self, to: &Number, dialling_agent: Option<&Name>) -> Option<Number> {
         let app = &self.context.app;
         let CentreCall { account, application, caller_id, caller_id_pool, .. } = &*self.centre();
-        let agent = by.and_then(|agent| account.routing.agents.get(agent));
-        let of_agent = agent
+        let agent = dialling_agent.and_then(|agent| account.routing.agents.get(agent));
+        let agent_choice = agent
             .map(|agent| (agent.caller_id_pool.as_deref(), agent.caller_id.as_ref()))
             .unwrap_or_default();
-        for (pool, number) in [of_agent, (caller_id_pool.as_deref(), caller_id.as_ref())] {
+        for (pool, number) in [agent_choice, (caller_id_pool.as_deref(), caller_id.as_ref())] {
             if let Some(pool) = pool {
                 match caller_id_pools::choose(app, account, application, pool, to).await {
                     Ok(Some(chosen)) => return Some(chosen),
@@ -104,16 +105,16 @@ impl Task<'_> {
                 .as_deref()
                 .map_or(vec![Codec::Pcma, Codec::Pcmu], trunk::codecs),
         };
-        leg.place = Place::Engine;
-        let is_stored = leg.writer.started(&leg.row, Some(json!(incoming.dialog))).await;
-        if !is_stored || !self.engine.command(engine::Command::Accept(Box::new(accept))).await {
+        leg.stage = LegStage::InEngine;
+        let is_stored = leg.writer.ensure_stored(&leg.row, Some(json!(incoming.dialog))).await;
+        if !is_stored || !self.engine.send(engine::Command::Accept(Box::new(accept))).await {
             self.context.engine.refuse(incoming.id, 503);
-            self.fail(at, party, EndKind::NoRoom, "failed to accept the call");
+            self.fail(at, party, EndKind::NoCapacity, "failed to accept the call");
         }
     }
 
     /// Lets the hub recognise this leg if a carrier diverts it back to the inbound number.
-    pub(crate) fn note_forward(&mut self, party: Party) {
+    pub(crate) fn register_forward(&mut self, party: Party) {
         let centre =
             self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
         let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
@@ -132,20 +133,22 @@ impl Task<'_> {
         let agent = self.agent_ref(info.agent.unwrap_or_default());
         let is_browser = info.endpoint == PhoneType::Browser;
         let from = match self.leg(party).colleague.clone() {
-            // A page gets the number from its events, in the form that it may see.
+            // A WebPhone page gets the number from its events, masked if necessary.
             _ if is_browser => String::new(),
             Some(colleague) => colleague.to_string(),
-            None => self.customer_shown(&agent.number),
+            None => self.customer_display_number(&agent.number),
         };
         let leg = &mut self.legs[usize::from(party.0)];
-        if !leg.writer.started(&leg.row, None).await {
-            return self.fail(at, party, EndKind::NoRoom, "failed to store the leg");
+        if !leg.writer.ensure_stored(&leg.row, None).await {
+            return self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
         }
         if let Some(initiated) = leg.initiated.take() {
             self.outbox.emit(initiated);
         }
         let page = is_browser.then(|| {
-            self.context.hub.with_stream(&agent, |stream| stream.ring(&leg.id, leg.auto_answer))
+            self.context
+                .hub
+                .with_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
         });
         let dial = engine::DialPhone {
             leg: leg.id.clone(),
@@ -156,14 +159,14 @@ impl Task<'_> {
             auto_answer: leg.auto_answer,
             max_forwards: self.max_forwards,
         };
-        leg.place = Place::Engine;
-        if !self.engine.command(engine::Command::DialPhone(Box::new(dial))).await {
-            self.fail(at, party, EndKind::NoRoom, "the call engine is overloaded");
+        leg.stage = LegStage::InEngine;
+        if !self.engine.send(engine::Command::DialPhone(Box::new(dial))).await {
+            self.fail(at, party, EndKind::NoCapacity, "the call engine is overloaded");
         }
     }
 
-    /// The customer's number on a SIP phone's display. Empty if it is masked.
-    fn customer_shown(&mut self, agent: &Name) -> String {
+    /// Returns the customer's number for a SIP phone's display, or an empty string if it is masked.
+    fn customer_display_number(&mut self, agent: &Name) -> String {
         let customer = self.customer_for(agent);
         if customer.is_masked { String::new() } else { customer.number.clone() }
     }
@@ -173,12 +176,12 @@ impl Task<'_> {
         let agent =
             leg.colleague.take().and(leg.row.info.as_ref()).and_then(|info| info.agent.clone());
         if let Some(agent) = agent {
-            let (leg, user) = (self.leg(party).id.clone(), self.customer_shown(&agent));
-            self.engine.direct(engine::Command::Identify { leg, user }).await;
+            let (leg, user) = (self.leg(party).id.clone(), self.customer_display_number(&agent));
+            self.engine.send_or_hang_up(engine::Command::Identify { leg, user }).await;
         }
     }
 
-    /// The customer's leg. An agent who calls a colleague takes that place.
+    /// Returns the customer's leg. An agent who calls a colleague counts as the customer.
     pub(crate) fn customer_party(&self) -> Party {
         if let Some(party) = self.centre.as_ref().and_then(|centre| centre.second_call) {
             return party;

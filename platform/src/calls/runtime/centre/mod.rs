@@ -1,4 +1,4 @@
-//! The part of a conversation's task that contact-centre calls and agents need.
+//! The contact-centre and agent handling of the conversation task.
 
 mod agent_events;
 mod effects;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tokio::sync::oneshot;
 use yunling_app::agents::flow_calls::FlowSpec;
 use yunling_app::config::directory::{Account, Application, Trunk};
-use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::Ticket;
@@ -24,12 +24,12 @@ use yunling_store::centre::voicemails::NewVoicemail;
 use yunling_switch_contract::Incoming;
 
 use crate::calls::dispatch::admission::Permit;
-use crate::calls::dispatch::gate::Passed;
+use crate::calls::dispatch::gate::Clearance;
 use crate::calls::runtime::playback::Prompts;
 use crate::calls::runtime::program::Program;
 use crate::calls::runtime::task::Task;
 
-/// An INVITE that awaits its leg.
+/// A received INVITE that has no leg yet.
 pub(crate) struct Invite {
     pub(crate) incoming: Incoming,
     pub(crate) trunk: Option<(Arc<Trunk>, Permit)>,
@@ -37,10 +37,10 @@ pub(crate) struct Invite {
 
 /// The task's state for a contact-centre call.
 pub(crate) struct CentreCall {
-    /// As configured when the call started.
+    /// The account as it was configured when the call started.
     pub(crate) account: Arc<Account>,
     pub(crate) application: Arc<Application>,
-    /// In national form; empty if withheld.
+    /// The customer's number in national form; empty if withheld.
     pub(crate) customer: String,
     pub(crate) user_data: Option<String>,
     pub(crate) is_masked: bool,
@@ -48,14 +48,15 @@ pub(crate) struct CentreCall {
     pub(crate) caller_id: Option<Number>,
     pub(crate) caller_id_pool: Option<String>,
     pub(crate) invite: Option<Box<Invite>>,
-    /// The channel that is reserved for the first leg.
+    /// The channel reserved for the first leg.
     pub(crate) permit: Option<Permit>,
     pub(crate) pending: Pending,
-    /// The leg that has taken the customer's place, when a second line outlasts their call.
+    /// The leg that replaced the customer's, if an agent's second line outlasted the customer's
+    /// call.
     pub(crate) second_call: Option<Party>,
 }
 
-/// What an input or effect leaves for the next effect.
+/// Data that an input or effect leaves for the next effect.
 #[derive(Default)]
 pub(crate) struct Pending {
     pub(super) prompt: Prompt,
@@ -91,12 +92,12 @@ impl CentreCall {
         })
     }
 
-    pub(crate) fn program(
+    pub(crate) fn into_program(
         self,
         app: &App,
         origin: Origin,
         mut variables: Variables,
-        listener: Option<Listener>,
+        listener: Option<StatusTarget>,
     ) -> Program {
         variables.insert("caller".to_owned(), self.customer.clone());
         variables.insert("called".to_owned(), self.called());
@@ -130,11 +131,11 @@ impl CentreCall {
     }
 }
 
-/// A call that the dispatcher has let through.
-fn dispatched(
+/// Builds the state of a call admitted by the dispatcher.
+fn dispatched_call(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    passed: &Clearance,
     user_data: Option<String>,
 ) -> Result<CentreCall, AppError> {
     Ok(CentreCall {
@@ -145,36 +146,36 @@ fn dispatched(
     })
 }
 
-/// An outbound call that starts in a flow.
+/// Builds the program for an outbound call that starts in a flow.
 pub(super) fn flow_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    passed: &Clearance,
     FlowSpec { flow, variables }: FlowSpec,
     user_data: Option<String>,
-    listener: Option<Listener>,
+    listener: Option<StatusTarget>,
 ) -> Result<Program, AppError> {
     let origin = Origin::Flow { customer: passed.to.clone(), flow };
-    Ok(dispatched(app, row, passed, user_data)?.program(app, origin, variables, listener))
+    Ok(dispatched_call(app, row, passed, user_data)?.into_program(app, origin, variables, listener))
 }
 
-/// A campaign's call into a queue.
+/// Builds the program for a campaign call that goes to a queue.
 pub(super) fn campaign_program(
     app: &App,
     row: &NewAttempt,
-    passed: &Passed,
+    passed: &Clearance,
     queue: Name,
     greeting: Vec<(Content, Lang)>,
     variables: Variables,
     user_data: Option<String>,
 ) -> Result<Program, AppError> {
-    let call = dispatched(app, row, passed, user_data)?;
+    let call = dispatched_call(app, row, passed, user_data)?;
     let origin = Origin::Outbound {
         customer: passed.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
         ticket: Ticket::new(queue, row.application.clone(), app.clock().now()),
     };
-    Ok(call.program(app, origin, variables, None))
+    Ok(call.into_program(app, origin, variables, None))
 }
 
 impl Task<'_> {
@@ -182,8 +183,9 @@ impl Task<'_> {
         self.centre.as_mut().expect("only contact-centre calls have these effects")
     }
 
-    /// What flows have collected, without the numbers, which have their own fields.
-    pub(super) fn collected(&self) -> Variables {
+    /// Returns the variables that flows collected, except `caller` and `called`, which have their
+    /// own fields.
+    pub(super) fn collected_variables(&self) -> Variables {
         let mut variables = self.machine.variables().cloned().unwrap_or_default();
         variables.retain(|name, _| name != "caller" && name != "called");
         variables

@@ -17,34 +17,34 @@ use tokio_tungstenite::tungstenite::protocol::{CloseFrame, Role, WebSocketConfig
 use tokio_tungstenite::tungstenite::{Error, Message};
 use yunling_app::config::directory::Application;
 use yunling_domain::centre::ivr::Reply;
-use yunling_domain::stream::{Cue, Encoder, MAX_MESSAGE_BYTES, Received, Start};
+use yunling_domain::stream::{Cue, Encoder, MAX_MESSAGE_BYTES, ServerMessage, StartInfo};
 
 use super::StreamMail;
 use super::pipe::{Frame, Pipe};
 use crate::calls::Hub;
-use crate::calls::runtime::registry::Live;
+use crate::calls::runtime::registry::LiveConversation;
 
-const PING_EVERY: Duration = Duration::from_secs(2);
-/// A server that takes or sends nothing for this long, pongs included, has failed.
+const PING_INTERVAL: Duration = Duration::from_secs(2);
+/// A server has failed if it reads nothing, or sends nothing (not even a pong), for this long.
 const TIMEOUT_S: u64 = 10;
 const TIMEOUT: Duration = Duration::from_secs(TIMEOUT_S);
 const READ_BUFFER_BYTES: usize = 8 * 1_024;
 
-/// From the conversation.
-pub(super) enum Order {
-    Key(char),
+/// A command from the conversation.
+pub(super) enum StreamCommand {
+    Dtmf(char),
     Stop(Box<Reply>),
 }
 
 pub(super) struct Connection {
     pub(super) hub: Arc<Hub>,
-    pub(super) live: Arc<Live>,
-    /// Has the signing secrets.
+    pub(super) live: Arc<LiveConversation>,
+    /// Provides the signing secrets.
     pub(super) application: Option<Arc<Application>>,
     pub(super) pipe: Arc<Pipe>,
     pub(super) frames: mpsc::Receiver<Frame>,
     /// Closed when the conversation has dropped the stream.
-    pub(super) orders: mpsc::Receiver<Order>,
+    pub(super) commands: mpsc::Receiver<StreamCommand>,
 }
 
 /// A connected WebSocket.
@@ -52,8 +52,8 @@ struct Session {
     socket: WebSocketStream<Upgraded>,
     encoder: Encoder,
     listen_only: bool,
-    /// The result, once the stream only waits for its queued audio.
-    ending: Option<Reply>,
+    /// The result, once the stream is only waiting for its queued audio to play.
+    pending_result: Option<Reply>,
     /// False once the server has closed.
     is_open: bool,
     /// Only the first invalid message is reported.
@@ -61,15 +61,17 @@ struct Session {
 }
 
 impl Connection {
-    pub(super) async fn run(mut self, url: String, wait_s: u32, start: Start) {
+    pub(super) async fn run(mut self, url: String, wait_s: u32, start: StartInfo) {
         let id = start.stream.clone();
         let connecting = timeout(Duration::from_secs(wait_s.into()), self.connect(&url, &id));
         let socket = match connecting.await {
             Ok(Ok(socket)) => socket,
-            Ok(Err(why)) => return self.live.report(StreamMail::Ended(id, Err(why))).await,
+            Ok(Err(reason)) => {
+                return self.live.send_stream_message(StreamMail::Ended(id, Err(reason))).await;
+            }
             Err(_) => {
-                let why = format!("no reply within {wait_s} s");
-                return self.live.report(StreamMail::Ended(id, Err(why))).await;
+                let reason = format!("no reply within {wait_s} s");
+                return self.live.send_stream_message(StreamMail::Ended(id, Err(reason))).await;
             }
         };
         let listen_only = start.listen_only;
@@ -78,7 +80,7 @@ impl Connection {
             socket,
             encoder,
             listen_only,
-            ending: None,
+            pending_result: None,
             is_open: true,
             has_skipped: false,
         };
@@ -86,11 +88,11 @@ impl Connection {
         self.pipe.playback.lock().clear();
         let code = if result.is_ok() { CloseCode::Normal } else { CloseCode::Error };
         // The caller must not wait for the closing handshake.
-        self.live.report(StreamMail::Ended(id, result)).await;
+        self.live.send_stream_message(StreamMail::Ended(id, result)).await;
         let _ = timeout(TIMEOUT, session.close(code)).await;
     }
 
-    /// The handshake uses the callback client, for its address guard and signature.
+    /// Opens the WebSocket through the callback client, for its address guard and signature.
     async fn connect(&self, url: &str, id: &str) -> Result<WebSocketStream<Upgraded>, String> {
         let key = generate_key();
         let headers = HeaderMap::from_iter([
@@ -101,16 +103,17 @@ impl Connection {
         ]);
         // The URL was validated, so it starts with `ws` or `wss`.
         let url = format!("http{}", url.get(2..).unwrap_or_default());
-        let secrets = self.application.as_ref().map_or(&[][..], |own| &own.webhook_secrets);
+        let secrets =
+            self.application.as_ref().map_or(&[][..], |application| &application.webhook_secrets);
         let now = self.hub.app.clock().now();
-        let response = self.hub.asker().upgrade(&url, headers, id, secrets, now).await?;
+        let response = self.hub.http_client().upgrade(&url, headers, id, secrets, now).await?;
         let accepted = response.headers().get(header::SEC_WEBSOCKET_ACCEPT);
         if response.status() != StatusCode::SWITCHING_PROTOCOLS
             || accepted.is_none_or(|accepted| *accepted != derive_accept_key(key.as_bytes()))
         {
             return Err(format!("expected a WebSocket, found HTTP {}", response.status().as_u16()));
         }
-        let upgraded = response.upgrade().await.map_err(|_| broken())?;
+        let upgraded = response.upgrade().await.map_err(|_| broken_error())?;
         let config = WebSocketConfig::default()
             .read_buffer_size(READ_BUFFER_BYTES)
             .max_message_size(Some(MAX_MESSAGE_BYTES))
@@ -127,38 +130,38 @@ impl Connection {
         for text in opening {
             session.send(Message::text(text)).await?;
         }
-        self.live.report(StreamMail::Connected(id.to_owned())).await;
-        let mut pings = tokio::time::interval_at(Instant::now() + PING_EVERY, PING_EVERY);
+        self.live.send_stream_message(StreamMail::Connected(id.to_owned())).await;
+        let mut pings = tokio::time::interval_at(Instant::now() + PING_INTERVAL, PING_INTERVAL);
         pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut heard_at = Instant::now();
+        let mut last_received_at = Instant::now();
         loop {
             tokio::select! {
                 Some((track, frame)) = self.frames.recv() => {
                     if self.pipe.has_overflowed.load(Ordering::Relaxed) {
-                        return Err(too_slow());
+                        return Err(too_slow_error());
                     }
                     let text = session.encoder.media(track, &frame);
                     session.send(Message::text(text)).await?;
                 }
                 message = session.socket.next(), if session.is_open => {
-                    heard_at = Instant::now();
-                    if let Some(why) = session.take(message, &self.pipe)?
+                    last_received_at = Instant::now();
+                    if let Some(reason) = session.on_message(message, &self.pipe)?
                         && !std::mem::replace(&mut session.has_skipped, true)
                     {
-                        self.live.report(StreamMail::Skipped(id.to_owned(), why)).await;
+                        self.live.send_stream_message(StreamMail::Skipped(id.to_owned(), reason)).await;
                     }
                 }
-                order = self.orders.recv() => match order {
+                command = self.commands.recv() => match command {
                     None => return Ok(Reply::default()),
-                    Some(Order::Stop(reply)) => session.end_after_audio(*reply, &self.pipe)?,
-                    Some(Order::Key(key)) => {
+                    Some(StreamCommand::Stop(reply)) => session.end_after_audio(*reply, &self.pipe)?,
+                    Some(StreamCommand::Dtmf(key)) => {
                         let text = session.encoder.dtmf(key);
                         session.send(Message::text(text)).await?;
                     }
                 },
                 () = self.pipe.cued.notified() => {}
                 _ = pings.tick(), if session.is_open => {
-                    if heard_at.elapsed() >= TIMEOUT {
+                    if last_received_at.elapsed() >= TIMEOUT {
                         return Err(format!("the server has sent nothing for {TIMEOUT_S} s"));
                     }
                     session.send(Message::Ping(Default::default())).await?;
@@ -168,7 +171,7 @@ impl Connection {
                 let cue = self.pipe.playback.lock().next_due();
                 match cue {
                     None => break,
-                    Some(Cue::End) => return Ok(session.ending.take().unwrap_or_default()),
+                    Some(Cue::End) => return Ok(session.pending_result.take().unwrap_or_default()),
                     Some(Cue::Mark(name)) => {
                         let text = session.encoder.mark(&name);
                         session.send(Message::text(text)).await?;
@@ -180,32 +183,33 @@ impl Connection {
 }
 
 impl Session {
-    /// After a handover, the result stands even if the connection breaks.
-    fn fail(&mut self, why: String) -> Result<(), String> {
+    /// Marks the connection closed and returns the error, unless a handover has already set the
+    /// result.
+    fn fail(&mut self, reason: String) -> Result<(), String> {
         self.is_open = false;
-        if self.ending.is_some() { Ok(()) } else { Err(why) }
+        if self.pending_result.is_some() { Ok(()) } else { Err(reason) }
     }
 
     async fn send(&mut self, message: Message) -> Result<(), String> {
         if !self.is_open {
             return Ok(());
         }
-        // A failed write is not judged here: a close frame or a handover may still be unread.
+        // Ignore a failed write here: a close frame or a handover may still be unread.
         match timeout(TIMEOUT, self.socket.send(message)).await {
             Ok(_) => Ok(()),
-            Err(_) => self.fail(too_slow()),
+            Err(_) => self.fail(too_slow_error()),
         }
     }
 
-    /// Handles a message of the server. Returns the cause if it is invalid and was skipped.
-    fn take(
+    /// Handles a message from the server. Returns the reason if it was invalid and skipped.
+    fn on_message(
         &mut self,
         message: Option<Result<Message, Error>>,
         pipe: &Pipe,
     ) -> Result<Option<String>, String> {
         match message {
             Some(Ok(Message::Text(text))) if !self.listen_only => {
-                return self.take_text(text.as_bytes(), pipe);
+                return self.on_text(text.as_bytes(), pipe);
             }
             Some(Ok(Message::Binary(_))) if !self.listen_only => {
                 return Ok(Some("expected text messages, found a binary one".to_owned()));
@@ -221,32 +225,32 @@ impl Session {
             Some(Err(Error::Capacity(_))) => {
                 self.fail(format!("a message is longer than {MAX_MESSAGE_BYTES} bytes"))?;
             }
-            None | Some(Err(_)) => self.fail(broken())?,
+            None | Some(Err(_)) => self.fail(broken_error())?,
         }
         Ok(None)
     }
 
-    fn take_text(&mut self, text: &[u8], pipe: &Pipe) -> Result<Option<String>, String> {
-        match Received::parse(text) {
-            Ok(Received::Clear) => pipe.playback.lock().clear(),
-            _ if self.ending.is_some() => {}
-            Ok(Received::Media(audio)) => pipe.playback.lock().push(&audio)?,
-            Ok(Received::Mark(name)) => pipe.playback.lock().cue(Cue::Mark(name))?,
-            Ok(Received::Handover(reply)) => self.end_after_audio(reply, pipe)?,
-            Ok(Received::Other) => {}
-            Ok(Received::Invalid(why)) => return Ok(Some(why)),
-            Err(why) => return Err(why),
+    fn on_text(&mut self, text: &[u8], pipe: &Pipe) -> Result<Option<String>, String> {
+        match ServerMessage::parse(text) {
+            Ok(ServerMessage::Clear) => pipe.playback.lock().clear(),
+            _ if self.pending_result.is_some() => {}
+            Ok(ServerMessage::Media(audio)) => pipe.playback.lock().push(&audio)?,
+            Ok(ServerMessage::Mark(name)) => pipe.playback.lock().push_cue(Cue::Mark(name))?,
+            Ok(ServerMessage::Handover(reply)) => self.end_after_audio(reply, pipe)?,
+            Ok(ServerMessage::Other) => {}
+            Ok(ServerMessage::Invalid(reason)) => return Ok(Some(reason)),
+            Err(reason) => return Err(reason),
         }
         Ok(None)
     }
 
-    /// The first result counts.
+    /// Ends the stream once its queued audio has played. The first result wins.
     fn end_after_audio(&mut self, reply: Reply, pipe: &Pipe) -> Result<(), String> {
-        if self.ending.is_some() {
+        if self.pending_result.is_some() {
             return Ok(());
         }
-        self.ending = Some(reply);
-        pipe.playback.lock().cue(Cue::End)
+        self.pending_result = Some(reply);
+        pipe.playback.lock().push_cue(Cue::End)
     }
 
     async fn close(&mut self, code: CloseCode) -> Result<(), Error> {
@@ -260,10 +264,10 @@ impl Session {
     }
 }
 
-fn broken() -> String {
+fn broken_error() -> String {
     "the connection broke".to_owned()
 }
 
-fn too_slow() -> String {
+fn too_slow_error() -> String {
     "the server does not read the stream fast enough".to_owned()
 }

@@ -12,26 +12,26 @@ use yunling_domain::centre::{Destination, ivr};
 use yunling_domain::conversation::centre::Message;
 use yunling_domain::conversation::{ConversationPhase, Party};
 use yunling_domain::event::EventBody;
-use yunling_domain::stream::{MAX_STREAMS, Start, StreamSpec};
+use yunling_domain::stream::{MAX_STREAMS, StartInfo, StreamSpec};
 use yunling_domain::{IdKind, Micros, Number};
 use yunling_switch_contract::{Command, EventKind, Tap};
 
-use self::connection::{Connection, Order};
+use self::connection::{Connection, StreamCommand};
 use self::pipe::Pipe;
-use super::leg::Place;
+use super::leg::LegStage;
 use super::task::Task;
 
-/// Keys and stops that may wait for a stream's task.
-const MAX_ORDERS: usize = 64;
+/// The most DTMF and stop commands that can be queued for a stream's task.
+const MAX_COMMANDS: usize = 64;
 
-/// The result of an API command.
-pub(super) type Answer = oneshot::Sender<Result<(), StreamRefusal>>;
+/// Sends the result of an API command.
+pub(super) type ReplySender = oneshot::Sender<Result<(), StreamRefusal>>;
 
 pub(super) enum StreamMail {
-    Start(Box<StreamRequest>, Answer),
-    Stop(String, Box<ivr::Reply>, Answer),
+    Start(Box<StreamRequest>, ReplySender),
+    Stop(String, Box<ivr::Reply>, ReplySender),
     Connected(String),
-    /// The stream's first invalid message, with the cause.
+    /// The stream's first invalid message, with the reason.
     Skipped(String, String),
     Ended(String, Result<ivr::Reply, String>),
 }
@@ -42,19 +42,19 @@ pub(super) struct Stream {
     party: Party,
     listen_only: bool,
     pipe: Arc<Pipe>,
-    orders: mpsc::Sender<Order>,
+    commands: mpsc::Sender<StreamCommand>,
     is_connected: bool,
     /// Whether the state machine waits for [`Message::StreamDone`].
     is_awaited: bool,
-    /// Until the connection is made.
-    request: Option<Pending>,
+    /// The API request, until the connection is made.
+    request: Option<PendingRequest>,
 }
 
 /// An API request that waits for its connection.
-struct Pending {
-    answer: Answer,
+struct PendingRequest {
+    reply: ReplySender,
     max_s: u32,
-    otherwise: Option<Destination>,
+    fallback: Option<Destination>,
 }
 
 impl Task<'_> {
@@ -63,8 +63,8 @@ impl Task<'_> {
         if self.streams.len() < MAX_STREAMS {
             return self.open_stream(id, spec, None);
         }
-        let why = format!("the conversation already has {MAX_STREAMS} streams");
-        self.log_end(at, id, Some(why));
+        let reason = format!("the conversation already has {MAX_STREAMS} streams");
+        self.log_end(at, id, Some(reason));
         self.feed_next(at, Message::StreamDone(None));
     }
 
@@ -76,28 +76,33 @@ impl Task<'_> {
     pub(super) async fn on_stream_mail(&mut self, mail: StreamMail) {
         let at = self.anchor.now();
         match mail {
-            StreamMail::Start(request, answer) => match self.stream_refusal(&request.spec) {
-                Some(refusal) => drop(answer.send(Err(refusal))),
+            StreamMail::Start(request, reply) => match self.stream_refusal(&request.spec) {
+                Some(refusal) => drop(reply.send(Err(refusal))),
                 None => {
-                    let StreamRequest { id, spec, max_s, otherwise } = *request;
-                    self.open_stream(id, spec, Some(Pending { answer, max_s, otherwise }));
+                    let StreamRequest { id, spec, max_s, otherwise: fallback } = *request;
+                    self.open_stream(id, spec, Some(PendingRequest { reply, max_s, fallback }));
                 }
             },
-            StreamMail::Stop(id, handover, answer) => {
+            StreamMail::Stop(id, handover, reply) => {
                 let stream = self.streams.iter().find(|stream| stream.id == id);
-                let sent = stream.and_then(|one| one.orders.try_send(Order::Stop(handover)).ok());
-                let _ = answer.send(sent.ok_or(StreamRefusal::Unknown));
+                let sent = stream.and_then(|candidate| {
+                    candidate.commands.try_send(StreamCommand::Stop(handover)).ok()
+                });
+                let _ = reply.send(sent.ok_or(StreamRefusal::Unknown));
             }
             StreamMail::Connected(id) => self.stream_connected(at, &id).await,
-            StreamMail::Skipped(stream, why) => {
-                self.emit(at, None, EventBody::StreamMessageSkipped { stream, why });
+            StreamMail::Skipped(stream, reason) => {
+                self.emit(at, None, EventBody::StreamMessageSkipped { stream, why: reason });
             }
             StreamMail::Ended(id, result) => {
-                let Some(index) = self.streams.iter().position(|one| one.id == id) else { return };
+                let Some(index) = self.streams.iter().position(|candidate| candidate.id == id)
+                else {
+                    return;
+                };
                 let stream = self.streams.remove(index);
                 let failure = result.as_ref().err().cloned();
-                if let Some((request, why)) = stream.request.zip(failure.clone()) {
-                    let _ = request.answer.send(Err(StreamRefusal::Failed(why)));
+                if let Some((request, reason)) = stream.request.zip(failure.clone()) {
+                    let _ = request.reply.send(Err(StreamRefusal::Failed(reason)));
                 }
                 self.log_end(at, id, failure);
                 self.update_taps().await;
@@ -108,15 +113,16 @@ impl Task<'_> {
         }
     }
 
-    /// Passes keys on, and closes the streams of a leg that has ended.
-    pub(super) fn follow_streams(&mut self, at: Micros, party: Party, event: &EventKind) {
+    /// Forwards DTMF to a leg's streams, and closes them when the leg ends.
+    pub(super) fn forward_to_streams(&mut self, at: Micros, party: Party, event: &EventKind) {
         match event {
-            // A listener gets no keys: they may be a card number for a later step.
-            EventKind::Key { key, .. } => {
-                let hears =
-                    |one: &&Stream| one.party == party && one.is_connected && !one.listen_only;
-                for stream in self.streams.iter().filter(hears) {
-                    let _ = stream.orders.try_send(Order::Key(*key));
+            // Listen-only streams get no DTMF: it may be a card number for a later step.
+            EventKind::Dtmf { key, .. } => {
+                let receives_dtmf = |stream: &&Stream| {
+                    stream.party == party && stream.is_connected && !stream.listen_only
+                };
+                for stream in self.streams.iter().filter(receives_dtmf) {
+                    let _ = stream.commands.try_send(StreamCommand::Dtmf(*key));
                 }
             }
             EventKind::Ended { .. } => self.close_streams(at, |stream| stream.party == party),
@@ -126,7 +132,7 @@ impl Task<'_> {
 
     fn stream_refusal(&self, spec: &StreamSpec) -> Option<StreamRefusal> {
         let leg = self.leg(self.customer_party());
-        let is_up = leg.is_answered && leg.place == Place::Engine;
+        let is_up = leg.is_answered && leg.stage == LegStage::InEngine;
         if !spec.listen_only && self.centre.is_none() {
             Some(StreamRefusal::NotTwoWay)
         } else if !is_up || self.machine.phase() == ConversationPhase::Ending {
@@ -136,32 +142,32 @@ impl Task<'_> {
         }
     }
 
-    fn open_stream(&mut self, id: String, spec: StreamSpec, request: Option<Pending>) {
+    fn open_stream(&mut self, id: String, spec: StreamSpec, request: Option<PendingRequest>) {
         // A flow may be running for an agent's second line.
         let party =
             if request.is_some() { self.customer_party() } else { self.machine.routed_party() };
         let row = &self.row.queued;
         let StreamSpec { url, listen_only, parameters, wait_s } = spec;
         let (from, to) = self.stream_numbers(party);
-        let mut custom = self.collected();
+        let mut custom = self.collected_variables();
         custom.extend(parameters);
         // pipecat reads the numbers under these names.
-        let own = [
+        let builtin = [
             ("from_number", from),
             ("to_number", to),
             ("conversationSid", row.conversation_id.to_string()),
             ("userData", self.user_data.clone().unwrap_or_default()),
         ];
-        custom.extend(own.map(|(name, value)| (name.to_owned(), value)));
-        let start = Start {
+        custom.extend(builtin.map(|(name, value)| (name.to_owned(), value)));
+        let start = StartInfo {
             stream: id.clone(),
             account: row.account.to_string(),
             call: self.leg(party).row.call_id.to_string(),
             listen_only,
             parameters: custom,
         };
-        let ((pipe, frames), (orders, ordered)) =
-            (Pipe::new(listen_only), mpsc::channel(MAX_ORDERS));
+        let ((pipe, frames), (commands, command_rx)) =
+            (Pipe::new(listen_only), mpsc::channel(MAX_COMMANDS));
         let connection = Connection {
             hub: Arc::clone(&self.context.hub),
             live: Arc::clone(&self.live),
@@ -173,7 +179,7 @@ impl Task<'_> {
                 .cloned(),
             pipe: Arc::clone(&pipe),
             frames,
-            orders: ordered,
+            commands: command_rx,
         };
         tokio::spawn(connection.run(url, wait_s, start));
         let is_awaited = request.is_none();
@@ -182,14 +188,14 @@ impl Task<'_> {
             party,
             listen_only,
             pipe,
-            orders,
+            commands,
             is_connected: false,
             is_awaited,
             request,
         });
     }
 
-    /// The leg's calling and called number. Both are withheld from a masked call.
+    /// Returns the leg's calling and called numbers. Both are empty for a masked call.
     fn stream_numbers(&self, party: Party) -> (String, String) {
         if self.live.view.lock().masked {
             return Default::default();
@@ -211,18 +217,18 @@ impl Task<'_> {
         } else if was_awaited {
             self.feed_next(at, Message::StreamDone(Some(ivr::Reply::default())));
         }
-        if let Some(Pending { answer, max_s, otherwise }) = request {
+        if let Some(PendingRequest { reply, max_s, fallback }) = request {
             if !listen_only {
                 self.close_streams(at, |other| other.is_awaited && other.id != id);
-                self.feed_next(at, Message::JoinStream { max_s, otherwise });
+                self.feed_next(at, Message::JoinStream { max_s, otherwise: fallback });
             }
-            let _ = answer.send(Ok(()));
+            let _ = reply.send(Ok(()));
         }
         self.update_taps().await;
     }
 
-    fn close_streams(&mut self, at: Micros, which: impl Fn(&Stream) -> bool) {
-        let closed: Vec<Stream> = self.streams.extract_if(.., |stream| which(stream)).collect();
+    fn close_streams(&mut self, at: Micros, filter: impl Fn(&Stream) -> bool) {
+        let closed: Vec<Stream> = self.streams.extract_if(.., |stream| filter(stream)).collect();
         for stream in closed.into_iter().filter(|stream| stream.is_connected) {
             self.log_end(at, stream.id, None);
         }
@@ -236,11 +242,15 @@ impl Task<'_> {
 
     async fn update_taps(&self) {
         let (customer, routed) = (self.customer_party(), self.machine.routed_party());
-        for party in std::iter::once(customer).chain(Some(routed).filter(|one| *one != customer)) {
+        for party in
+            std::iter::once(customer).chain(Some(routed).filter(|stream| *stream != customer))
+        {
             let connected =
-                self.streams.iter().filter(|one| one.is_connected && one.party == party);
+                self.streams.iter().filter(|stream| stream.is_connected && stream.party == party);
             let taps = connected.map(|stream| Arc::clone(&stream.pipe) as Arc<dyn Tap>).collect();
-            self.engine.direct(Command::Tap { leg: self.leg(party).id.clone(), taps }).await;
+            self.engine
+                .send_or_hang_up(Command::Tap { leg: self.leg(party).id.clone(), taps })
+                .await;
         }
     }
 }

@@ -8,7 +8,7 @@ use tokio::sync::{Notify, mpsc};
 use yunling_domain::stream::{Playback, Track};
 use yunling_switch_contract::{TAP_FRAME, Tap, TapTrack};
 
-/// Frames that may wait for a slow server: 10 s of one track.
+/// The most frames buffered for a slow server: 10 s of one track.
 const MAX_FRAMES: usize = 500;
 
 pub(super) type Frame = (Track, [u8; TAP_FRAME]);
@@ -40,7 +40,7 @@ impl Pipe {
 }
 
 impl Tap for Pipe {
-    fn hear(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
+    fn on_frame(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
         let track = match track {
             TapTrack::Inbound => Track::Inbound,
             TapTrack::Outbound if self.listen_only => Track::Outbound,
@@ -51,7 +51,7 @@ impl Tap for Pipe {
         }
     }
 
-    fn speak(&self, frame: &mut [u8]) -> usize {
+    fn fill_frame(&self, frame: &mut [u8]) -> usize {
         let mut playback = self.playback.lock();
         let filled = playback.fill(frame);
         if playback.is_due() {

@@ -1,11 +1,11 @@
-//! A caller small enough to be seen through: one UDP socket for SIP, one for RTP.
+//! A minimal caller with one UDP socket for SIP and one for RTP.
 
 use std::net::{SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
-use super::PATIENCE;
+use super::TIMEOUT;
 
-/// One call's caller.
+/// The calling side of one call.
 pub(crate) struct Caller {
     sip: UdpSocket,
     pub(crate) rtp: UdpSocket,
@@ -23,8 +23,8 @@ impl Caller {
     pub(crate) fn call(sim: SocketAddr, number: &str, codecs: (&str, &str)) -> Self {
         let socket = || UdpSocket::bind("127.0.0.1:0").unwrap();
         let (sip, rtp) = (socket(), socket());
-        sip.set_read_timeout(Some(PATIENCE)).unwrap();
-        rtp.set_read_timeout(Some(PATIENCE)).unwrap();
+        sip.set_read_timeout(Some(TIMEOUT)).unwrap();
+        rtp.set_read_timeout(Some(TIMEOUT)).unwrap();
         let call_id = format!("test-{}@127.0.0.1", sip.local_addr().unwrap().port());
         let to = format!("<sip:{number}@{sim}>");
         let caller = Self {
@@ -56,25 +56,25 @@ impl Caller {
     /// Sends a request with this CSeq and branch; `rest` is further headers and the body.
     pub(crate) fn send(&self, method: &str, cseq: u32, branch: &str, rest: &str) {
         let Self { sim, number, call_id, to, .. } = self;
-        let own = self.sip.local_addr().unwrap();
+        let local = self.sip.local_addr().unwrap();
         let rest = if rest.is_empty() { body("") } else { rest.to_owned() };
         let request = format!(
-            "{method} sip:{number}@{sim} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{branch}\r\n\
-             Max-Forwards: 70\r\nFrom: <sip:01080001001@{own}>;tag=caller\r\nTo: {to}\r\n\
-             Call-ID: {call_id}\r\nCSeq: {cseq} {method}\r\nContact: <sip:caller@{own}>\r\n\
+            "{method} sip:{number}@{sim} SIP/2.0\r\nVia: SIP/2.0/UDP {local};branch=z9hG4bK{branch}\r\n\
+             Max-Forwards: 70\r\nFrom: <sip:01080001001@{local}>;tag=caller\r\nTo: {to}\r\n\
+             Call-ID: {call_id}\r\nCSeq: {cseq} {method}\r\nContact: <sip:caller@{local}>\r\n\
              P-Asserted-Identity: <sip:01080001001@carrier>\r\n{rest}"
         );
         self.sip.send_to(request.as_bytes(), sim).unwrap();
     }
 
-    /// The next message from the network.
+    /// Receives the next SIP message from the simulator.
     pub(crate) fn receive(&self) -> String {
         let mut buffer = [0; 4_096];
         let (length, _) = self.sip.recv_from(&mut buffer).expect("the network says something");
         String::from_utf8(buffer[..length].to_vec()).unwrap()
     }
 
-    /// Waits for a message that begins so; others are passed over.
+    /// Waits for a message that begins with `start`, skipping others.
     pub(crate) fn receive_until(&self, start: &str) -> String {
         loop {
             let message = self.receive();
@@ -85,14 +85,14 @@ impl Caller {
     }
 
     /// Waits for the answer and acknowledges it.
-    pub(crate) fn talk(&mut self) {
+    pub(crate) fn await_answer(&mut self) {
         let answer = self.receive_until("SIP/2.0 200");
-        self.learn(&answer);
+        self.update_dialog(&answer);
         self.send("ACK", 1, "ack", "");
     }
 
-    /// Takes the network's tag and RTP address from a response.
-    pub(crate) fn learn(&mut self, response: &str) {
+    /// Stores the simulator's tag and RTP address from a response.
+    pub(crate) fn update_dialog(&mut self, response: &str) {
         let line = |start: &str| {
             response.lines().find_map(|line| line.strip_prefix(start)).map(str::to_owned)
         };
@@ -101,7 +101,7 @@ impl Caller {
         self.peer_rtp = port.map(|port: u16| SocketAddr::new(self.sim.ip(), port));
     }
 
-    /// Answers a request of the network's.
+    /// Responds to a request from the simulator.
     pub(crate) fn reply(&self, request: &str, status: &str) {
         let copied: String = request
             .lines()
@@ -117,19 +117,19 @@ impl Caller {
             .unwrap();
     }
 
-    /// Hangs up and waits for the answer.
+    /// Sends BYE and waits for the response.
     pub(crate) fn hang_up(&self) {
         self.send("BYE", 2, "bye", "");
         self.receive_until("SIP/2.0 200");
     }
 
-    /// Sends one RTP packet; the stream goes on by its length.
-    pub(crate) fn speak(&mut self, payload_type: u8, payload: &[u8]) {
+    /// Sends one RTP packet and advances the timestamp by its length.
+    pub(crate) fn send_rtp(&mut self, payload_type: u8, payload: &[u8]) {
         self.skip_or_send(payload_type, payload, true);
     }
 
-    /// As if a packet had been lost on the way.
-    pub(crate) fn lose(&mut self, payload: &[u8]) {
+    /// Simulates a lost packet.
+    pub(crate) fn skip_rtp(&mut self, payload: &[u8]) {
         self.skip_or_send(0, payload, false);
     }
 
@@ -146,20 +146,20 @@ impl Caller {
         }
     }
 
-    /// Sends frames at their pace, for so long.
-    pub(crate) fn speak_for(&mut self, ms: u64, payload_type: u8, byte: impl Fn(usize) -> u8) {
+    /// Sends frames in real time for `ms` milliseconds.
+    pub(crate) fn send_audio_for(&mut self, ms: u64, payload_type: u8, byte: impl Fn(usize) -> u8) {
         let start = Instant::now();
         for frame in 0..ms / 20 {
             let due = start + Duration::from_millis(frame * 20);
             std::thread::sleep(due.saturating_duration_since(Instant::now()));
             let payload: Vec<u8> =
                 (0..160).map(|at| byte(usize::try_from(frame).unwrap() * 160 + at)).collect();
-            self.speak(payload_type, &payload);
+            self.send_rtp(payload_type, &payload);
         }
     }
 
-    /// The next RTP packet: payload type, marker, sequence, timestamp, payload.
-    pub(crate) fn hear(&self) -> (u8, bool, u16, u32, Vec<u8>) {
+    /// Receives an RTP packet as (payload type, marker, sequence, timestamp, payload).
+    pub(crate) fn receive_rtp(&self) -> (u8, bool, u16, u32, Vec<u8>) {
         let mut buffer = [0; 2_048];
         let (length, _) = self.rtp.recv_from(&mut buffer).expect("the network sends RTP");
         let packet = &buffer[..length];
@@ -173,7 +173,7 @@ impl Caller {
     }
 }
 
-/// Content-Length, the blank line, and the body.
+/// Formats Content-Length, the blank line and the body.
 pub(crate) fn body(text: &str) -> String {
     format!("Content-Length: {}\r\n\r\n{text}", text.len())
 }

@@ -1,6 +1,6 @@
-//! A fake network in a thread of its own, and its event log to wait on.
+//! Runs the simulator on its own thread and waits on its event log.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "a failed set-up is a failed test")]
+#![expect(clippy::unwrap_used, clippy::expect_used, reason = "tests")]
 
 pub(crate) mod caller;
 
@@ -15,8 +15,8 @@ use serde_json::Value;
 use tempfile::TempDir;
 use yunling_carrier_sim::{Carrier, Options};
 
-/// Longest wait for anything; reached only by a test that fails.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+/// The limit for every wait. Only a failing test reaches it.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 #[derive(Parser)]
 struct Cli {
@@ -24,7 +24,7 @@ struct Cli {
     options: Options,
 }
 
-/// A running network; stops when dropped.
+/// A running simulator. Stops when dropped.
 pub(crate) struct Sim {
     pub(crate) address: SocketAddr,
     pub(crate) folder: TempDir,
@@ -33,13 +33,13 @@ pub(crate) struct Sim {
 }
 
 impl Sim {
-    /// Starts one on a free port with `arguments` as on the command line.
+    /// Starts the simulator on a free port with these command-line arguments.
     pub(crate) fn start(arguments: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let record = folder.path().join("heard");
         let events = folder.path().join("events.jsonl");
-        let usual = ["sim", "--listen", "127.0.0.1:0", "--seed", "1", "--record"];
-        let command_line = usual
+        let defaults = ["sim", "--listen", "127.0.0.1:0", "--seed", "1", "--record"];
+        let command_line = defaults
             .into_iter()
             .chain([record.to_str().unwrap(), "--events", events.to_str().unwrap()])
             .chain(arguments.iter().copied());
@@ -55,48 +55,48 @@ impl Sim {
                 carrier.serve(async { drop(stopped.await) }).await;
             });
         });
-        let address = address.recv_timeout(PATIENCE).expect("the network binds");
+        let address = address.recv_timeout(TIMEOUT).expect("the network binds");
         Self { address, folder, stop: Some(stop), thread: Some(thread) }
     }
 
-    /// Every event so far.
+    /// Returns all events so far.
     pub(crate) fn events(&self) -> Vec<Value> {
         let path = self.folder.path().join("events.jsonl");
         let text = std::fs::read_to_string(path).unwrap_or_default();
-        // The last line may not be whole yet.
+        // The last line may be incomplete.
         text.split_inclusive('\n')
             .filter(|line| line.ends_with('\n'))
             .map(|line| serde_json::from_str(line).unwrap())
             .collect()
     }
 
-    /// Waits for the `count`th event of that kind about calls to `to`.
+    /// Waits for the `count`th event of this kind for calls to `to`.
     pub(crate) fn wait_for(&self, to: &str, kind: &str, count: usize) -> Value {
         self.wait_until(count, &format!("{kind} for {to}"), |event| {
             event["to"] == to && event["kind"] == kind
         })
     }
 
-    /// Waits for the `count`th event that is `wanted`; `name` is for the one who reads the failure.
+    /// Waits for the `count`th event that matches `wanted`. `name` appears in the failure message.
     pub(crate) fn wait_until(
         &self,
         count: usize,
         name: &str,
         wanted: impl Fn(&Value) -> bool,
     ) -> Value {
-        let patience = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let events = self.events();
             if let Some(event) = events.iter().filter(|event| wanted(event)).nth(count - 1) {
                 return event.clone();
             }
-            assert!(Instant::now() < patience, "no {name} #{count} in {events:#?}");
+            assert!(Instant::now() < deadline, "no {name} #{count} in {events:#?}");
             std::thread::sleep(Duration::from_millis(5));
         }
     }
 
-    /// The kinds of the events about calls to `to`, in order.
-    pub(crate) fn story(&self, to: &str) -> Vec<String> {
+    /// Returns the kinds of the events for calls to `to`, in order.
+    pub(crate) fn event_kinds(&self, to: &str) -> Vec<String> {
         self.events()
             .iter()
             .filter(|event| event["to"] == to)
@@ -104,7 +104,7 @@ impl Sim {
             .collect()
     }
 
-    /// Samples of a recording named by an `ended` event.
+    /// Reads the samples of the recording that an `ended` event names.
     pub(crate) fn recording(ended: &Value) -> Vec<i16> {
         let path = PathBuf::from(ended["wav"].as_str().expect("the call was recorded"));
         let mut reader = hound::WavReader::open(path).unwrap();

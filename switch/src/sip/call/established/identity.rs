@@ -1,5 +1,5 @@
-//! Tells a phone who it now talks to: a session refresh with P-Asserted-Identity (RFC 5876 §3).
-//! Unlike other refreshes, its failure never ends the call.
+//! Updates the remote party that a phone shows, by a session refresh with P-Asserted-Identity (RFC
+//! 5876 §3). Unlike other refreshes, its failure never ends the call.
 
 use std::time::{Duration, Instant};
 
@@ -8,12 +8,12 @@ use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::stack::{Message, Method};
 
 const MAX_RETRIES: u8 = 8;
-/// The longest Retry-After that RFC 3261 §14.2 gives a 500.
+/// The longest Retry-After that RFC 3261 §14.2 specifies for a 500.
 const MAX_RETRY_AFTER_S: u32 = 10;
 
 /// An identity that the phone has not accepted yet.
 #[derive(Debug)]
-pub(in crate::sip::call) struct Identity {
+pub(in crate::sip::call) struct IdentityUpdate {
     /// The value of P-Asserted-Identity.
     pub header: String,
     pub due_at: Instant,
@@ -21,17 +21,18 @@ pub(in crate::sip::call) struct Identity {
 }
 
 impl Talking {
-    /// Sends a failed identity again, unless a newer one is waiting.
-    pub(super) fn retry_identity(&mut self, identity: Identity, due_at: Instant) {
+    /// Schedules a retry of a failed update, unless a newer one is waiting.
+    pub(super) fn retry_identity(&mut self, identity: IdentityUpdate, due_at: Instant) {
         if identity.retries < MAX_RETRIES {
             let retries = identity.retries + 1;
-            self.identity.get_or_insert(Identity { due_at, retries, ..identity });
+            self.identity.get_or_insert(IdentityUpdate { due_at, retries, ..identity });
         }
     }
 }
 
 impl Call {
-    /// Names the other party to a SIP phone, once the call is answered. Other peers are not told.
+    /// Sends the other party's identity to a SIP phone, once the call is answered. Does nothing for
+    /// other peers.
     pub(crate) fn identify(&mut self, user: &str, now: Instant) {
         if self.invite.is_phone && !self.invite.local.is_websocket {
             self.next_identity = Some(format!("<{}>", self.invite.local.party_uri(user)));
@@ -43,24 +44,24 @@ impl Call {
         if let Stage::Talking(talking) = &mut self.stage
             && let Some(header) = self.next_identity.take()
         {
-            // No request goes before the ACK.
-            let due_at = self.held.as_ref().map_or(now, |ack| ack.until);
-            talking.identity = Some(Identity { header, due_at, retries: 0 });
+            // No request may precede the ACK.
+            let due_at = self.held_ack.as_ref().map_or(now, |ack| ack.send_by);
+            talking.identity = Some(IdentityUpdate { header, due_at, retries: 0 });
         }
     }
 
-    /// Retries after a failure that is temporary, and gives up after any other.
-    pub(super) fn identity_failed(
+    /// Retries after a temporary failure, and gives up after any other.
+    pub(super) fn on_identity_failed(
         &self,
         talking: &mut Talking,
-        identity: Identity,
+        identity: IdentityUpdate,
         response: &Message,
         status: u16,
         now: Instant,
     ) {
         let wait = match (status, response.header("Retry-After").and_then(delta_seconds)) {
             (405 | 501, _) if response.cseq_method() == Method::Update => {
-                talking.peer.takes_update = false;
+                talking.peer.supports_update = false;
                 Duration::ZERO
             }
             (491, _) => self.glare_wait(response.cseq()),

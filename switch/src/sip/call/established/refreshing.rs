@@ -1,86 +1,92 @@
-//! Our refreshes of the session (RFC 4028 §7.4, §10): by UPDATE where the peer takes that (RFC 3311),
-//! else by a re-INVITE that changes nothing (RFC 3261 §14.1); and the end of a session that nobody
-//! refreshes.
+//! Our session refreshes (RFC 4028 §7.4, §10), and the expiry of a session that is not refreshed. A
+//! refresh is an UPDATE if the peer supports it (RFC 3311), or else a re-INVITE that changes
+//! nothing (RFC 3261 §14.1).
 
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use yunling_switch_contract::{Refresher, Termination, TerminationKind};
 
-use super::identity::Identity;
+use super::identity::IdentityUpdate;
 use super::probe::Probe;
 use super::requests::AwaitedAck;
-use super::session_timer::Clock;
-use crate::sdp::take_answer;
-use crate::sip::authorizer::Tries;
+use super::session_timer::SessionClock;
+use crate::sdp::accept_answer;
+use crate::sip::authorizer::AuthTries;
 use crate::sip::call::{
-    Call, Hop, MOST_RAISES, Message, Output, Purpose, SentAck, Stage, Talking, termination_of,
+    Call, Hop, MAX_INTERVAL_RAISES, Message, Output, Purpose, SentAck, Stage, Talking,
+    termination_from,
 };
 use crate::sip::fields::reason::TIMER_EXPIRY;
 use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::stack::Method;
 use crate::sip::timers::Timers;
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
-/// A refresh under way.
+/// A refresh in progress.
 #[derive(Debug)]
 pub(in crate::sip::call) struct Refresh {
     method: Method,
     cseq: u32,
     transaction: ClientTransaction,
     resent: bool,
-    tries: Tries,
+    tries: AuthTries,
     raises: u32,
-    /// Set if it was sent for this identity, and not for the session timer.
-    identity: Option<Identity>,
+    /// Set if the refresh was sent for this identity update instead of the session timer.
+    identity: Option<IdentityUpdate>,
 }
 
-/// A re-INVITE of ours. Its final response is acknowledged however late it comes, and each time.
+/// Our re-INVITE. Its final response is always acknowledged, even if late or retransmitted.
 #[derive(Debug)]
 pub(in crate::sip::call) struct Reinvite {
     cseq: u32,
-    ack_of_failure: Bytes,
+    failure_ack: Bytes,
     hop: Hop,
     authorization: Vec<(&'static str, String)>,
     ack: Option<SentAck>,
 }
 
 impl Reinvite {
-    /// Its ACK, if it was sent.
+    /// Returns its ACK, if one was sent.
     pub(in crate::sip::call) fn into_ack(self) -> Option<SentAck> {
         self.ack
     }
 }
 
 impl Talking {
-    /// When [`Call::talking_on_time`] wants to be called next.
+    /// Returns when [`Call::talking_on_time`] is next due.
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         let ack = self.peer.awaited_ack.as_ref().map(AwaitedAck::deadline);
         let refresh = match &self.refresh {
             Some(refresh) => refresh.transaction.deadline(),
             None => self.refresh_due(),
         };
-        let over = self.clock.as_ref().map(Clock::over_at);
+        let expiry = self.clock.as_ref().map(SessionClock::expires_at);
         let probe = self.probe.as_deref().map(Probe::deadline);
-        [ack, refresh, over, probe].into_iter().flatten().min()
+        [ack, refresh, expiry, probe].into_iter().flatten().min()
     }
 
-    /// When a refresh is due that may be sent: no INVITE while one of the peer's is not acknowledged
-    /// (RFC 3261 §14.1).
+    /// Returns when the next refresh is due, if it may be sent. A re-INVITE must wait while the
+    /// peer's INVITE is unacknowledged (RFC 3261 §14.1).
     fn refresh_due(&self) -> Option<Instant> {
         let identity = self.identity.as_ref().map(|identity| identity.due_at);
-        let due =
-            self.clock.as_ref().and_then(Clock::refresh_at).into_iter().chain(identity).min()?;
-        (self.peer.takes_update || self.peer.awaited_ack.is_none()).then_some(due)
+        let due = self
+            .clock
+            .as_ref()
+            .and_then(SessionClock::refresh_at)
+            .into_iter()
+            .chain(identity)
+            .min()?;
+        (self.peer.supports_update || self.peer.awaited_ack.is_none()).then_some(due)
     }
 
-    /// A re-INVITE of ours has no final response yet.
-    pub(in crate::sip::call) fn awaits_answer(&self) -> bool {
+    /// Whether our re-INVITE awaits its final response.
+    pub(in crate::sip::call) fn has_pending_reinvite(&self) -> bool {
         self.refresh.as_ref().is_some_and(|refresh| refresh.method == Method::Invite)
     }
 
-    /// A refresh could not be sent. A repetition that fails is no worse than one that is lost.
-    pub(in crate::sip::call) fn refresh_not_sent(&mut self, timers: &Timers, now: Instant) {
+    /// Handles a failure to send a refresh. A retransmission that fails is treated as a lost one.
+    pub(in crate::sip::call) fn on_refresh_send_failed(&mut self, timers: &Timers, now: Instant) {
         match self.refresh.take_if(|refresh| !refresh.resent).map(|refresh| refresh.identity) {
             Some(Some(identity)) => self.retry_identity(identity, now + timers.t2),
             Some(None) => self.retry(timers, now),
@@ -88,7 +94,7 @@ impl Talking {
         }
     }
 
-    /// After a failure that says no time.
+    /// Schedules a retry after a failure that specifies no delay.
     fn retry(&mut self, timers: &Timers, now: Instant) {
         if let Some(clock) = &mut self.clock {
             clock.retry_after(Duration::MAX, timers.second * 5, now);
@@ -103,40 +109,40 @@ impl Talking {
 }
 
 impl Call {
-    /// Runs the session timer and the refresh under way. Gives the stage back, or nothing if the
-    /// call has left it.
+    /// Runs the session timer and the pending refresh. Returns the stage, or `None` if the call has
+    /// left it.
     pub(in crate::sip::call) fn session_on_time(
         &mut self,
         mut talking: Talking,
         now: Instant,
         out: &mut Vec<Output>,
     ) -> Option<Talking> {
-        if let Some(clock) = talking.clock.as_ref().filter(|clock| now >= clock.over_at()) {
-            let why = match clock.refresher() {
+        if let Some(clock) = talking.clock.as_ref().filter(|clock| now >= clock.expires_at()) {
+            let text = match clock.refresher() {
                 Refresher::Us => "the session refresh timed out",
                 Refresher::Peer => "the peer did not refresh the session in time",
             };
-            self.expire(talking, None, why, now, out);
+            self.expire(talking, None, text, now, out);
             return None;
         }
         let due = talking.refresh_due().is_some_and(|due| due <= now);
         match &mut talking.refresh {
             Some(refresh) => match refresh.transaction.on_time(&self.timers, now) {
-                Due::GaveUp if refresh.identity.is_some() => talking.refresh = None,
-                Due::GaveUp => {
+                TimerAction::TimedOut if refresh.identity.is_some() => talking.refresh = None,
+                TimerAction::TimedOut => {
                     self.expire(talking, None, "the session refresh got no response", now, out);
                     return None;
                 }
-                Due::Resend => {
+                TimerAction::Retransmit => {
                     refresh.resent = true;
                     let bytes = refresh.transaction.request().clone();
                     self.send(bytes, talking.dialog.hop(), Purpose::Refresh, out);
                 }
-                Due::Nothing => {}
+                TimerAction::Wait => {}
             },
             None if due => {
                 let identity = talking.identity.take_if(|identity| identity.due_at <= now);
-                self.send_refresh(&mut talking, Tries::default(), 0, identity, now, out);
+                self.send_refresh(&mut talking, AuthTries::default(), 0, identity, now, out);
             }
             None => {}
         }
@@ -146,44 +152,49 @@ impl Call {
     fn send_refresh(
         &mut self,
         talking: &mut Talking,
-        tries: Tries,
+        tries: AuthTries,
         raises: u32,
-        identity: Option<Identity>,
+        identity: Option<IdentityUpdate>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let method = if talking.peer.takes_update { Method::Update } else { Method::Invite };
+        let method = if talking.peer.supports_update { Method::Update } else { Method::Invite };
         let dialog = &mut talking.dialog;
         let authorization = self.authorizer.headers(method.as_str(), dialog.request_uri());
         let mut request = dialog
             .next_request(method, &authorization)
             .header("Contact", self.invite.local.contact(&self.invite.user))
             .header("Allow", self.invite.allow())
-            .maybe("Supported", self.invite.supported())
-            .maybe("P-Asserted-Identity", identity.as_ref().map(|identity| &identity.header));
-        if let (Some(terms), Some(clock)) = (&self.terms, &talking.clock) {
-            for (name, value) in terms.headers_of_refresh(clock) {
+            .optional_header("Supported", self.invite.supported())
+            .optional_header(
+                "P-Asserted-Identity",
+                identity.as_ref().map(|identity| &identity.header),
+            );
+        if let (Some(params), Some(clock)) = (&self.timer_params, &talking.clock) {
+            for (name, value) in params.refresh_headers(clock) {
                 request = request.header(name, value);
             }
         }
         let (cseq, hop) = (dialog.state().local_cseq, dialog.hop());
         let reliable = self.trunk.is_reliable();
         let (request, transaction) = if method == Method::Invite {
-            // The same description with the same version: nothing is to change (RFC 3264 §8).
-            let request = request.sdp(Some(&self.session.current()));
+            // The same description with the same version changes nothing (RFC 3264 §8).
+            let request = request.finish_with_sdp(Some(&self.session.current()));
             self.reinvite = Some(Reinvite {
                 cseq,
-                ack_of_failure: dialog.ack_of_failure(cseq),
+                failure_ack: dialog.failure_ack(cseq),
                 hop: hop.clone(),
                 authorization,
                 ack: None,
             });
-            let begun = ClientTransaction::invite(request.clone(), reliable, &self.timers, now);
-            (request, begun)
+            let transaction =
+                ClientTransaction::is_invite(request.clone(), reliable, &self.timers, now);
+            (request, transaction)
         } else {
-            let request = request.bare();
-            let begun = ClientTransaction::other(request.clone(), reliable, &self.timers, now);
-            (request, begun)
+            let request = request.finish();
+            let transaction =
+                ClientTransaction::non_invite(request.clone(), reliable, &self.timers, now);
+            (request, transaction)
         };
         self.send(request, hop, Purpose::Refresh, out);
         talking.refresh = Some(Box::new(Refresh {
@@ -197,7 +208,7 @@ impl Call {
         }));
     }
 
-    /// A response to a re-INVITE of ours, known as such by its branch.
+    /// Handles a response whose branch matches our re-INVITE.
     pub(in crate::sip::call) fn on_reinvite_response(
         &mut self,
         response: &Message,
@@ -211,7 +222,7 @@ impl Call {
         self.on_refresh_response(response, status, now, out);
     }
 
-    /// Acknowledges a final response to the re-INVITE. True if it is the first.
+    /// Acknowledges a final response to the re-INVITE. Returns true if it is the first.
     fn acknowledge_reinvite(
         &mut self,
         response: &Message,
@@ -219,11 +230,11 @@ impl Call {
         out: &mut Vec<Output>,
     ) -> bool {
         let Some(mut reinvite) = self.reinvite.take_if(|ours| ours.cseq == response.cseq()) else {
-            // One that another has followed, whose ACK was lost.
+            // The ACK for an earlier re-INVITE was lost.
             if let Some(dialog) = self.dialog() {
                 let ack = match status {
                     ..300 => dialog.ack(response.cseq(), &[]),
-                    _ => dialog.ack_of_failure(response.cseq()),
+                    _ => dialog.failure_ack(response.cseq()),
                 };
                 self.send(ack, dialog.hop(), Purpose::Reply, out);
             }
@@ -236,9 +247,9 @@ impl Call {
                 let (bytes, hop) = if status < 300 {
                     (dialog.ack(reinvite.cseq, &reinvite.authorization), dialog.hop())
                 } else {
-                    (reinvite.ack_of_failure.clone(), reinvite.hop.clone())
+                    (reinvite.failure_ack.clone(), reinvite.hop.clone())
                 };
-                let to_tag = response.tag_of_to().unwrap_or_default().to_owned();
+                let to_tag = response.to_tag().unwrap_or_default().to_owned();
                 SentAck { cseq: reinvite.cseq, to_tag, bytes, hop }
             }
             (None, None) => return false,
@@ -249,7 +260,7 @@ impl Call {
         is_first
     }
 
-    /// A response to our UPDATE or re-INVITE, whose ACK has left.
+    /// Handles a response to our UPDATE or re-INVITE, after any ACK has been sent.
     pub(in crate::sip::call) fn on_refresh_response(
         &mut self,
         response: &Message,
@@ -258,74 +269,76 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let method = response.cseq_method();
-        let is_under_way = match &self.stage {
+        let is_pending = match &self.stage {
             Stage::Talking(Talking { dialog, refresh: Some(refresh), .. }) => {
                 refresh.method == method
                     && refresh.cseq == response.cseq()
-                    && dialog.is_answered_by(response, method)
+                    && dialog.matches_response(response, method)
             }
             _ => false,
         };
-        if !is_under_way {
+        if !is_pending {
             return;
         }
         if let Stage::Talking(Talking { refresh: Some(refresh), .. }) = &mut self.stage
             && status < 200
         {
-            return refresh.transaction.provisional(&self.timers);
+            return refresh.transaction.on_provisional(&self.timers);
         }
-        let Stage::Talking(mut talking) = std::mem::replace(&mut self.stage, Stage::Over) else {
+        let Stage::Talking(mut talking) = std::mem::replace(&mut self.stage, Stage::Terminated)
+        else {
             return;
         };
         if let Some(mut refresh) = talking.refresh.take() {
             match (status, refresh.identity.take()) {
-                (..300, _) => self.take_refreshed(&mut talking, response, now, out),
+                (..300, _) => self.on_refresh_succeeded(&mut talking, response, now, out),
                 (_, Some(identity)) => {
-                    self.identity_failed(&mut talking, identity, response, status, now);
+                    self.on_identity_failed(&mut talking, identity, response, status, now);
                 }
                 (408 | 481, None) => {
-                    let why = "the peer did not recognise the call at the session refresh";
-                    return self.expire(talking, Some(response), why, now, out);
+                    let text = "the peer did not recognise the call at the session refresh";
+                    return self.expire(talking, Some(response), text, now, out);
                 }
-                _ => self.refresh_failed(&mut talking, *refresh, response, status, now, out),
+                _ => self.on_refresh_failed(&mut talking, *refresh, response, status, now, out),
             }
         }
         self.stage = Stage::Talking(talking);
     }
 
-    fn take_refreshed(
+    fn on_refresh_succeeded(
         &mut self,
         talking: &mut Talking,
-        answer: &Message,
+        response: &Message,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        talking.dialog.refresh_target(answer);
-        talking.peer.learn(answer);
-        if let (Some(terms), Some(clock)) = (&self.terms, &mut talking.clock) {
-            *clock = terms.refreshed(answer, clock, &self.timers, now);
+        talking.dialog.refresh_target(response);
+        talking.peer.learn_capabilities(response);
+        if let (Some(params), Some(clock)) = (&self.timer_params, &mut talking.clock) {
+            *clock = params.clock_after_refresh(response, clock, &self.timers, now);
         }
-        // An answer that cannot be used changes nothing, as our offer changed nothing.
-        if let Some(sdp) = answer.sdp().filter(|_| answer.cseq_method() == Method::Invite)
-            && let Ok(mut agreement) = take_answer(sdp, &self.session)
+        // An unusable answer is ignored, because our offer changed nothing.
+        if let Some(sdp) = response.sdp().filter(|_| response.cseq_method() == Method::Invite)
+            && let Ok(mut negotiated) = accept_answer(sdp, &self.session)
         {
-            let before = talking.agreement;
+            let before = talking.negotiated;
             if self.invite.is_phone {
-                // Some phones answer `sendrecv` while they hold. Only their own request resumes.
-                agreement.send &= before.send;
+                // Some phones answer `sendrecv` while on hold. Only their own request resumes the
+                // call.
+                negotiated.send &= before.send;
             }
-            if agreement.telephone_event == before.telephone_event {
-                agreement.telephone_event_too = before.telephone_event_too;
+            if negotiated.telephone_event == before.telephone_event {
+                negotiated.alt_telephone_event = before.alt_telephone_event;
             }
-            if agreement != before {
-                talking.agreement = agreement;
-                out.push(Output::Changed(agreement));
+            if negotiated != before {
+                talking.negotiated = negotiated;
+                out.push(Output::MediaChanged(negotiated));
             }
         }
     }
 
-    /// The session goes on after a failure, until it ends by itself (RFC 4028 §7.4).
-    fn refresh_failed(
+    /// Schedules a retry. The session continues until it expires (RFC 4028 §7.4).
+    fn on_refresh_failed(
         &mut self,
         talking: &mut Talking,
         refresh: Refresh,
@@ -335,13 +348,13 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let Refresh { method, mut tries, raises, cseq, .. } = refresh;
-        if self.authorizer.take(&mut tries, response, status).is_ok() {
+        if self.authorizer.on_challenge(&mut tries, response, status).is_ok() {
             return self.send_refresh(talking, tries, raises, None, now, out);
         }
         match status {
-            422 if raises < MOST_RAISES => {
-                let raised = match (&mut self.terms, &mut talking.clock) {
-                    (Some(terms), Some(clock)) => terms.raise_for_refresh(response, clock),
+            422 if raises < MAX_INTERVAL_RAISES => {
+                let raised = match (&mut self.timer_params, &mut talking.clock) {
+                    (Some(params), Some(clock)) => params.raise_for_refresh(response, clock),
                     _ => false,
                 };
                 if raised {
@@ -349,9 +362,9 @@ impl Call {
                 }
                 talking.retry(&self.timers, now);
             }
-            // Its Allow promised what it does not hold.
+            // The peer's Allow listed UPDATE, but the peer does not support it.
             405 | 501 if method == Method::Update => {
-                talking.peer.takes_update = false;
+                talking.peer.supports_update = false;
                 if let Some(clock) = &mut talking.clock {
                     clock.refresh_now(now);
                 }
@@ -367,12 +380,13 @@ impl Call {
         }
     }
 
-    /// 2.1 to 4 s in steps of 10 ms, as whoever made the Call-ID waits (RFC 3261 §14.1). Not the
-    /// same each time, and not known to the peer: all that chance is wanted for.
+    /// Returns the delay after a 491: 2.1 to 4 s in steps of 10 ms for the owner of the Call-ID
+    /// (RFC 3261 §14.1). A hash replaces randomness, as the delay only has to vary and be unknown
+    /// to the peer.
     pub(super) fn glare_wait(&self, cseq: u32) -> Duration {
-        let mixed = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
-        // The other side waits up to 2 s.
-        let steps = if self.received.is_some() { mixed % 201 } else { 210 + mixed % 191 };
+        let hash = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
+        // The side that does not own the Call-ID waits up to 2 s.
+        let steps = if self.inbound_invite.is_some() { hash % 201 } else { 210 + hash % 191 };
         self.timers.second * steps / 100
     }
 
@@ -380,14 +394,14 @@ impl Call {
         &mut self,
         talking: Talking,
         response: Option<&Message>,
-        why: &str,
+        text: &str,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         let kind = TerminationKind::SessionExpired;
         let mut termination =
-            response.map_or_else(|| Termination::new(kind), |r| termination_of(kind, r));
-        why.clone_into(&mut termination.text);
-        self.leave(talking.dialog, talking.peer, termination, Some(TIMER_EXPIRY), now, out);
+            response.map_or_else(|| Termination::new(kind), |r| termination_from(kind, r));
+        text.clone_into(&mut termination.text);
+        self.terminate(talking.dialog, talking.peer, termination, Some(TIMER_EXPIRY), now, out);
     }
 }

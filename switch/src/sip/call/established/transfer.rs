@@ -23,12 +23,12 @@ impl Call {
     pub(super) fn on_refer(
         &mut self,
         refer: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         let is_busy = self.transfer.as_ref().is_some_and(|transfer| now < transfer.expires_at)
-            || self.errands.len() >= MAX_UNANSWERED
+            || self.background_requests.len() >= MAX_UNANSWERED
             || !matches!(self.stage, Stage::Talking(_));
         let target =
             refer.header("Refer-To").or_else(|| refer.header("r")).and_then(ReferTo::parse);
@@ -39,8 +39,8 @@ impl Call {
         };
         self.reply(
             refer,
-            self.with_contact(self.response(refer, status, phrase)).bare(),
-            back,
+            self.with_contact(self.response(refer, status, phrase)).finish(),
+            reply_to,
             out,
         );
         if let Some(target) = target.filter(|_| !is_busy) {
@@ -75,14 +75,14 @@ impl Call {
             .header("Contact", self.invite.local.contact(&self.invite.user))
             .header("Event", format_args!("refer;id={id}"))
             .header("Subscription-State", state)
-            .body(
+            .finish_with_body(
                 "message/sipfrag;version=2.0",
                 &format!("SIP/2.0 {code} {}\r\n", reason_phrase(code)),
             );
         let dialog = talking.dialog.clone();
         self.send(request.clone(), dialog.hop(), Purpose::Reply, out);
         let transaction =
-            ClientTransaction::other(request, self.trunk.is_reliable(), &self.timers, now);
-        self.errands.add(Method::Notify, dialog, transaction);
+            ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
+        self.background_requests.add(Method::Notify, dialog, transaction);
     }
 }

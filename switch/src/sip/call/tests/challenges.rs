@@ -1,38 +1,39 @@
-//! Who may ask for the trunk's password, and what comes of it.
+//! Which hosts may challenge for the trunk's password, and how challenges end.
 
 use super::*;
 
-const ASKED: &str = "WWW-Authenticate: Digest realm=r, nonce=n, qop=auth\r\n";
+const CHALLENGE_HEADER: &str = "WWW-Authenticate: Digest realm=r, nonce=n, qop=auth\r\n";
 
-fn foreign(line: &Line) -> usize {
+fn foreign_challenges(line: &Line) -> usize {
     line.out.iter().filter(|output| matches!(output, Output::ForeignChallenge(_))).count()
 }
 
-/// The callee learns our branch from Via, and answers our requests from its own address.
+/// The callee learns our branch from Via, and responds to our requests from its own address.
 #[test]
-fn a_stranger_in_the_dialog_gets_no_digest() {
+fn an_unknown_peer_in_the_dialog_gets_no_digest() {
     let mut line = Line::dial(Transport::Udp);
-    let to_invite = line.response("INVITE", 401, ASKED, "").unwrap();
-    line.receive_from_stranger(&to_invite);
-    assert_eq!((line.count("INVITE "), line.count("ACK "), foreign(&line)), (1, 0, 1));
+    let to_invite = line.response("INVITE", 401, CHALLENGE_HEADER, "").unwrap();
+    line.receive_from_unknown_peer(&to_invite);
+    assert_eq!((line.count("INVITE "), line.count("ACK "), foreign_challenges(&line)), (1, 0, 1));
     line.respond("INVITE", 200, "Allow: UPDATE\r\n", SDP);
-    line.pass(900_000);
+    line.advance(900_000);
     assert_eq!(line.count("UPDATE "), 1);
     for status in [401, 407] {
-        let asked = ASKED.replace("WWW", if status == 401 { "WWW" } else { "Proxy" });
-        let to_update = line.response("UPDATE", status, &asked, "").unwrap();
-        line.receive_from_stranger(&to_update);
+        let challenge =
+            CHALLENGE_HEADER.replace("WWW", if status == 401 { "WWW" } else { "Proxy" });
+        let to_update = line.response("UPDATE", status, &challenge, "").unwrap();
+        line.receive_from_unknown_peer(&to_update);
     }
-    assert_eq!((line.count("UPDATE "), foreign(&line)), (1, 3));
-    // The trunk itself may ask, in the dialog too, and both refreshes and BYE survive it.
-    line.respond("UPDATE", 401, ASKED, "");
+    assert_eq!((line.count("UPDATE "), foreign_challenges(&line)), (1, 3));
+    // The trunk itself may challenge within the dialog, and both refreshes and BYE are retried.
+    line.respond("UPDATE", 401, CHALLENGE_HEADER, "");
     let update = line.sent("UPDATE ").pop().unwrap();
     assert!(update.contains("CSeq: 3 UPDATE") && update.contains("Authorization: Digest"));
     line.respond("UPDATE", 200, "", "");
     line.hang_up();
     let to_bye = line.response("BYE", 407, "Proxy-Authenticate: Digest realm=r, nonce=m\r\n", "");
-    line.receive_from_stranger(&to_bye.unwrap());
-    assert_eq!((line.count("BYE "), foreign(&line)), (1, 4));
+    line.receive_from_unknown_peer(&to_bye.unwrap());
+    assert_eq!((line.count("BYE "), foreign_challenges(&line)), (1, 4));
     line.respond("BYE", 407, "Proxy-Authenticate: Digest realm=r, nonce=m\r\n", "");
     assert_eq!(line.count("BYE "), 2);
     line.respond("BYE", 200, "", "");
@@ -41,28 +42,28 @@ fn a_stranger_in_the_dialog_gets_no_digest() {
     assert_eq!(line.ended()[0].kind, TerminationKind::LocalBye);
 }
 
-/// The answer's Contact or Record-Route led to it.
+/// The 2xx's Contact or Record-Route can lead to another server.
 #[test]
-fn another_server_of_the_trunk_may_ask_within_the_dialog() {
+fn another_server_of_the_trunk_may_challenge_within_the_dialog() {
     for (source, byes) in
         [("10.0.0.2:5062", 2), ("[::ffff:10.0.0.2]:5060", 2), ("10.0.0.3:5060", 1)]
     {
         let mut line = Line::dial(Transport::Udp);
         line.respond("INVITE", 200, "", SDP);
         line.hang_up();
-        let asked = line.response("BYE", 401, ASKED, "").unwrap();
-        line.receive_from(source, &asked);
-        assert_eq!((line.count("BYE "), foreign(&line)), (byes, 2 - byes), "{source}");
+        let challenge = line.response("BYE", 401, CHALLENGE_HEADER, "").unwrap();
+        line.receive_from(source, &challenge);
+        assert_eq!((line.count("BYE "), foreign_challenges(&line)), (byes, 2 - byes), "{source}");
     }
 }
 
-/// Another dialog, another branch, an earlier number: not an answer to what we asked last.
+/// A response with another dialog, branch or CSeq does not match our last request.
 #[test]
 fn only_the_response_to_our_own_request_counts() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 200, "Allow: UPDATE\r\n", SDP);
-    line.pass(900_000);
-    let real = line.response("UPDATE", 401, ASKED, "").unwrap();
+    line.advance(900_000);
+    let real = line.response("UPDATE", 401, CHALLENGE_HEADER, "").unwrap();
     for forged in [
         real.replace(";tag=b", ";tag=other"),
         real.replace("branch=z9hG4bK", "branch=z9hG4bKx"),
@@ -81,17 +82,17 @@ fn only_the_response_to_our_own_request_counts() {
 
 #[test]
 fn without_a_password_a_challenge_is_a_failure_wherever_it_comes_from() {
-    let mut line = Line::to(Peer { credentials: None, ..peer(Transport::Udp) });
-    let asked = line.response("INVITE", 401, ASKED, "").unwrap();
-    line.receive_from_stranger(&asked);
+    let mut line = Line::with_peer(Peer { credentials: None, ..peer(Transport::Udp) });
+    let challenge = line.response("INVITE", 401, CHALLENGE_HEADER, "").unwrap();
+    line.receive_from_unknown_peer(&challenge);
     let [ended] = line.ended()[..] else { panic!("it has not ended") };
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(401)));
     assert_eq!(ended.text, "the trunk requires a password, but none is configured");
 }
 
-/// What a trunk asks for, one INVITE after another, and what is told when that leads nowhere.
+/// Each row has the challenges to successive INVITEs and the reported error.
 #[test]
-fn a_challenge_that_leads_nowhere_is_told_as_the_trunks_doing() {
+fn failed_authentication_is_attributed_to_the_trunk() {
     let rows: [(&[&str], &str); 4] = [
         (
             &["realm=r, nonce=1", "realm=r, nonce=1, stale=true"],

@@ -1,11 +1,11 @@
-//! Branches that ring, reliable provisional responses and their PRACK (RFC 3262, RFC 3311).
+//! Early dialogs, reliable provisional responses and PRACK (RFC 3262, RFC 3311).
 
 use yunling_switch_contract::ReliableProvisionals;
 
 use super::*;
 
 impl Line {
-    /// A branch says something reliably.
+    /// Delivers a reliable 183 from a branch.
     fn ring(&mut self, tag: &str, rseq: u32, headers: &str, sdp: &str) {
         let headers = format!("Require: 100rel\r\nRSeq: {rseq}\r\n{headers}");
         let text = self.response("INVITE", 183, &headers, sdp).unwrap();
@@ -16,11 +16,11 @@ impl Line {
         self.out.iter().filter(|output| matches!(output, Output::Ringing { .. })).count()
     }
 
-    /// CSeq, RAck and To tag of each PRACK.
+    /// Returns the CSeq, RAck and To tag of each PRACK.
     fn pracks(&self) -> Vec<(u32, String, String)> {
         let read = |text: &String| {
             let prack = Message::parse(text);
-            let tag = prack.tag_of_to().unwrap().to_owned();
+            let tag = prack.to_tag().unwrap().to_owned();
             (prack.cseq(), prack.header("RAck").unwrap().to_owned(), tag)
         };
         self.sent("PRACK ").iter().map(read).collect()
@@ -32,7 +32,7 @@ fn prack(cseq: u32, rack: &str, tag: &str) -> (u32, String, String) {
 }
 
 #[test]
-fn what_is_sent_reliably_is_acknowledged_in_order_and_told_once() {
+fn reliable_responses_are_acknowledged_in_order_and_reported_once() {
     let mut line = Line::dial(Transport::Udp);
     let record = "Record-Route: <sip:10.0.0.7;lr>\r\n";
     line.ring("b", 700, record, "");
@@ -40,13 +40,14 @@ fn what_is_sent_reliably_is_acknowledged_in_order_and_told_once() {
     let first = line.sent("PRACK ")[0].clone();
     assert!(first.starts_with("PRACK sip:b@10.0.0.1 SIP/2.0\r\n"), "{first}");
     assert!(first.contains("Route: <sip:10.0.0.7;lr>\r\n"), "{first}");
-    // It did not get there in time: the same once more, and nothing is told again.
+    // The PRACK was late, so the 183 is retransmitted. The PRACK is resent and nothing is reported
+    // again.
     line.ring("b", 700, record, "");
     assert_eq!(line.sent("PRACK "), [first.clone(), first.clone()]);
     line.respond("PRACK", 200, "", "");
     line.ring("b", 700, record, "");
     assert_eq!(line.count("PRACK "), 3, "its 200 crossed");
-    // One in between is missing.
+    // RSeq 701 is missing.
     line.ring("b", 702, record, "");
     assert_eq!((line.count("PRACK "), line.ringing()), (3, 1));
     line.ring("b", 701, record, "");
@@ -55,7 +56,7 @@ fn what_is_sent_reliably_is_acknowledged_in_order_and_told_once() {
     let last = line.pracks().split_off(3);
     assert_eq!(last, [prack(3, "701 1 INVITE", "b"), prack(4, "702 1 INVITE", "b")]);
     assert_eq!(line.ringing(), 3);
-    // The numbers of the dialog go on behind the answer; its ACK has the INVITE's.
+    // The dialog's CSeq continues after the answer. The ACK uses the INVITE's.
     line.respond("INVITE", 200, "", SDP);
     assert!(line.sent("ACK ")[0].contains("CSeq: 1 ACK"));
     line.hang_up();
@@ -66,28 +67,28 @@ fn what_is_sent_reliably_is_acknowledged_in_order_and_told_once() {
 fn a_prack_is_repeated_until_it_is_answered_and_ends_nothing_when_it_is_not() {
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 1, "", "");
-    line.pass(40_000);
+    line.advance(40_000);
     assert_eq!(line.count("PRACK "), 11, "timer E, until timer F");
     assert_eq!(line.ended().len(), 0, "the peer ends its INVITE itself");
     line.respond("INVITE", 500, "", "");
     assert_eq!(line.ended()[0].sip_code, Some(500));
-    assert!(line.call.is_over());
+    assert!(line.call.is_finished());
 
     let mut line = Line::dial(Transport::Tcp);
     line.ring("b", 1, "", "");
-    line.pass(40_000);
+    line.advance(40_000);
     assert_eq!(line.count("PRACK "), 1);
 }
 
 #[test]
-fn a_prack_that_an_answer_overtakes_goes_on() {
+fn a_prack_overtaken_by_the_2xx_is_still_retransmitted() {
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 1, "", "");
     line.respond("INVITE", 200, "", SDP);
-    line.pass(600);
+    line.advance(600);
     assert_eq!(line.count("PRACK "), 2);
     line.respond("PRACK", 200, "", "");
-    line.pass(10_000);
+    line.advance(10_000);
     assert_eq!(line.count("PRACK "), 2);
     assert_eq!(line.answers(), 1);
 }
@@ -102,12 +103,12 @@ fn a_prack_may_be_challenged() {
     assert_eq!(line.pracks()[1], prack(3, "9 1 INVITE", "b"));
     assert!(pracks[1].contains("Proxy-Authorization: Digest"), "{}", pracks[1]);
     line.respond("PRACK", 407, challenge, "");
-    line.pass(40_000);
+    line.advance(40_000);
     assert_eq!(line.count("PRACK "), 2, "the password was refused");
 }
 
 #[test]
-fn each_branch_has_numbers_of_its_own() {
+fn each_branch_has_its_own_sequence_numbers() {
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 5, "", "");
     line.ring("c", 90, "", "");
@@ -139,65 +140,65 @@ fn an_answer_in_a_reliable_response_is_the_answer() {
     line.ring("b", 1, "", SDP);
     line.respond("PRACK", 200, "", "");
     line.respond("INVITE", 200, "", "");
-    let agreed = |line: &Line| {
+    let answered_port = |line: &Line| {
         line.out.iter().find_map(|output| match output {
-            Output::Answered { agreement, .. } => Some(agreement.remote.port()),
+            Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
             _ => None,
         })
     };
-    assert_eq!(agreed(&line), Some(4_000));
-    // A repetition in the 200 does not undo an UPDATE.
+    assert_eq!(answered_port(&line), Some(4_000));
+    // Repeating the first SDP in the 200 does not undo an UPDATE.
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 1, "", SDP);
-    line.ask("UPDATE", 1, "Content-Type: application/sdp\r\n", &other);
+    line.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &other);
     line.respond("INVITE", 200, "", SDP);
-    assert_eq!(agreed(&line), Some(4_002));
+    assert_eq!(answered_port(&line), Some(4_002));
     // A new description in the 200 is the only one that can work.
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 1, "", SDP);
     line.respond("INVITE", 200, "", &other);
-    assert_eq!(agreed(&line), Some(4_002));
-    // The same after a preview, or another branch's answer.
+    assert_eq!(answered_port(&line), Some(4_002));
+    // The same applies after an unreliable 183, or another branch's answer.
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 183, "", SDP);
     line.ring("c", 1, "", SDP);
     line.respond("INVITE", 200, "", &other);
-    assert_eq!(agreed(&line), Some(4_002));
+    assert_eq!(answered_port(&line), Some(4_002));
 }
 
 #[test]
-fn an_update_of_a_ringing_branch_is_answered_once_our_offer_is() {
+fn an_early_update_is_accepted_once_our_offer_is_answered() {
     let other = SDP.replace("4000", "4002");
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 183, "", SDP);
-    line.ask("UPDATE", 1, "", &other);
+    line.receive_request("UPDATE", 1, "", &other);
     assert_eq!(line.count("SIP/2.0 491"), 1, "RFC 3311 §5.2");
-    line.ask("UPDATE", 2, "", "");
+    line.receive_request("UPDATE", 2, "", "");
     assert_eq!(line.count("SIP/2.0 200"), 1, "it offers nothing");
     line.ring("b", 1, "", SDP);
-    line.ask("UPDATE", 3, "", &other);
+    line.receive_request("UPDATE", 3, "", &other);
     let answer = line.sent("SIP/2.0 200").pop().unwrap();
     assert!(answer.contains("o=- 1 2 IN") && answer.contains("a=sendrecv"), "{answer}");
-    line.ask("UPDATE", 3, "", &other);
+    line.receive_request("UPDATE", 3, "", &other);
     assert_eq!(line.sent("SIP/2.0 200")[1..], [answer.clone(), answer]);
-    line.ask("UPDATE", 4, "", "v=0\r\nm=audio 1 RTP/AVP 18\r\n");
+    line.receive_request("UPDATE", 4, "", "v=0\r\nm=audio 1 RTP/AVP 18\r\n");
     assert_eq!(line.count("SIP/2.0 488"), 1);
-    line.ask("UPDATE", 4, "X: y\r\n", "");
+    line.receive_request("UPDATE", 4, "X: y\r\n", "");
     line.respond("INVITE", 200, "", SDP);
     let answered = line.out.iter().find_map(|output| match output {
-        Output::Answered { agreement, .. } => Some(agreement.remote.port()),
+        Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
     assert_eq!(answered, Some(4_002), "what was agreed on last");
-    // The peer's numbers go on too.
-    line.ask("UPDATE", 2, "Y: z\r\n", "");
+    // The peer's CSeq also continues.
+    line.receive_request("UPDATE", 2, "Y: z\r\n", "");
     assert_eq!(line.count("SIP/2.0 500"), 1);
 }
 
 #[test]
-fn a_peer_without_reliable_responses_is_told_if_they_are_required() {
+fn missing_100rel_support_is_reported_if_required() {
     let required = ReliableProvisionals::Required;
-    let mut line = Line::to(Peer { reliable: required, ..peer(Transport::Udp) });
+    let mut line = Line::with_peer(Peer { reliable: required, ..peer(Transport::Udp) });
     assert!(line.sent("INVITE ")[0].contains("Require: 100rel\r\n"));
     line.respond("INVITE", 420, "Unsupported: 100rel\r\n", "");
     let ended = line.ended()[0];
@@ -209,18 +210,18 @@ fn a_peer_without_reliable_responses_is_told_if_they_are_required() {
 }
 
 impl Line {
-    /// Ports of the descriptions whose media was to be heard before the answer.
-    fn heard(&self) -> Vec<u16> {
+    /// Returns the ports of the reported early media.
+    fn early_media_ports(&self) -> Vec<u16> {
         self.out
             .iter()
             .filter_map(|output| match output {
-                Output::Early(agreement) => Some(agreement.remote.port()),
+                Output::EarlyMedia(negotiated) => Some(negotiated.remote.port()),
                 _ => None,
             })
             .collect()
     }
 
-    /// A branch rings with media of its own, if it is reliable with this RSeq.
+    /// Delivers a 183 with a branch's own SDP. It is reliable if `rseq` is set.
     fn ring_from(&mut self, tag: &str, rseq: Option<u32>, port: u16) {
         let sdp = SDP.replace("4000", &port.to_string());
         match rseq {
@@ -234,21 +235,21 @@ impl Line {
 }
 
 #[test]
-fn the_branch_that_described_its_media_last_is_heard_until_one_answers() {
+fn early_media_follows_the_latest_sdp_until_the_answer() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 180, "", "");
-    assert_eq!(line.heard(), [0u16; 0]);
+    assert_eq!(line.early_media_ports(), [0u16; 0]);
     line.ring_from("b", None, 4000);
     line.ring_from("b", None, 4000);
-    assert_eq!(line.heard(), [4000], "said again");
+    assert_eq!(line.early_media_ports(), [4000], "said again");
     line.ring_from("c", None, 5000);
     line.respond("INVITE", 180, "", "");
-    assert_eq!(line.heard(), [4000, 5000]);
+    assert_eq!(line.early_media_ports(), [4000, 5000]);
     line.ring_from("b", None, 4002);
-    assert_eq!(line.heard(), [4000, 5000, 4002]);
+    assert_eq!(line.early_media_ports(), [4000, 5000, 4002]);
     line.respond("INVITE", 200, "", "");
     let answered = line.out.iter().find_map(|output| match output {
-        Output::Answered { agreement, .. } => Some(agreement.remote.port()),
+        Output::Answered { negotiated, .. } => Some(negotiated.remote.port()),
         _ => None,
     });
     assert_eq!(answered, Some(4002), "the answering branch's own");
@@ -260,23 +261,23 @@ fn a_later_response_or_an_update_moves_the_media_of_a_reliable_one() {
     line.ring_from("b", Some(1), 4000);
     line.respond("PRACK", 200, "", "");
     line.ring_from("b", None, 5000);
-    assert_eq!(line.heard(), [4000, 5000]);
+    assert_eq!(line.early_media_ports(), [4000, 5000]);
     let sdp = SDP.replace("4000", "6000");
-    line.ask("UPDATE", 1, "Content-Type: application/sdp\r\n", &sdp);
-    assert_eq!(line.heard(), [4000, 5000, 6000]);
+    line.receive_request("UPDATE", 1, "Content-Type: application/sdp\r\n", &sdp);
+    assert_eq!(line.early_media_ports(), [4000, 5000, 6000]);
 }
 
 #[test]
-fn nobody_is_heard_behind_our_cancel() {
+fn no_early_media_after_our_cancel() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 180, "", "");
     line.hang_up();
     line.ring_from("b", None, 4000);
-    assert_eq!(line.heard(), [0u16; 0]);
+    assert_eq!(line.early_media_ports(), [0u16; 0]);
 }
 
 #[test]
-fn no_request_in_an_early_dialog_is_told_to_end_it() {
+fn no_response_in_an_early_dialog_ends_it() {
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 183, "", SDP);
     let isup = "Content-Type: application/isup\r\n";
@@ -291,7 +292,7 @@ fn no_request_in_an_early_dialog_is_told_to_end_it() {
         ("REFER", "", "", 405),
     ];
     for (cseq, (method, headers, body, status)) in (1..).zip(rows) {
-        line.ask(method, cseq, headers, body);
+        line.receive_request(method, cseq, headers, body);
         let reply = line.sent("SIP/2.0").pop().unwrap();
         assert!(reply.starts_with(&format!("SIP/2.0 {status} ")), "{reply}");
     }

@@ -23,15 +23,16 @@ impl Line {
     }
 
     fn is_gone(&self) -> bool {
-        self.out.iter().any(|output| matches!(output, Output::Gone { .. }))
+        self.out.iter().any(|output| matches!(output, Output::PeerGone { .. }))
     }
 
     fn identify(&mut self, user: &str) {
         self.call.identify(user, self.now);
-        self.pass(0);
+        self.advance(0);
     }
 
-    /// The method and asserted user of each request that had one, without retransmissions.
+    /// Returns the method and asserted user of each request with an identity, without
+    /// retransmissions.
     fn identities(&self) -> Vec<String> {
         let mut sent = self.sent("");
         sent.dedup();
@@ -49,7 +50,7 @@ fn only_408_and_481_to_a_probe_mean_that_the_phone_has_gone() {
         let mut line = answered("");
         line.probe();
         line.respond("OPTIONS", status, "", "");
-        line.pass(60_000);
+        line.advance(60_000);
         assert_eq!(line.is_gone(), [408, 481].contains(&status), "{status}");
         assert_eq!((line.count("OPTIONS"), line.count("BYE")), (1, 0));
     }
@@ -61,11 +62,11 @@ fn a_probe_times_out_after_8_s_on_every_transport() {
         let mut line = ringing(transport);
         line.respond("INVITE", 200, "", SDP);
         line.probe();
-        line.pass(4_000);
+        line.advance(4_000);
         line.probe();
-        line.pass(3_999);
+        line.advance(3_999);
         assert_eq!((line.is_gone(), line.count("OPTIONS")), (false, 5));
-        line.pass(1);
+        line.advance(1);
         assert!(line.is_gone());
     }
 }
@@ -74,26 +75,26 @@ fn a_probe_times_out_after_8_s_on_every_transport() {
 fn a_request_of_the_phone_ends_a_probe() {
     let mut line = answered("");
     line.probe();
-    line.ask("INFO", 1, "", "");
-    line.pass(60_000);
+    line.receive_request("INFO", 1, "", "");
+    line.advance(60_000);
     assert!(!line.is_gone());
 }
 
 #[test]
 fn an_identity_waits_for_the_answer_and_its_ack() {
     let mut line = ringing(Transport::Udp);
-    line.call.timers.acknowledge = Duration::from_millis(400);
+    line.call.timers.ack_delay = Duration::from_millis(400);
     line.identify("1001");
     line.identify("138#");
     line.respond("INVITE", 200, WITH_UPDATE, SDP);
-    line.pass(399);
+    line.advance(399);
     assert_eq!(line.identities(), [""; 0]);
-    line.pass(1);
+    line.advance(1);
     assert_eq!((line.count("ACK"), line.identities()), (1, vec!["UPDATE 138%23".to_owned()]));
     line.identify("");
     assert_eq!(line.identities().len(), 1, "one request at a time");
     line.respond("UPDATE", 200, "", "");
-    line.pass(0);
+    line.advance(0);
     assert_eq!(line.identities(), ["UPDATE 138%23", "UPDATE anonymous"]);
 }
 
@@ -102,15 +103,15 @@ fn an_identity_survives_glare_and_a_refused_update() {
     let mut line = answered(WITH_UPDATE);
     line.identify("138");
     line.respond("UPDATE", 501, "", "");
-    line.pass(0);
-    line.ask("INVITE", 1, "", SDP);
+    line.advance(0);
+    line.receive_request("INVITE", 1, "", SDP);
     assert_eq!(line.count("SIP/2.0 491"), 1);
     line.respond("INVITE", 491, "", "");
-    line.pass(2_099);
+    line.advance(2_099);
     assert_eq!(line.identities(), ["UPDATE 138", "INVITE 138"]);
-    line.pass(1_901);
+    line.advance(1_901);
     line.respond("INVITE", 200, "", SDP);
-    line.pass(60_000);
+    line.advance(60_000);
     assert_eq!(line.identities(), ["UPDATE 138", "INVITE 138", "INVITE 138"]);
 }
 
@@ -120,7 +121,7 @@ fn endless_glare_is_given_up() {
     line.identify("138");
     for _ in 0..20 {
         line.respond("INVITE", 491, "", "");
-        line.pass(4_000);
+        line.advance(4_000);
     }
     let cseqs = line.sent("INVITE").into_iter().map(|text| Message::parse(&text).cseq());
     assert_eq!((cseqs.max(), line.count("BYE")), (Some(10), 0));
@@ -134,9 +135,9 @@ fn a_failed_identity_affects_neither_the_call_nor_its_refresh() {
         if let Some(status) = status {
             line.respond("UPDATE", status, "", "");
         }
-        line.pass(899_999);
+        line.advance(899_999);
         let before = line.count("UPDATE");
-        line.pass(1);
+        line.advance(1);
         assert_eq!((line.count("UPDATE"), line.count("BYE")), (before + 1, 0), "{status:?}");
         assert_eq!(line.identities(), ["UPDATE 138"]);
     }
@@ -145,14 +146,14 @@ fn a_failed_identity_affects_neither_the_call_nor_its_refresh() {
 #[test]
 fn an_identity_does_not_end_a_hold() {
     let mut line = answered("");
-    line.ask("INVITE", 1, "", &format!("{SDP}a=sendonly\r\n"));
+    line.receive_request("INVITE", 1, "", &format!("{SDP}a=sendonly\r\n"));
     line.identify("138");
     assert_eq!(line.identities(), [""; 0], "the phone's re-INVITE has no ACK yet");
-    line.ask("ACK", 1, "", "");
-    line.pass(0);
+    line.receive_request("ACK", 1, "", "");
+    line.advance(0);
     assert!(line.sent("INVITE").pop().unwrap().contains("a=recvonly"));
     line.respond("INVITE", 200, "", SDP);
-    let resumes = |output: &Output| matches!(output, Output::Changed(changed) if changed.send);
+    let resumes = |output: &Output| matches!(output, Output::MediaChanged(changed) if changed.send);
     assert!(!line.out.iter().any(resumes));
 }
 

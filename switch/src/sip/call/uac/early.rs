@@ -1,65 +1,63 @@
-//! The early dialogs of an INVITE, one for each branch that rings (RFC 3261 §12.1), and the PRACK of
-//! what is sent reliably in them (RFC 3262 §4, the client's side).
+//! The early dialogs of an INVITE, one per ringing branch (RFC 3261 §12.1), and the PRACKs for
+//! their reliable responses (RFC 3262 §4, client side).
 
 use std::time::Instant;
 
-use crate::sdp::{Agreement, Session, take_answer};
-use crate::sip::authorizer::Tries;
-use crate::sip::call::{Call, Message, Output, PeerSide, Purpose, Sending, Stage};
+use crate::sdp::{NegotiatedMedia, Session, accept_answer};
+use crate::sip::authorizer::AuthTries;
+use crate::sip::call::{Call, Message, OutgoingMessage, Output, PeerSide, Purpose, Stage};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::options;
 use crate::sip::stack::Method;
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
-/// Branches of an INVITE that may ring at once. What more there are is not acknowledged and not
-/// told: their peers give up by themselves.
-const MOST_BRANCHES: usize = 16;
+/// The maximum number of branches that may ring at once. Further ones are neither acknowledged nor
+/// reported, and their peers time out.
+const MAX_BRANCHES: usize = 16;
 
-/// A branch that rings.
+/// A ringing branch.
 #[derive(Debug)]
-pub(in crate::sip::call) struct Early {
+pub(in crate::sip::call) struct EarlyDialog {
     pub dialog: Dialog,
     pub peer: PeerSide,
-    /// What the last description agreed on.
-    pub agreement: Option<Agreement>,
-    /// A reliable response had the answer to our offer: no later response can have another
+    /// The media negotiated by the last SDP.
+    pub negotiated: Option<NegotiatedMedia>,
+    /// A reliable response carried the answer to our offer. No later response may carry another
     /// (RFC 3261 §13.2.1), and either side may make the next offer.
-    pub is_settled: bool,
-    /// The SDP of its last response.
-    described: String,
+    pub has_final_sdp: bool,
+    /// The SDP of the branch's last response.
+    last_sdp: String,
     prack: Option<Prack>,
 }
 
 /// The last PRACK of a branch.
 #[derive(Debug)]
 struct Prack {
-    /// RSeq of what it acknowledges.
+    /// The RSeq of the acknowledged response.
     rseq: u32,
-    /// RAck.
     rack: String,
-    tries: Tries,
+    tries: AuthTries,
     cseq: u32,
     transaction: ClientTransaction,
-    is_answered: bool,
+    is_finished: bool,
 }
 
-/// What to do with a provisional response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::sip::call) enum Provisional {
-    /// Tell it.
+pub(in crate::sip::call) enum ProvisionalOutcome {
+    /// The response is new and should be reported.
     New,
-    /// It came before, or before its time: nothing is told.
+    /// The response is not reported, for example because it is a duplicate or out of order.
     Dropped,
 }
 
-impl Early {
+impl EarlyDialog {
     /// RFC 3261 §13.2.1 allows one answer, but carriers move the media in a later response, and
     /// only the newest description works. A mere repetition must not undo an UPDATE.
-    pub(in crate::sip::call) fn take_description(&mut self, response: &Message, session: &Session) {
-        if let Some(sdp) = response.sdp().filter(|sdp| *sdp != self.described)
-            && let Ok(agreement) = take_answer(sdp, session)
+    pub(in crate::sip::call) fn apply_sdp(&mut self, response: &Message, session: &Session) {
+        if let Some(sdp) = response.sdp().filter(|sdp| *sdp != self.last_sdp)
+            && let Ok(negotiated) = accept_answer(sdp, session)
         {
-            (self.agreement, self.described) = (Some(agreement), sdp.to_owned());
+            (self.negotiated, self.last_sdp) = (Some(negotiated), sdp.to_owned());
         }
     }
 
@@ -68,42 +66,42 @@ impl Early {
         Self {
             dialog,
             peer,
-            agreement: None,
-            is_settled: false,
-            described: String::new(),
+            negotiated: None,
+            has_final_sdp: false,
+            last_sdp: String::new(),
             prack: None,
         }
     }
 
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
-        let prack = self.prack.as_ref().filter(|prack| !prack.is_answered)?;
+        let prack = self.prack.as_ref().filter(|prack| !prack.is_finished)?;
         prack.transaction.deadline()
     }
 }
 
 /// The branches of one INVITE.
 #[derive(Debug, Default)]
-pub(in crate::sip::call) struct Branches(Vec<Early>);
+pub(in crate::sip::call) struct Branches(Vec<EarlyDialog>);
 
 impl Branches {
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
-        self.0.iter().filter_map(Early::deadline).min()
+        self.0.iter().filter_map(EarlyDialog::deadline).min()
     }
 
-    /// The branch that a request of the peer's is in.
-    pub(in crate::sip::call) fn owner_of(&mut self, request: &Message) -> Option<&mut Early> {
+    /// Returns the branch that a request from the peer belongs to.
+    pub(in crate::sip::call) fn owner_of(&mut self, request: &Message) -> Option<&mut EarlyDialog> {
         self.0.iter_mut().find(|early| early.dialog.owns(request))
     }
 
-    /// The branch that has answered; the rest is over for us.
-    pub(in crate::sip::call) fn take(mut self, to_tag: &str) -> Option<Early> {
+    /// Returns the branch that answered and drops the others.
+    pub(in crate::sip::call) fn into_answered(mut self, to_tag: &str) -> Option<EarlyDialog> {
         let answered = self.0.iter().position(|early| early.dialog.remote_tag() == to_tag)?;
         Some(self.0.swap_remove(answered))
     }
 
-    /// What the branch of this tag agreed on.
-    pub(in crate::sip::call) fn agreement_of(&self, to_tag: &str) -> Option<Agreement> {
-        self.0.iter().find(|early| early.dialog.remote_tag() == to_tag)?.agreement
+    /// Returns the media negotiated by the branch with this tag.
+    pub(in crate::sip::call) fn negotiated_for(&self, to_tag: &str) -> Option<NegotiatedMedia> {
+        self.0.iter().find(|early| early.dialog.remote_tag() == to_tag)?.negotiated
     }
 
     fn find(&mut self, to_tag: &str) -> Option<usize> {
@@ -112,73 +110,75 @@ impl Branches {
 }
 
 impl Call {
-    /// Takes a provisional response with a To tag: keeps its branch, and acknowledges it if it was
-    /// sent reliably. `branches` are those of the INVITE that it answers.
+    /// Handles a provisional response with a To tag: records its branch, and sends a PRACK if it is
+    /// reliable. `branches` belong to the response's INVITE.
     pub(in crate::sip::call) fn on_early_response(
         &mut self,
         branches: &mut Branches,
         response: &Message,
         now: Instant,
         out: &mut Vec<Output>,
-    ) -> Provisional {
-        let to_tag = response.tag_of_to().unwrap_or_default();
+    ) -> ProvisionalOutcome {
+        let to_tag = response.to_tag().unwrap_or_default();
         let index = match branches.find(to_tag) {
             Some(index) => index,
-            None if branches.0.len() >= MOST_BRANCHES => return Provisional::Dropped,
+            None if branches.0.len() >= MAX_BRANCHES => return ProvisionalOutcome::Dropped,
             None => {
-                let dialog = Dialog::of_answer(&self.invite, response, self.trunk);
-                branches.0.push(Early::new(dialog));
+                let dialog = Dialog::from_response(&self.invite, response, self.trunk);
+                branches.0.push(EarlyDialog::new(dialog));
                 branches.0.len() - 1
             }
         };
         let early = &mut branches.0[index];
-        let reliable = options::names(response.headers("Require"), options::RELIABLE);
+        let reliable = options::contains(response.headers("Require"), options::RELIABLE);
         let rseq = response.header("RSeq").and_then(|rseq| rseq.trim().parse::<u32>().ok());
         let rseq = rseq.filter(|_| reliable);
         if let Some(rseq) = rseq {
             match early.prack.as_ref().map(|prack| prack.rseq) {
-                // Ours was lost, or is under way: the same once more, as a proxy would see it.
+                // Our PRACK was lost or is in transit. Resend it unchanged, so that a proxy sees a
+                // retransmission.
                 Some(last) if rseq == last => {
                     early.resend_prack(out);
-                    return Provisional::Dropped;
+                    return ProvisionalOutcome::Dropped;
                 }
-                // One in between is missing; it will be sent again, and this one after it.
-                Some(last) if rseq != last.wrapping_add(1) => return Provisional::Dropped,
+                // An earlier response is missing. The peer will retransmit it, and then this one.
+                Some(last) if rseq != last.wrapping_add(1) => return ProvisionalOutcome::Dropped,
                 Some(_) | None => {}
             }
         }
         early.dialog.refresh_target(response);
-        early.peer.learn(response);
-        early.take_description(response, &self.session);
-        early.is_settled |= rseq.is_some() && response.sdp().is_some() && early.agreement.is_some();
+        early.peer.learn_capabilities(response);
+        early.apply_sdp(response, &self.session);
+        early.has_final_sdp |=
+            rseq.is_some() && response.sdp().is_some() && early.negotiated.is_some();
         if let Some(rseq) = rseq {
             let rack = format!("{rseq} {} {}", response.cseq(), Method::Invite.as_str());
-            self.send_prack(early, (rseq, rack), Tries::default(), now, out);
+            self.send_prack(early, (rseq, rack), AuthTries::default(), now, out);
         }
-        Provisional::New
+        ProvisionalOutcome::New
     }
 
     fn send_prack(
         &mut self,
-        early: &mut Early,
+        early: &mut EarlyDialog,
         (rseq, rack): (u32, String),
-        tries: Tries,
+        tries: AuthTries,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         let authorization =
             self.authorizer.headers(Method::Prack.as_str(), early.dialog.request_uri());
         let request =
-            early.dialog.next_request(Method::Prack, &authorization).header("RAck", &rack).bare();
+            early.dialog.next_request(Method::Prack, &authorization).header("RAck", &rack).finish();
         self.send(request.clone(), early.dialog.hop(), Purpose::Reply, out);
         let transaction =
-            ClientTransaction::other(request, self.trunk.is_reliable(), &self.timers, now);
+            ClientTransaction::non_invite(request, self.trunk.is_reliable(), &self.timers, now);
         let cseq = early.dialog.state().local_cseq;
-        early.prack = Some(Prack { rseq, rack, tries, cseq, transaction, is_answered: false });
+        early.prack = Some(Prack { rseq, rack, tries, cseq, transaction, is_finished: false });
     }
 
-    /// A PRACK that fails, or that nobody answers, ends nothing by itself: whoever sent the response
-    /// reliably ends its INVITE then (RFC 3262 §3), and that is what is told.
+    /// Handles a response to a PRACK. A failure or timeout does not end the call: the peer then
+    /// rejects the INVITE (RFC 3262 §3), and that is reported.
     pub(in crate::sip::call) fn on_prack_response(
         &mut self,
         response: &Message,
@@ -188,23 +188,24 @@ impl Call {
     ) {
         let Stage::Inviting(inviting) = &mut self.stage else {
             if status >= 200 {
-                self.errands.on_response(response);
+                self.background_requests.on_response(response);
             }
             return;
         };
         let mut branches = std::mem::take(&mut inviting.branches);
-        let is_answered = |early: &&mut Early| early.dialog.is_answered_by(response, Method::Prack);
+        let is_answered =
+            |early: &&mut EarlyDialog| early.dialog.matches_response(response, Method::Prack);
         if let Some(early) = branches.0.iter_mut().find(is_answered) {
-            self.settle_prack(early, response, status, now, out);
+            self.handle_prack_response(early, response, status, now, out);
         }
         if let Stage::Inviting(inviting) = &mut self.stage {
             inviting.branches = branches;
         }
     }
 
-    fn settle_prack(
+    fn handle_prack_response(
         &mut self,
-        early: &mut Early,
+        early: &mut EarlyDialog,
         response: &Message,
         status: u16,
         now: Instant,
@@ -213,26 +214,26 @@ impl Call {
         let Some(prack) = early.prack.as_mut().filter(|prack| prack.cseq == response.cseq()) else {
             return;
         };
-        if prack.is_answered {
+        if prack.is_finished {
             return;
         }
         if status < 200 {
-            return prack.transaction.provisional(&self.timers);
+            return prack.transaction.on_provisional(&self.timers);
         }
-        prack.is_answered = true;
+        prack.is_finished = true;
         let mut tries = std::mem::take(&mut prack.tries);
-        if self.authorizer.take(&mut tries, response, status).is_ok() {
+        if self.authorizer.on_challenge(&mut tries, response, status).is_ok() {
             let rack = (prack.rseq, std::mem::take(&mut prack.rack));
             self.send_prack(early, rack, tries, now, out);
         }
     }
 
-    /// A PRACK that an answer overtook goes on by itself.
-    pub(in crate::sip::call) fn leave_prack(&mut self, early: &mut Early) {
+    /// Continues a PRACK that the 2xx overtook as a background request.
+    pub(in crate::sip::call) fn move_prack_to_background(&mut self, early: &mut EarlyDialog) {
         if let Some(prack) = early.prack.take()
-            && !prack.is_answered
+            && !prack.is_finished
         {
-            self.errands.add(Method::Prack, early.dialog.clone(), prack.transaction);
+            self.background_requests.add(Method::Prack, early.dialog.clone(), prack.transaction);
         }
     }
 
@@ -243,23 +244,23 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         for early in &mut branches.0 {
-            let Some(prack) = early.prack.as_mut().filter(|prack| !prack.is_answered) else {
+            let Some(prack) = early.prack.as_mut().filter(|prack| !prack.is_finished) else {
                 continue;
             };
             match prack.transaction.on_time(&self.timers, now) {
-                Due::GaveUp => prack.is_answered = true,
-                Due::Resend => early.resend_prack(out),
-                Due::Nothing => {}
+                TimerAction::TimedOut => prack.is_finished = true,
+                TimerAction::Retransmit => early.resend_prack(out),
+                TimerAction::Wait => {}
             }
         }
     }
 }
 
-impl Early {
+impl EarlyDialog {
     fn resend_prack(&self, out: &mut Vec<Output>) {
         if let Some(prack) = &self.prack {
             let (bytes, hop) = (prack.transaction.request().clone(), self.dialog.hop());
-            out.push(Output::Send(Sending { bytes, hop, purpose: Purpose::Reply }));
+            out.push(Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Reply }));
         }
     }
 }

@@ -1,106 +1,106 @@
-//! From the INVITE to its final response, and CANCEL at every moment in between (RFC 3261 §9, §13).
+//! An outbound INVITE until its final response, and its CANCEL at any point in between (RFC 3261
+//! §9, §13).
 
 use std::time::Instant;
 
-use yunling_switch_contract::{HangUpWhy, ReliableProvisionals, Termination, TerminationKind};
+use yunling_switch_contract::{HangUpReason, ReliableProvisionals, Termination, TerminationKind};
 
-use super::early::{Branches, Early, Provisional};
-use crate::sdp::{Agreement, Unusable, take_answer};
-use crate::sip::authorizer::{Refusal, Tries};
+use super::early::{Branches, EarlyDialog, ProvisionalOutcome};
+use crate::sdp::{NegotiatedMedia, SdpError, accept_answer};
+use crate::sip::authorizer::{AuthError, AuthTries};
 use crate::sip::call::{
-    Call, HeldAck, Hop, MOST_RAISES, Message, Output, Purpose, Sending, Stage, Terms, shortened,
-    termination_of,
+    Call, HeldAck, Hop, MAX_INTERVAL_RAISES, Message, OutgoingMessage, Output, Purpose,
+    SessionTimerParams, Stage, termination_from, termination_text,
 };
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::options;
-use crate::sip::fields::reason::{INCOMPATIBLE, of_hang_up};
+use crate::sip::fields::reason::{INCOMPATIBLE, hang_up_reason};
 use crate::sip::invite::LocalParty;
 use crate::sip::stack::Method;
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
-/// An INVITE under way.
+/// The state of a pending INVITE.
 #[derive(Debug)]
 pub(in crate::sip::call) struct Inviting {
     invite: ClientTransaction,
     cseq: u32,
     authorization: Vec<(&'static str, String)>,
-    cancel: Cancel,
+    cancel: CancelState,
     resent: bool,
     attempts: Attempts,
-    /// The branches that ring.
     pub branches: Branches,
-    /// What the last 18x agreed on, for peers whose 2xx does not repeat it.
-    early: Option<Agreement>,
-    /// Whose media is heard meanwhile: that of the branch that described its own last.
-    heard: Option<Agreement>,
+    /// The media of the last 18x with SDP, for peers whose 2xx does not repeat it.
+    last_18x_media: Option<NegotiatedMedia>,
+    /// The early media in use, from the branch that sent SDP last.
+    reported_media: Option<NegotiatedMedia>,
 }
 
-/// What was tried for this call and what came of it, over all repetitions of the INVITE.
+/// The history of a call's INVITE across all its retries.
 #[derive(Debug, Clone, Default)]
 pub(in crate::sip::call) struct Attempts {
-    tries: Tries,
+    tries: AuthTries,
     /// How often the session interval was raised.
     raises: u32,
-    /// The CSeq of the last INVITE that went over a second connection.
-    sent_anew: u32,
-    reply: Reply,
+    /// The CSeq of the last INVITE that was resent over a new connection.
+    reconnected_cseq: u32,
+    response: ResponseState,
     pub(super) redirects: u8,
-    /// An 18x came.
+    /// An 18x was received.
     pub(super) has_rung: bool,
 }
 
-/// What has come so far.
+/// Whether any INVITE of the call has had a response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-enum Reply {
+enum ResponseState {
     #[default]
-    Nothing,
-    /// Any 1xx, or a response that asked for another INVITE.
-    Something,
+    Awaited,
+    /// A 1xx, or a response that required another INVITE.
+    Received,
 }
 
 #[derive(Debug)]
-enum Cancel {
-    NotWanted,
-    /// Wanted, but no provisional response allows it yet (§9.1).
-    Held(HangUpWhy),
+enum CancelState {
+    NotRequested,
+    /// Requested, but not allowed before a provisional response (§9.1).
+    Held(HangUpReason),
     Sent {
-        /// Absent once the CANCEL itself is answered.
+        /// `None` once the CANCEL has its final response.
         transaction: Option<ClientTransaction>,
         report_at: Instant,
-        over_at: Instant,
+        timeout_at: Instant,
     },
 }
 
 impl Inviting {
-    pub(in crate::sip::call) fn deadline(&self, reported: bool) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self, end_reported: bool) -> Option<Instant> {
         let cancel = match &self.cancel {
-            Cancel::Sent { transaction, report_at, over_at } => {
+            CancelState::Sent { transaction, report_at, timeout_at } => {
                 let resend = transaction.as_ref().and_then(ClientTransaction::deadline);
-                let report = (!reported).then_some(*report_at);
-                [resend, report, Some(*over_at)].into_iter().flatten().min()
+                let report = (!end_reported).then_some(*report_at);
+                [resend, report, Some(*timeout_at)].into_iter().flatten().min()
             }
-            Cancel::NotWanted | Cancel::Held(_) => None,
+            CancelState::NotRequested | CancelState::Held(_) => None,
         };
         [self.invite.deadline(), cancel, self.branches.deadline()].into_iter().flatten().min()
     }
 
-    /// Nothing has come at all, over all repetitions of the INVITE.
+    /// Whether no INVITE of the call has had a response.
     pub(in crate::sip::call) fn is_unanswered(&self) -> bool {
-        self.attempts.reply == Reply::Nothing
+        self.attempts.response == ResponseState::Awaited
     }
 
-    /// The INVITE is on its first way out.
-    pub(in crate::sip::call) fn is_first_sending(&self) -> bool {
+    /// Whether the INVITE has had neither a response nor a retransmission.
+    pub(in crate::sip::call) fn is_first_transmission(&self) -> bool {
         self.is_unanswered() && !self.resent
     }
 
     fn is_cancelled(&self) -> bool {
-        !matches!(self.cancel, Cancel::NotWanted)
+        !matches!(self.cancel, CancelState::NotRequested)
     }
 }
 
 impl Call {
-    /// Sends an INVITE, the first one or one that does what a response to the one before asked for.
+    /// Sends the first INVITE, or a retry that a response required.
     pub(in crate::sip::call) fn send_invite(
         &mut self,
         cseq: u32,
@@ -110,46 +110,46 @@ impl Call {
     ) {
         let authorization = self.authorizer.headers("INVITE", &self.invite.uri);
         let sdp = self.session.offer();
-        let mut further = authorization.clone();
-        further.extend(self.terms.iter().flat_map(Terms::headers));
-        let request = self.invite.request(cseq, &sdp, &further);
+        let mut extra_headers = authorization.clone();
+        extra_headers.extend(self.timer_params.iter().flat_map(SessionTimerParams::headers));
+        let request = self.invite.request(cseq, &sdp, &extra_headers);
         let reliable = self.trunk.is_reliable();
         self.send(request.clone(), Hop::Known(self.trunk), Purpose::Invite, out);
         self.stage = Stage::Inviting(Inviting {
-            invite: ClientTransaction::invite(request, reliable, &self.timers, now),
+            invite: ClientTransaction::is_invite(request, reliable, &self.timers, now),
             cseq,
             authorization,
-            cancel: Cancel::NotWanted,
+            cancel: CancelState::NotRequested,
             resent: false,
             attempts,
             branches: Branches::default(),
-            early: None,
-            heard: None,
+            last_18x_media: None,
+            reported_media: None,
         });
     }
 
-    /// Whether the INVITE goes once more over a new connection when its own is lost: nothing was said
-    /// to it yet, so nothing rings. Many trunks close theirs behind a challenge, some after a silence,
-    /// just as a call begins. One that has taken it all the same knows it by its branch (RFC 3261
-    /// §17.2.3).
+    /// Whether to resend the INVITE over a new connection if its own is lost. That is safe while it
+    /// has had no response, because nothing is ringing. Many trunks close the connection after a
+    /// challenge, and some close an idle one just as a call starts. A trunk that did receive the
+    /// INVITE recognises its branch (RFC 3261 §17.2.3).
     pub(crate) fn wants_reconnection(&self) -> bool {
         let Stage::Inviting(inviting) = &self.stage else { return false };
-        !self.reported
+        !self.end_reported
             && !inviting.invite_is_proceeding()
-            && inviting.attempts.sent_anew != inviting.cseq
+            && inviting.attempts.reconnected_cseq != inviting.cseq
     }
 
-    /// There is a new connection; `local` is how we present ourselves over it.
+    /// Resends the INVITE over a new connection, on which our address is `local`.
     pub(crate) fn on_reconnected(
         &mut self,
         local: LocalParty,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        match std::mem::replace(&mut self.stage, Stage::Over) {
+        match std::mem::replace(&mut self.stage, Stage::Terminated) {
             Stage::Inviting(Inviting { cseq, mut attempts, .. }) => {
                 self.invite.local = local;
-                attempts.sent_anew = cseq;
+                attempts.reconnected_cseq = cseq;
                 self.send_invite(cseq, attempts, now, out);
             }
             stage => self.stage = stage,
@@ -163,24 +163,24 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        if self.dialog().is_some_and(|dialog| dialog.is_answered_by(response, Method::Invite)) {
+        if self.dialog().is_some_and(|dialog| dialog.matches_response(response, Method::Invite)) {
             return self.on_reinvite_response(response, status, now, out);
         }
         if !self.invite.owns(response) {
             return;
         }
         if status >= 200 {
-            let to_tag = response.tag_of_to().unwrap_or_default();
+            let to_tag = response.to_tag().unwrap_or_default();
             let sent = self.acks.iter().find(|ack| ack.is_for(response.cseq(), to_tag));
             if let Some(ack) = sent {
-                // A repetition: our ACK was lost, or went to the wrong place.
-                self.doubts_route |= status < 300 && self.held.is_none();
+                // A retransmission: our ACK was lost or misrouted.
+                self.route_is_suspect |= status < 300 && self.held_ack.is_none();
                 self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::Reply, out);
-                self.held = None;
+                self.held_ack = None;
                 return;
             }
         }
-        match std::mem::replace(&mut self.stage, Stage::Over) {
+        match std::mem::replace(&mut self.stage, Stage::Terminated) {
             Stage::Inviting(inviting) if inviting.cseq == response.cseq() => match status {
                 ..200 => self.on_provisional(inviting, response, status, now, out),
                 200..300 => self.on_answer(inviting, response, now, out),
@@ -189,7 +189,7 @@ impl Call {
             stage => {
                 self.stage = stage;
                 if (200..300).contains(&status) {
-                    self.refuse_fork(response, now, out);
+                    self.end_extra_fork(response, now, out);
                 } else if status >= 300 {
                     self.acknowledge_failure(response, out);
                 }
@@ -206,37 +206,42 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let first = inviting.is_unanswered();
-        inviting.attempts.reply = Reply::Something;
+        inviting.attempts.response = ResponseState::Received;
         inviting.attempts.has_rung |= (180..190).contains(&status);
-        inviting.invite.provisional(&self.timers);
-        let has_tag = status > 100 && response.tag_of_to().is_some();
+        inviting.invite.on_provisional(&self.timers);
+        let has_tag = status > 100 && response.to_tag().is_some();
         if has_tag
             && self.on_early_response(&mut inviting.branches, response, now, out)
-                == Provisional::Dropped
+                == ProvisionalOutcome::Dropped
         {
             self.stage = Stage::Inviting(inviting);
             return;
         }
         match inviting.cancel {
-            Cancel::Held(why) => return self.send_cancel(inviting, why, now, out),
-            // An 18x is told behind our CANCEL too: somebody is being rung, and must not be rung
-            // again over another trunk.
-            Cancel::NotWanted | Cancel::Sent { .. } if (180..190).contains(&status) => {
-                let early = response.sdp().and_then(|sdp| take_answer(sdp, &self.session).ok());
-                inviting.early = early.or(inviting.early);
-                if !self.reported {
+            CancelState::Held(reason) => return self.send_cancel(inviting, reason, now, out),
+            // An 18x is reported even after our CANCEL, because the callee is ringing and must not
+            // be rung again over another trunk.
+            CancelState::NotRequested | CancelState::Sent { .. }
+                if (180..190).contains(&status) =>
+            {
+                let early = response.sdp().and_then(|sdp| accept_answer(sdp, &self.session).ok());
+                inviting.last_18x_media = early.or(inviting.last_18x_media);
+                if !self.end_reported {
                     out.push(Output::Ringing { code: status, early_media: early.is_some() });
                 }
-                let of_branch =
-                    response.tag_of_to().and_then(|tag| inviting.branches.agreement_of(tag));
-                let heard = early.and(of_branch).or(early);
-                if heard.is_some() && heard != inviting.heard && !inviting.is_cancelled() {
-                    inviting.heard = heard;
-                    out.extend(heard.map(Output::Early));
+                let branch_media =
+                    response.to_tag().and_then(|tag| inviting.branches.negotiated_for(tag));
+                let early_media = early.and(branch_media).or(early);
+                if early_media.is_some()
+                    && early_media != inviting.reported_media
+                    && !inviting.is_cancelled()
+                {
+                    inviting.reported_media = early_media;
+                    out.extend(early_media.map(Output::EarlyMedia));
                 }
             }
-            Cancel::NotWanted if first => out.push(Output::Trying),
-            Cancel::NotWanted | Cancel::Sent { .. } => {}
+            CancelState::NotRequested if first => out.push(Output::Trying),
+            CancelState::NotRequested | CancelState::Sent { .. } => {}
         }
         self.stage = Stage::Inviting(inviting);
     }
@@ -248,47 +253,49 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let mut dialog = Dialog::of_answer(&self.invite, response, self.trunk);
-        let mut early = inviting.branches.take(response.tag_of_to().unwrap_or_default());
+        let mut dialog = Dialog::from_response(&self.invite, response, self.trunk);
+        let mut early = inviting.branches.into_answered(response.to_tag().unwrap_or_default());
         if let Some(early) = &mut early {
             dialog.continue_from(&early.dialog);
-            self.leave_prack(early);
-            early.take_description(response, &self.session);
+            self.move_prack_to_background(early);
+            early.apply_sdp(response, &self.session);
         }
         let hop = dialog.hop();
         let ack = dialog.ack(response.cseq(), &inviting.authorization);
         self.remember_ack(response, ack.clone(), hop.clone());
-        self.held = Some(HeldAck { bytes: ack, hop, until: now + self.timers.acknowledge });
-        let (settled, agreed_early, mut peer) = match early {
-            Some(Early { peer, agreement, is_settled, .. }) => {
-                (agreement.filter(|_| is_settled), agreement.or(inviting.early), peer)
+        self.held_ack = Some(HeldAck { bytes: ack, hop, send_by: now + self.timers.ack_delay });
+        let (final_media, early_media, mut peer) = match early {
+            Some(EarlyDialog { peer, negotiated, has_final_sdp, .. }) => {
+                (negotiated.filter(|_| has_final_sdp), negotiated.or(inviting.last_18x_media), peer)
             }
-            None => (None, inviting.early, Default::default()),
+            None => (None, inviting.last_18x_media, Default::default()),
         };
-        peer.learn(response);
-        if let Cancel::Held(_) | Cancel::Sent { .. } = inviting.cancel {
-            let termination = termination_of(TerminationKind::CancelledAfterAnswer, response);
-            return self.leave(dialog, peer, termination, None, now, out);
+        peer.learn_capabilities(response);
+        if let CancelState::Held(_) | CancelState::Sent { .. } = inviting.cancel {
+            let termination = termination_from(TerminationKind::CancelledAfterAnswer, response);
+            return self.terminate(dialog, peer, termination, None, now, out);
         }
-        let agreed = match (settled, response.sdp(), agreed_early) {
-            (Some(settled), _, _) => Ok(settled),
-            (None, Some(sdp), _) => take_answer(sdp, &self.session),
+        let negotiation = match (final_media, response.sdp(), early_media) {
+            (Some(final_media), _, _) => Ok(final_media),
+            (None, Some(sdp), _) => accept_answer(sdp, &self.session),
             (None, None, Some(early)) => Ok(early),
-            (None, None, None) => Err(Unusable::Missing),
+            (None, None, None) => Err(SdpError::Missing),
         };
-        match agreed {
-            Ok(agreement) => {
-                if self.timers.acknowledge.is_zero() {
+        match negotiation {
+            Ok(negotiated) => {
+                if self.timers.ack_delay.is_zero() {
                     self.acknowledge(out);
                 }
-                let clock =
-                    self.terms.as_ref().map(|terms| terms.agreed(response, &self.timers, now));
-                self.establish(dialog, peer, agreement, clock, now, out);
+                let clock = self
+                    .timer_params
+                    .as_ref()
+                    .map(|params| params.clock_after_invite(response, &self.timers, now));
+                self.establish(dialog, peer, negotiated, clock, now, out);
             }
-            Err(why) => {
-                let mut termination = termination_of(TerminationKind::NoCommonMedia, response);
-                termination.text = why.to_string();
-                self.leave(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
+            Err(reason) => {
+                let mut termination = termination_from(TerminationKind::NoCommonMedia, response);
+                termination.text = reason.to_string();
+                self.terminate(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
             }
         }
     }
@@ -303,33 +310,33 @@ impl Call {
     ) {
         self.acknowledge_failure(response, out);
         if inviting.is_cancelled() {
-            return self.end(termination_of(TerminationKind::Cancelled, response), out);
+            return self.report_end(termination_from(TerminationKind::Cancelled, response), out);
         }
         let Inviting { cseq, mut attempts, .. } = inviting;
-        attempts.reply = Reply::Something;
+        attempts.response = ResponseState::Received;
         if let Some(target) = self.redirect_target(&attempts, response, status) {
             self.trunk = target;
             self.invite.redirect(target.address);
             out.push(Output::Redirected(target));
             // The other server may send its own challenge.
-            (attempts.redirects, attempts.tries) = (attempts.redirects + 1, Tries::default());
+            (attempts.redirects, attempts.tries) = (attempts.redirects + 1, AuthTries::default());
             return self.send_invite(cseq + 1, attempts, now, out);
         }
         out.extend(self.forward_target(response, status).map(Output::Forwarded));
-        let why = match self.take_demand(&mut attempts, response, status) {
+        let reason = match self.prepare_retry(&mut attempts, response, status) {
             Ok(()) => return self.send_invite(cseq + 1, attempts, now, out),
-            Err(why) => why,
+            Err(reason) => reason,
         };
-        let mut termination = termination_of(TerminationKind::Rejected, response);
-        if let Some(why) = why {
-            termination.text = shortened(&format!("the trunk {why}"));
+        let mut termination = termination_from(TerminationKind::Rejected, response);
+        if let Some(reason) = reason {
+            termination.text = termination_text(&format!("the trunk {reason}"));
         }
-        self.end(termination, out);
+        self.report_end(termination, out);
     }
 
-    /// Whether a failure only asks for another INVITE, and we can send that one. If not: what the
-    /// trunk does that its own words may not tell, if there is anything.
-    fn take_demand(
+    /// Prepares another INVITE if the failure only requires one. Otherwise returns an error, with a
+    /// description of the trunk's behaviour if its reason phrase may not be enough.
+    fn prepare_retry(
         &mut self,
         attempts: &mut Attempts,
         response: &Message,
@@ -337,54 +344,60 @@ impl Call {
     ) -> Result<(), Option<String>> {
         match status {
             401 | 407 => {
-                let taken = self.authorizer.take(&mut attempts.tries, response, status);
-                taken.map_err(|why: Refusal| Some(why.to_string()))
+                let result = self.authorizer.on_challenge(&mut attempts.tries, response, status);
+                result.map_err(|reason: AuthError| Some(reason.to_string()))
             }
             422 => {
-                let raised = attempts.raises < MOST_RAISES
-                    && self.terms.as_mut().is_some_and(|terms| terms.raise_for_invite(response));
+                let raised = attempts.raises < MAX_INTERVAL_RAISES
+                    && self
+                        .timer_params
+                        .as_mut()
+                        .is_some_and(|params| params.raise_for_invite(response));
                 attempts.raises += 1;
-                let why = "rejects every session interval as too small, including its own minimum";
-                if raised { Ok(()) } else { Err(Some(why.to_owned())) }
+                let reason =
+                    "rejects every session interval as too small, including its own minimum";
+                if raised { Ok(()) } else { Err(Some(reason.to_owned())) }
             }
             420 if self.invite.reliable == ReliableProvisionals::Required
-                && options::names(response.headers("Unsupported"), options::RELIABLE) =>
+                && options::contains(response.headers("Unsupported"), options::RELIABLE) =>
             {
-                let why =
+                let reason =
                     "does not support reliable provisional responses, which its settings require";
-                Err(Some(why.to_owned()))
+                Err(Some(reason.to_owned()))
             }
             _ => Err(None),
         }
     }
 
     fn acknowledge_failure(&mut self, response: &Message, out: &mut Vec<Output>) {
-        let (ack, hop) = (self.invite.ack_of_failure(response), Hop::Known(self.trunk));
+        let (ack, hop) = (self.invite.failure_ack(response), Hop::Known(self.trunk));
         self.remember_ack(response, ack.clone(), hop.clone());
         self.send(ack, hop, Purpose::Reply, out);
     }
 
-    /// The platform wants it to end before an answer. Without any reply to the present INVITE there
-    /// is nothing that a CANCEL may be sent for yet: the leg is reported at once, and the CANCEL
-    /// waits behind it. A challenge is no reply in that sense: it ended the INVITE before.
+    /// Cancels the call before the answer. If the current INVITE has had no response, a CANCEL is
+    /// not allowed yet: the end is reported at once and the CANCEL is held. A challenge does not
+    /// count, because it ended the previous INVITE.
     pub(in crate::sip::call) fn cancel(
         &mut self,
         mut inviting: Inviting,
-        why: HangUpWhy,
+        reason: HangUpReason,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        match (&inviting.cancel, inviting.attempts.reply) {
-            (Cancel::NotWanted, Reply::Something) if inviting.invite_is_proceeding() => {
-                self.send_cancel(inviting, why, now, out);
+        match (&inviting.cancel, inviting.attempts.response) {
+            (CancelState::NotRequested, ResponseState::Received)
+                if inviting.invite_is_proceeding() =>
+            {
+                self.send_cancel(inviting, reason, now, out);
             }
-            (Cancel::NotWanted, _) => {
-                inviting.cancel = Cancel::Held(why);
-                inviting.invite.stop_resending();
-                let no_reply = matches!(why, HangUpWhy::NoReply | HangUpWhy::RingTimeout);
+            (CancelState::NotRequested, _) => {
+                inviting.cancel = CancelState::Held(reason);
+                inviting.invite.stop_retransmitting();
+                let no_reply = matches!(reason, HangUpReason::NoReply | HangUpReason::RingTimeout);
                 let kind =
                     if no_reply { TerminationKind::NoReply } else { TerminationKind::Cancelled };
-                self.end(Termination::new(kind), out);
+                self.report_end(Termination::new(kind), out);
                 self.stage = Stage::Inviting(inviting);
             }
             _ => self.stage = Stage::Inviting(inviting),
@@ -394,17 +407,17 @@ impl Call {
     fn send_cancel(
         &mut self,
         mut inviting: Inviting,
-        why: HangUpWhy,
+        reason: HangUpReason,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let request = self.invite.cancel(inviting.cseq, Some(of_hang_up(why)));
+        let request = self.invite.cancel(inviting.cseq, Some(hang_up_reason(reason)));
         self.send(request.clone(), Hop::Known(self.trunk), Purpose::Cancel, out);
         let reliable = self.trunk.is_reliable();
-        inviting.cancel = Cancel::Sent {
-            transaction: Some(ClientTransaction::other(request, reliable, &self.timers, now)),
-            report_at: now + self.timers.farewell,
-            over_at: now + self.timers.t1x64(),
+        inviting.cancel = CancelState::Sent {
+            transaction: Some(ClientTransaction::non_invite(request, reliable, &self.timers, now)),
+            report_at: now + self.timers.teardown,
+            timeout_at: now + self.timers.t1x64(),
         };
         self.stage = Stage::Inviting(inviting);
     }
@@ -413,8 +426,8 @@ impl Call {
         if !self.invite.owns(response) || status < 200 {
             return;
         }
-        // Whatever it says: the INVITE's own final response is what counts.
-        if let Stage::Inviting(Inviting { cancel: Cancel::Sent { transaction, .. }, .. }) =
+        // The status is irrelevant: only the INVITE's final response counts.
+        if let Stage::Inviting(Inviting { cancel: CancelState::Sent { transaction, .. }, .. }) =
             &mut self.stage
         {
             *transaction = None;
@@ -428,30 +441,30 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         match inviting.invite.on_time(&self.timers, now) {
-            Due::GaveUp => {
-                self.end(Termination::new(TerminationKind::NoReply), out);
+            TimerAction::TimedOut => {
+                self.report_end(Termination::new(TerminationKind::NoReply), out);
                 return;
             }
-            Due::Resend => {
+            TimerAction::Retransmit => {
                 inviting.resent = true;
                 let bytes = inviting.invite.request().clone();
                 self.send(bytes, Hop::Known(self.trunk), Purpose::Invite, out);
             }
-            Due::Nothing => {}
+            TimerAction::Wait => {}
         }
         self.branches_on_time(&mut inviting.branches, now, out);
-        if let Cancel::Sent { transaction, report_at, over_at } = &mut inviting.cancel {
+        if let CancelState::Sent { transaction, report_at, timeout_at } = &mut inviting.cancel {
             if let Some(cancel) = transaction
-                && cancel.on_time(&self.timers, now) == Due::Resend
+                && cancel.on_time(&self.timers, now) == TimerAction::Retransmit
             {
                 let bytes = cancel.request().clone();
                 let hop = Hop::Known(self.trunk);
-                out.push(Output::Send(Sending { bytes, hop, purpose: Purpose::Cancel }));
+                out.push(Output::Send(OutgoingMessage { bytes, hop, purpose: Purpose::Cancel }));
             }
-            if now >= *report_at && !self.reported {
-                self.end(Termination::new(TerminationKind::Cancelled), out);
+            if now >= *report_at && !self.end_reported {
+                self.report_end(Termination::new(TerminationKind::Cancelled), out);
             }
-            if now >= *over_at {
+            if now >= *timeout_at {
                 return;
             }
         }
@@ -460,7 +473,7 @@ impl Call {
 }
 
 impl Inviting {
-    /// A provisional response to the present INVITE came: its timers are off.
+    /// Whether the current INVITE has had a provisional response, which stops its timers.
     pub(in crate::sip::call) fn invite_is_proceeding(&self) -> bool {
         self.invite.deadline().is_none()
     }

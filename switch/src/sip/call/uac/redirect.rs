@@ -11,14 +11,16 @@ use crate::sip::stack::Target;
 const MAX_REDIRECTS: u8 = 3;
 
 impl Call {
-    /// The user that a phone forwards the call to. The platform routes it, so the host is ignored.
+    /// Returns the user that a phone forwards the call to. The platform routes it, so the host is
+    /// ignored.
     pub(super) fn forward_target(&self, response: &Message, status: u16) -> Option<String> {
         let contact = response.contact().filter(|_| self.invite.is_phone && status < 400)?;
         Some(user_of(contact)).filter(|user| !user.is_empty())
     }
 
-    /// The first Contact with the same number at another address of the trunk. Another number would
-    /// bypass the gate, and another host would get to challenge the trunk's password.
+    /// Returns the first Contact with the same number at another address of the trunk. Another
+    /// number would bypass the outbound policy, and another host could challenge for the trunk's
+    /// password.
     pub(super) fn redirect_target(
         &self,
         attempts: &Attempts,
@@ -40,7 +42,7 @@ impl Call {
             let is_same_host = uri.host.eq_ignore_ascii_case(ours.host);
             let ip = if is_same_host { self.trunk.address.ip() } else { uri.host.parse().ok()? };
             let address =
-                SocketAddr::new(ip, uri.port.unwrap_or(self.trunk.transport.usual_port()));
+                SocketAddr::new(ip, uri.port.unwrap_or(self.trunk.transport.default_port()));
             let is_allowed = self.authorizer.is_server(ip)
                 && address != self.trunk.address
                 && uri.transport.is_none_or(|transport| transport == self.trunk.transport);

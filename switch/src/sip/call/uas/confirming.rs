@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use yunling_switch_contract::{Termination, TerminationKind};
 
-use crate::sdp::{Unusable, take_answer};
-use crate::sip::call::{AwaitedAck, Call, Clock, Output, PeerSide, Stage};
+use crate::sdp::{SdpError, accept_answer};
+use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, SessionClock, Stage};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::reason::INCOMPATIBLE;
 use crate::sip::stack::Message;
@@ -15,7 +15,7 @@ use crate::sip::stack::Message;
 pub(in crate::sip::call) struct Confirming {
     pub dialog: Dialog,
     pub peer: PeerSide,
-    pub clock: Option<Clock>,
+    pub clock: Option<SessionClock>,
     pub bye: Option<DeferredBye>,
 }
 
@@ -28,8 +28,8 @@ pub(in crate::sip::call) struct DeferredBye {
 }
 
 impl Confirming {
-    pub(in crate::sip::call) fn deadline(&self, reported: bool) -> Option<Instant> {
-        let report = self.bye.as_ref().filter(|_| !reported).map(|bye| bye.report_at);
+    pub(in crate::sip::call) fn deadline(&self, end_reported: bool) -> Option<Instant> {
+        let report = self.bye.as_ref().filter(|_| !end_reported).map(|bye| bye.report_at);
         self.peer.awaited_ack.iter().map(AwaitedAck::deadline).chain(report).min()
     }
 }
@@ -45,7 +45,7 @@ impl Call {
             peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.cseq == ack.cseq())
         };
         let Confirming { dialog, mut peer, clock, bye } =
-            match std::mem::replace(&mut self.stage, Stage::Over) {
+            match std::mem::replace(&mut self.stage, Stage::Terminated) {
                 Stage::Confirming(confirming) if is_awaited(&confirming.peer) => confirming,
                 stage => {
                     self.stage = stage;
@@ -54,16 +54,16 @@ impl Call {
             };
         peer.awaited_ack = None;
         if let Some(bye) = bye {
-            return self.leave(dialog, peer, bye.termination, bye.reason, now, out);
+            return self.terminate(dialog, peer, bye.termination, bye.reason, now, out);
         }
-        match ack.sdp().ok_or(Unusable::Missing).and_then(|sdp| take_answer(sdp, &self.session)) {
-            Ok(agreement) => self.establish(dialog, peer, agreement, clock, now, out),
-            Err(why) => {
+        match ack.sdp().ok_or(SdpError::Missing).and_then(|sdp| accept_answer(sdp, &self.session)) {
+            Ok(negotiated) => self.establish(dialog, peer, negotiated, clock, now, out),
+            Err(error) => {
                 let termination = Termination {
-                    text: why.to_string(),
+                    text: error.to_string(),
                     ..Termination::new(TerminationKind::NoCommonMedia)
                 };
-                self.leave(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
+                self.terminate(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
             }
         }
     }
@@ -75,12 +75,12 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         if let Some(bye) = confirming.bye.as_ref().filter(|bye| bye.report_at <= now) {
-            self.end(bye.termination.clone(), out);
+            self.report_end(bye.termination.clone(), out);
         }
-        if self.resend_answer(&mut confirming.peer, now, out) {
+        if self.resend_2xx(&mut confirming.peer, now, out) {
             self.stage = Stage::Confirming(confirming);
         } else {
-            self.leave_unacknowledged(confirming.dialog, confirming.peer, now, out);
+            self.terminate_unacknowledged(confirming.dialog, confirming.peer, now, out);
         }
     }
 }

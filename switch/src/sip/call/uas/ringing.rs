@@ -2,34 +2,34 @@
 
 use std::time::Instant;
 
-use yunling_switch_contract::{HangUpWhy, ReliableProvisionals, Termination, TerminationKind};
+use yunling_switch_contract::{HangUpReason, ReliableProvisionals, Termination, TerminationKind};
 
 use super::confirming::Confirming;
 use super::screening::{Status, screen};
 use super::transaction::InviteServer;
-use crate::sdp::{Agreement, Unusable, take_answer, take_offer};
-use crate::sip::call::established::session_timer::{self, Answer};
+use crate::sdp::{NegotiatedMedia, SdpError, accept_answer, answer_offer};
+use crate::sip::call::established::session_timer::{self, TimerDecision};
 use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, Stage};
 use crate::sip::compose::Composer;
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::UriParts;
 use crate::sip::fields::options;
-use crate::sip::fields::reason::of_hang_up;
+use crate::sip::fields::reason::hang_up_reason;
 use crate::sip::stack::{Message, Method, Target};
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
 /// Proxies cancel an INVITE that shows no progress for three minutes (§13.3.1.1).
-const RING_AGAIN_S: u32 = 60;
+const RINGING_INTERVAL_S: u32 = 60;
 
 #[derive(Debug)]
 pub(in crate::sip::call) struct Ringing {
     server: InviteServer,
     dialog: Dialog,
-    /// Absent until the caller answers our offer, if the INVITE had none.
-    agreement: Option<Agreement>,
+    /// `None` until the caller answers our offer, if the INVITE had none.
+    negotiated: Option<NegotiatedMedia>,
     /// The RSeq of the last reliable 180.
     rseq: u32,
-    /// That 180 until its PRACK. It is retransmitted like an INVITE.
+    /// The reliable 180 that awaits its PRACK. It is retransmitted like an INVITE.
     unacknowledged: Option<ClientTransaction>,
     ring_at: Option<Instant>,
     wants_answer: bool,
@@ -44,46 +44,52 @@ impl Ringing {
         }
     }
 
-    fn agree(&mut self, agreed: Result<Agreement, Unusable>, now: Instant, out: &mut Vec<Output>) {
-        match agreed {
-            Ok(agreement) => self.agreement = Some(agreement),
-            Err(why) => {
+    fn apply_negotiation(
+        &mut self,
+        negotiation: Result<NegotiatedMedia, SdpError>,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) {
+        match negotiation {
+            Ok(negotiated) => self.negotiated = Some(negotiated),
+            Err(error) => {
                 let termination = Termination {
-                    text: why.to_string(),
+                    text: error.to_string(),
                     ..Termination::new(TerminationKind::NoCommonMedia)
                 };
-                self.server.refuse(&why.into(), termination, now, out);
+                self.server.reject(&error.into(), termination, now, out);
             }
         }
     }
 }
 
 impl Call {
-    /// Makes a new call the inbound call of `server`, which may be cancelled already.
+    /// Turns a new call into the inbound call of `server`, which may already be cancelled.
     pub(crate) fn accept(&mut self, mut server: InviteServer, now: Instant, out: &mut Vec<Output>) {
         if let Err(status) =
             screen(server.request(), self.invite.session_timer, self.session.srtp_mode())
         {
-            server.refuse(&status, Termination::new(TerminationKind::Rejected), now, out);
+            server.reject(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
-        self.received = Some(server.finished());
+        self.inbound_invite = Some(server.to_finished());
         // Without a proxy in between, a Contact elsewhere suggests NAT.
         let contact = server.request().contact().and_then(UriParts::parse);
-        self.doubts_route = server.request().header("Record-Route").is_none()
+        self.route_is_suspect = server.request().header("Record-Route").is_none()
             && contact.is_some_and(|contact| contact.host.parse() != Ok(self.trunk.address.ip()));
-        let agreed = server.request().sdp().map(|offer| take_offer(offer, &mut self.session));
+        let negotiation =
+            server.request().sdp().map(|offer| answer_offer(offer, &mut self.session));
         let dialog = Dialog::inbound(server.dialog(), &self.invite, self.trunk);
         let mut ringing = Box::new(Ringing {
             server,
             dialog,
-            agreement: None,
+            negotiated: None,
             rseq: self.invite.ids.session_id() >> 2,
             unacknowledged: None,
             ring_at: None,
             wants_answer: false,
         });
-        if let Some(agreed) = agreed {
-            ringing.agree(agreed.map(|(agreement, _)| agreement), now, out);
+        if let Some(negotiation) = negotiation {
+            ringing.apply_negotiation(negotiation.map(|(negotiated, _)| negotiated), now, out);
         }
         self.advance(ringing, now, out);
     }
@@ -107,20 +113,20 @@ impl Call {
     pub(in crate::sip::call) fn decline(
         &mut self,
         mut ringing: Box<Ringing>,
-        why: HangUpWhy,
+        reason: HangUpReason,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let code = if why == HangUpWhy::PlatformFault { 503 } else { 480 };
-        let status = Status::new(code).with("Reason", of_hang_up(why));
-        ringing.server.refuse(&status, Termination::new(TerminationKind::Cancelled), now, out);
+        let code = if reason == HangUpReason::PlatformFault { 503 } else { 480 };
+        let status = Status::new(code).with_header("Reason", hang_up_reason(reason));
+        ringing.server.reject(&status, Termination::new(TerminationKind::Cancelled), now, out);
         self.advance(ringing, now, out);
     }
 
     pub(in crate::sip::call) fn on_ringing_request(
         &mut self,
         request: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
@@ -128,20 +134,20 @@ impl Call {
         let in_dialog = ringing.dialog.owns(request) && ringing.server.termination().is_none();
         match request.cseq_method() {
             Method::Prack if in_dialog && acknowledges(request, &ringing) => {
-                self.on_prack(&mut ringing, request, back, now, out)
+                self.on_prack(&mut ringing, request, reply_to, now, out)
             }
             // The first offer has no answer yet (RFC 3311 §5.2).
             Method::Update if in_dialog && request.sdp().is_some() => {
-                let refusal = self.response(request, 500, "Server Internal Error");
-                self.reply(request, refusal.header("Retry-After", 2).bare(), back, out);
+                let rejection = self.response(request, 500, "Server Internal Error");
+                self.reply(request, rejection.header("Retry-After", 2).finish(), reply_to, out);
             }
             Method::Update | Method::Options | Method::Info if in_dialog => {
-                self.reply(request, self.accepted(request).bare(), back, out);
+                self.reply(request, self.ok_response(request).finish(), reply_to, out);
             }
             Method::Refer | Method::Notify | Method::Register | Method::Other if in_dialog => {
-                self.on_other_request(request, back, out);
+                self.on_other_request(request, reply_to, out);
             }
-            _ => ringing.server.on_message(request, back, now, out),
+            _ => ringing.server.on_message(request, reply_to, now, out),
         }
         self.advance(ringing, now, out);
     }
@@ -150,15 +156,19 @@ impl Call {
         &mut self,
         ringing: &mut Ringing,
         prack: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         ringing.unacknowledged = None;
-        self.reply(prack, self.response(prack, 200, "OK").bare(), back, out);
-        if ringing.agreement.is_none() {
-            let answer = prack.sdp().ok_or(Unusable::Missing);
-            ringing.agree(answer.and_then(|sdp| take_answer(sdp, &self.session)), now, out);
+        self.reply(prack, self.response(prack, 200, "OK").finish(), reply_to, out);
+        if ringing.negotiated.is_none() {
+            let answer = prack.sdp().ok_or(SdpError::Missing);
+            ringing.apply_negotiation(
+                answer.and_then(|sdp| accept_answer(sdp, &self.session)),
+                now,
+                out,
+            );
         }
     }
 
@@ -170,23 +180,23 @@ impl Call {
     ) {
         ringing.server.on_time(now, out);
         match ringing.unacknowledged.as_mut().map(|sent| sent.on_time(&self.timers, now)) {
-            Some(Due::Resend) => ringing.server.resend(out),
-            Some(Due::GaveUp) => {
-                let status = Status::new(504).because("no PRACK was received");
-                ringing.server.refuse(
+            Some(TimerAction::Retransmit) => ringing.server.resend(out),
+            Some(TimerAction::TimedOut) => {
+                let status = Status::new(504).with_warning("no PRACK was received");
+                ringing.server.reject(
                     &status,
                     Termination::new(TerminationKind::NoReply),
                     now,
                     out,
                 );
             }
-            Some(Due::Nothing) | None => {}
+            Some(TimerAction::Wait) | None => {}
         }
         self.advance(ringing, now, out);
     }
 
     fn take_ringing(&mut self) -> Option<Box<Ringing>> {
-        match std::mem::replace(&mut self.stage, Stage::Over) {
+        match std::mem::replace(&mut self.stage, Stage::Terminated) {
             Stage::Ringing(ringing) => Some(ringing),
             stage => {
                 self.stage = stage;
@@ -199,7 +209,7 @@ impl Call {
     fn advance(&mut self, mut ringing: Box<Ringing>, now: Instant, out: &mut Vec<Output>) {
         if let Some(termination) = ringing.server.termination() {
             ringing.unacknowledged = None;
-            self.end(termination.clone(), out);
+            self.report_end(termination.clone(), out);
         } else if ringing.unacknowledged.is_none() {
             if ringing.wants_answer {
                 return self.send_answer(*ringing, now, out);
@@ -208,54 +218,58 @@ impl Call {
                 self.send_ringing(&mut ringing, now, out);
             }
         }
-        if !ringing.server.is_over() {
+        if !ringing.server.is_finished() {
             self.stage = Stage::Ringing(ringing);
         }
     }
 
     fn send_ringing(&mut self, ringing: &mut Ringing, now: Instant, out: &mut Vec<Output>) {
         let invite = ringing.server.request();
-        let names = |header| options::names(invite.headers(header), options::RELIABLE);
-        let is_reliable = names("Require")
-            || (self.invite.reliable == ReliableProvisionals::Required && names("Supported"));
+        let lists_100rel = |header| options::contains(invite.headers(header), options::RELIABLE);
+        let is_reliable = lists_100rel("Require")
+            || (self.invite.reliable == ReliableProvisionals::Required
+                && lists_100rel("Supported"));
         let response =
             with_routes(self.with_contact(self.response(invite, 180, "Ringing")), invite);
         let bytes = if is_reliable {
             ringing.rseq += 1;
             // The first reliable response must carry the offer that the INVITE lacked.
-            let offer = ringing.agreement.is_none().then(|| self.session.offer());
+            let offer = ringing.negotiated.is_none().then(|| self.session.offer());
             let bytes = response
                 .header("Require", options::RELIABLE)
                 .header("RSeq", ringing.rseq)
-                .sdp(offer.as_deref());
+                .finish_with_sdp(offer.as_deref());
             ringing.unacknowledged =
-                Some(ClientTransaction::invite(bytes.clone(), false, &self.timers, now));
+                Some(ClientTransaction::is_invite(bytes.clone(), false, &self.timers, now));
             bytes
         } else {
-            response.bare()
+            response.finish()
         };
         ringing.server.respond(bytes, out);
-        ringing.ring_at = Some(now + self.timers.second * RING_AGAIN_S);
+        ringing.ring_at = Some(now + self.timers.second * RINGING_INTERVAL_S);
     }
 
     fn send_answer(&mut self, ringing: Ringing, now: Instant, out: &mut Vec<Output>) {
-        let Ringing { mut server, dialog, agreement, .. } = ringing;
+        let Ringing { mut server, dialog, negotiated, .. } = ringing;
         let invite = server.request();
-        let (headers, clock) = match session_timer::answer(self.terms.as_ref(), None, invite) {
-            Answer::Take { headers, clock } => (headers, clock),
-            // `accept` has refused these.
-            Answer::TooSmall(_) | Answer::NoTimer => (Vec::new(), None),
-        };
-        let sdp = match agreement {
+        let (headers, clock) =
+            match session_timer::negotiate(self.timer_params.as_ref(), None, invite) {
+                TimerDecision::Accept { headers, clock } => (headers, clock),
+                // `accept` has already rejected these.
+                TimerDecision::TooSmall(_) | TimerDecision::Unsupported => (Vec::new(), None),
+            };
+        let sdp = match negotiated {
             Some(_) => invite.sdp().map(|_| self.session.current()),
             None => Some(self.session.offer()),
         };
-        let ok = with_routes(self.accepted(invite), invite).headers(&headers).sdp(sdp.as_deref());
+        let ok = with_routes(self.ok_response(invite), invite)
+            .headers(&headers)
+            .finish_with_sdp(sdp.as_deref());
         let awaited = AwaitedAck::new(
             invite,
             ok.clone(),
-            server.back(),
-            agreement.is_none(),
+            server.reply_to(),
+            negotiated.is_none(),
             &self.timers,
             now,
         );
@@ -264,11 +278,11 @@ impl Call {
             awaited_ack: Some(awaited),
             ..PeerSide::default()
         };
-        peer.learn(invite);
+        peer.learn_capabilities(invite);
         server.respond(ok, out);
-        let clock = clock.map(|clock| session_timer::restarted(clock, &self.timers, now));
-        match agreement {
-            Some(agreement) => self.establish(dialog, peer, agreement, clock, now, out),
+        let clock = clock.map(|clock| session_timer::start_clock(clock, &self.timers, now));
+        match negotiated {
+            Some(negotiated) => self.establish(dialog, peer, negotiated, clock, now, out),
             None => self.stage = Stage::Confirming(Confirming { dialog, peer, clock, bye: None }),
         }
     }
@@ -280,12 +294,12 @@ fn with_routes(response: Composer, invite: &Message) -> Composer {
         .fold(response, |response, route| response.header("Record-Route", route))
 }
 
-/// Whether a PRACK's RAck names the last reliable 180.
+/// Whether a PRACK's RAck matches the last reliable 180.
 fn acknowledges(prack: &Message, ringing: &Ringing) -> bool {
     let numbers = prack
         .header("RAck")
         .unwrap_or_default()
         .split_whitespace()
-        .map_while(|word| word.parse::<u32>().ok());
+        .map_while(|token| token.parse::<u32>().ok());
     ringing.unacknowledged.is_some() && numbers.eq([ringing.rseq, ringing.server.request().cseq()])
 }

@@ -8,14 +8,14 @@ use yunling_switch_contract::{
 };
 
 use super::transaction::InviteServer;
-use crate::sdp::{Session, Unusable, take_offer};
-use crate::sip::call::established::requests::KNOWN_OPTIONS;
-use crate::sip::call::established::session_timer::{self, Answer, Terms};
+use crate::sdp::{SdpError, Session, answer_offer};
+use crate::sip::call::established::requests::SUPPORTED_OPTIONS;
+use crate::sip::call::established::session_timer::{self, SessionTimerParams, TimerDecision};
 use crate::sip::fields::uri::user_of;
 use crate::sip::fields::{NameAddr, options};
 use crate::sip::stack::Message;
 
-/// A final response, before it is addressed to a request.
+/// The status and extra headers of a final response, independent of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Status {
     pub code: u16,
@@ -28,55 +28,57 @@ impl Status {
     }
 
     #[must_use]
-    pub(crate) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+    pub(crate) fn with_header(mut self, name: &'static str, value: impl ToString) -> Self {
         self.headers.push((name, value.to_string()));
         self
     }
 
     /// Adds a Warning that names the cause.
     #[must_use]
-    pub(crate) fn because(self, cause: impl std::fmt::Display) -> Self {
-        self.with("Warning", format_args!("399 yunling \"{cause}\""))
+    pub(crate) fn with_warning(self, cause: impl std::fmt::Display) -> Self {
+        self.with_header("Warning", format_args!("399 yunling \"{cause}\""))
     }
 }
 
-impl From<Unusable> for Status {
-    fn from(why: Unusable) -> Self {
-        Self::new(488).because(why)
+impl From<SdpError> for Status {
+    fn from(error: SdpError) -> Self {
+        Self::new(488).with_warning(error)
     }
 }
 
-/// Refuses an INVITE that no leg could take, before the platform sees it.
+/// Rejects an INVITE that no leg could accept, before the platform sees it.
 pub(crate) fn screen(invite: &Message, timer: SessionTimer, srtp: SrtpMode) -> Result<(), Status> {
     if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
         return Err(Status::new(483));
     }
-    if let Some(unknown) = options::unknown(invite.headers("Require"), &KNOWN_OPTIONS) {
-        return Err(Status::new(420).with("Unsupported", unknown));
+    if let Some(unknown) = options::unsupported(invite.headers("Require"), &SUPPORTED_OPTIONS) {
+        return Err(Status::new(420).with_header("Unsupported", unknown));
     }
     match invite.sdp() {
         Some(offer) => {
             let unbound = SocketAddr::from(([0; 4], 0));
             let session = Session::new(0, unbound, vec![Codec::Pcma, Codec::Pcmu]);
-            take_offer(offer, &mut session.with_srtp(srtp))?;
+            answer_offer(offer, &mut session.with_srtp(srtp))?;
         }
         None if invite.body().is_empty() => {}
-        None => return Err(Status::new(415).with("Accept", "application/sdp")),
+        None => return Err(Status::new(415).with_header("Accept", "application/sdp")),
     }
-    match session_timer::answer(Terms::of(timer).as_ref(), None, invite) {
-        Answer::Take { .. } => Ok(()),
-        Answer::TooSmall(min_s) => Err(Status::new(422).with("Min-SE", min_s)),
-        Answer::NoTimer => Err(Status::new(420).with("Unsupported", options::TIMER)),
+    match session_timer::negotiate(SessionTimerParams::from_setting(timer).as_ref(), None, invite) {
+        TimerDecision::Accept { .. } => Ok(()),
+        TimerDecision::TooSmall(min_s) => Err(Status::new(422).with_header("Min-SE", min_s)),
+        TimerDecision::Unsupported => {
+            Err(Status::new(420).with_header("Unsupported", options::TIMER))
+        }
     }
 }
 
 impl InviteServer {
-    /// The INVITE as the platform sees it.
-    pub(crate) fn describe(&self, id: IncomingId, source: Source, at: Instant) -> Incoming {
+    /// Describes the INVITE for the platform.
+    pub(crate) fn to_incoming(&self, id: IncomingId, source: Source, at: Instant) -> Incoming {
         let invite = self.request();
         let user = |header| invite.uri_of(header).map(user_of).filter(|user| !user.is_empty());
         let from_user = user("From").unwrap_or_default();
-        let hides = |value: &str| {
+        let requests_privacy = |value: &str| {
             ["id", "user", "header", "full", "uri"]
                 .iter()
                 .any(|kind| value.trim().eq_ignore_ascii_case(kind))
@@ -85,7 +87,7 @@ impl InviteServer {
         let mut privacy =
             invite.headers("Privacy").chain(party.and_then(|party| party.param("privacy")));
         let is_private = from_user.eq_ignore_ascii_case("anonymous")
-            || privacy.any(|value| value.split([';', ',']).any(hides));
+            || privacy.any(|value| value.split([';', ',']).any(requests_privacy));
         Incoming {
             id,
             at,

@@ -6,63 +6,74 @@ use bytes::Bytes;
 use yunling_switch_contract::{DialogOrigin, DialogState, Termination, TerminationKind};
 
 use super::screening::Status;
-use crate::sip::call::{Hop, Output, Purpose, Remains, Sending, SentReply, termination_of};
+use crate::sip::call::{
+    Hop, OutgoingMessage, Output, Purpose, RetransmitCache, SentReply, termination_from,
+};
 use crate::sip::compose::Composer;
 use crate::sip::fields;
-use crate::sip::stack::{Message, Method, Start, Target};
+use crate::sip::stack::{Message, Method, StartLine, Target};
 use crate::sip::timers::Timers;
-use crate::sip::transaction::{ClientTransaction, Due};
+use crate::sip::transaction::{ClientTransaction, TimerAction};
 
 /// An INVITE that we have not answered with 2xx. It exists before the platform accepts the call.
 #[derive(Debug)]
 pub(crate) struct InviteServer {
     request: Message,
-    back: Target,
+    reply_to: Target,
     tag: String,
     timers: Timers,
-    last: SentReply,
+    last_response: SentReply,
     /// Set with the failure response.
     termination: Option<Termination>,
-    /// The failure response until its ACK. Timers G and H run like timers E and F.
+    /// The failure response that awaits its ACK. Timers G and H run like timers E and F.
     unacknowledged: Option<ClientTransaction>,
 }
 
 impl InviteServer {
-    /// Replies 100.
+    /// Starts the transaction and sends 100 Trying.
     pub(crate) fn start(
         request: Message,
-        back: Target,
+        reply_to: Target,
         tag: String,
         timers: Timers,
         out: &mut Vec<Output>,
     ) -> Self {
-        let last = SentReply::to(&request, Composer::reply(&request, 100, &tag).bare());
-        out.push(reply(last.bytes.clone(), back));
-        Self { request, back, tag, timers, last, termination: None, unacknowledged: None }
+        let last =
+            SentReply::new(&request, Composer::standard_response(&request, 100, &tag).finish());
+        out.push(reply(last.bytes.clone(), reply_to));
+        Self {
+            request,
+            reply_to,
+            tag,
+            timers,
+            last_response: last,
+            termination: None,
+            unacknowledged: None,
+        }
     }
 
     pub(crate) fn request(&self) -> &Message {
         &self.request
     }
 
-    /// Where responses go.
-    pub(crate) fn back(&self) -> Target {
-        self.back
+    /// Returns the destination of responses.
+    pub(crate) fn reply_to(&self) -> Target {
+        self.reply_to
     }
 
-    /// The dialog that a 2xx would confirm (§12.1.1).
+    /// Returns the dialog that a 2xx would confirm (§12.1.1).
     pub(crate) fn dialog(&self) -> DialogState {
         let invite = &self.request;
         let from = invite.uri_of("From").unwrap_or_default();
         DialogState {
             call_id: invite.call_id().to_owned(),
             local_tag: self.tag.clone(),
-            remote_tag: invite.tag_of_from().unwrap_or_default().to_owned(),
+            remote_tag: invite.from_tag().unwrap_or_default().to_owned(),
             local_uri: invite.uri_of("To").unwrap_or_default().to_owned(),
             remote_uri: from.to_owned(),
             remote_target: invite
                 .contact()
-                .map_or_else(|| format!("sip:{}", self.back.address), str::to_owned),
+                .map_or_else(|| format!("sip:{}", self.reply_to.address), str::to_owned),
             routes: invite
                 .headers("Record-Route")
                 .flat_map(fields::list)
@@ -70,34 +81,34 @@ impl InviteServer {
                 .collect(),
             local_cseq: 0,
             origin: Some(DialogOrigin {
-                udp: (!self.back.is_reliable()).then_some(self.back.address),
+                udp: (!self.reply_to.is_reliable()).then_some(self.reply_to.address),
                 invite: Some((invite.cseq(), invite.headers("Via").map(str::to_owned).collect())),
             }),
         }
     }
 
-    /// How the call ended, once it was refused or cancelled.
+    /// Returns how the call ended, once it was rejected or cancelled.
     pub(crate) fn termination(&self) -> Option<&Termination> {
         self.termination.as_ref()
     }
 
     /// Whether the failure response was acknowledged or timed out.
-    pub(crate) fn is_over(&self) -> bool {
+    pub(crate) fn is_finished(&self) -> bool {
         self.termination.is_some() && self.unacknowledged.is_none()
     }
 
-    /// Sends a response and keeps it for retransmissions of the INVITE.
+    /// Sends a response and stores it for retransmissions of the INVITE.
     pub(super) fn respond(&mut self, bytes: Bytes, out: &mut Vec<Output>) {
-        self.last.bytes = bytes;
+        self.last_response.bytes = bytes;
         self.resend(out);
     }
 
     pub(super) fn resend(&self, out: &mut Vec<Output>) {
-        out.push(reply(self.last.bytes.clone(), self.back));
+        out.push(reply(self.last_response.bytes.clone(), self.reply_to));
     }
 
     /// Sends a failure response, unless one was sent before.
-    pub(crate) fn refuse(
+    pub(crate) fn reject(
         &mut self,
         status: &Status,
         termination: Termination,
@@ -107,25 +118,30 @@ impl InviteServer {
         if self.termination.is_some() {
             return;
         }
-        let bytes =
-            Composer::reply(&self.request, status.code, &self.tag).headers(&status.headers).bare();
+        let bytes = Composer::standard_response(&self.request, status.code, &self.tag)
+            .headers(&status.headers)
+            .finish();
         self.respond(bytes.clone(), out);
         self.termination = Some(Termination { sip_code: Some(status.code), ..termination });
-        self.unacknowledged =
-            Some(ClientTransaction::other(bytes, self.back.is_reliable(), &self.timers, now));
+        self.unacknowledged = Some(ClientTransaction::non_invite(
+            bytes,
+            self.reply_to.is_reliable(),
+            &self.timers,
+            now,
+        ));
     }
 
-    /// Takes a message with the INVITE's Call-ID.
+    /// Handles a message with the INVITE's Call-ID.
     pub(crate) fn on_message(
         &mut self,
         message: &Message,
-        back: Target,
+        reply_to: Target,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let Start::Request(method) = *message.start() else { return };
-        let is_ours = self.last.is_for(message);
-        let in_dialog = message.tag_of_to() == Some(&self.tag);
+        let StartLine::Request(method) = *message.start_line() else { return };
+        let is_ours = self.last_response.is_for(message);
+        let in_dialog = message.to_tag() == Some(&self.tag);
         let status = match method {
             Method::Ack => {
                 if is_ours || in_dialog {
@@ -134,7 +150,7 @@ impl InviteServer {
                 return;
             }
             Method::Invite if is_ours => return self.resend(out),
-            // A retry implies the lost ACK. Its retransmission starts a new transaction.
+            // A new INVITE implies the lost ACK. Its retransmission starts a new transaction.
             Method::Invite if self.termination.is_some() => {
                 self.unacknowledged = None;
                 return;
@@ -145,11 +161,11 @@ impl InviteServer {
             Method::Bye if in_dialog => 200,
             _ => 481,
         };
-        out.push(reply(Composer::reply(message, status, &self.tag).bare(), back));
+        out.push(reply(Composer::standard_response(message, status, &self.tag).finish(), reply_to));
         if status == 200 {
-            self.refuse(
+            self.reject(
                 &Status::new(487),
-                termination_of(TerminationKind::RemoteCancel, message),
+                termination_from(TerminationKind::RemoteCancel, message),
                 now,
                 out,
             );
@@ -162,19 +178,19 @@ impl InviteServer {
 
     pub(crate) fn on_time(&mut self, now: Instant, out: &mut Vec<Output>) {
         match self.unacknowledged.as_mut().map(|sent| sent.on_time(&self.timers, now)) {
-            Some(Due::Resend) => self.resend(out),
-            Some(Due::GaveUp) => self.unacknowledged = None,
-            Some(Due::Nothing) | None => {}
+            Some(TimerAction::Retransmit) => self.resend(out),
+            Some(TimerAction::TimedOut) => self.unacknowledged = None,
+            Some(TimerAction::Wait) | None => {}
         }
     }
 
-    /// What identifies late copies of the INVITE and its CANCEL.
-    pub(super) fn finished(&self) -> FinishedInvite {
-        FinishedInvite { key: SentReply::to(&self.request, Bytes::new()), tag: self.tag.clone() }
+    /// Returns the key that identifies late copies of the INVITE and its CANCEL.
+    pub(super) fn to_finished(&self) -> FinishedInvite {
+        FinishedInvite { key: SentReply::new(&self.request, Bytes::new()), tag: self.tag.clone() }
     }
 
-    pub(crate) fn remains(&self) -> Remains {
-        Remains::new(Vec::new(), None, Some(self.finished()))
+    pub(crate) fn retransmit_cache(&self) -> RetransmitCache {
+        RetransmitCache::new(Vec::new(), None, Some(self.to_finished()))
     }
 }
 
@@ -188,17 +204,17 @@ pub(in crate::sip::call) struct FinishedInvite {
 impl FinishedInvite {
     /// Whether a request is this INVITE or its CANCEL.
     pub(in crate::sip::call) fn owns(&self, request: &Message) -> bool {
-        matches!(request.start(), Start::Request(Method::Invite | Method::Cancel))
+        matches!(request.start_line(), StartLine::Request(Method::Invite | Method::Cancel))
             && self.key.is_for(request)
     }
 
-    /// 200 for the CANCEL, which has no effect. The INVITE is absorbed (RFC 6026 §7.1).
+    /// Returns 200 for the CANCEL, which has no effect. The INVITE is absorbed (RFC 6026 §7.1).
     pub(in crate::sip::call) fn response(&self, request: &Message) -> Option<Bytes> {
         (request.cseq_method() == Method::Cancel)
-            .then(|| Composer::reply(request, 200, &self.tag).bare())
+            .then(|| Composer::standard_response(request, 200, &self.tag).finish())
     }
 }
 
-fn reply(bytes: Bytes, back: Target) -> Output {
-    Output::Send(Sending { bytes, hop: Hop::Back(back), purpose: Purpose::Reply })
+fn reply(bytes: Bytes, reply_to: Target) -> Output {
+    Output::Send(OutgoingMessage { bytes, hop: Hop::ReplyTo(reply_to), purpose: Purpose::Reply })
 }

@@ -1,50 +1,51 @@
-//! Several nodes, and where their files are.
+//! Export files on several nodes.
 
 use super::*;
 use crate::config::settings::Settings;
 use std::path::Path;
 use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
 
-/// Those of another node on the same database, whose exports lie in this folder.
-fn beside(world: &World, folder: &Path) -> Settings {
+/// Returns the settings of a second node on the same database, with `dir` as its export directory.
+fn second_node_settings(world: &World, dir: &Path) -> Settings {
     let mut settings = world.app.settings().clone();
     settings.node.0 = "10001".parse().unwrap();
-    settings.exports.folder = Some(folder.to_owned());
+    settings.exports.folder = Some(dir.to_owned());
     settings
 }
 
 #[tokio::test]
-async fn a_file_is_had_from_every_node_that_reaches_its_folder() {
+async fn any_node_sharing_the_directory_serves_the_file() {
     let world = world().await;
-    let folder = world.app.settings().exports.folder().to_owned();
-    let sharing = world.reopened_under(beside(&world, &folder)).await;
-    let apart = world.reopened_under(beside(&world, &folder.join("apart"))).await;
-    let export = order_of(&world, ExportFormat::Csv).await;
-    write_due(&world.app, &Pace::default()).await.unwrap();
-    let export = now_of(&world, &export).await;
-    assert_eq!(expire(&sharing).await.unwrap(), 0);
-    assert!(open(&sharing, &export, None).await.is_ok(), "it deletes nobody else's");
-    let refusal = open(&apart, &export, None).await.unwrap_err();
-    assert_eq!(refusal.code, RECORDING_STORE_UNAVAILABLE);
-    assert!(refusal.detail.contains("node 10000"), "{refusal}");
-    // Its node does not come back.
+    let dir = world.app.settings().exports.folder().to_owned();
+    let shared_dir_node = world.reopen_with_settings(second_node_settings(&world, &dir)).await;
+    let separate_dir_node =
+        world.reopen_with_settings(second_node_settings(&world, &dir.join("apart"))).await;
+    let export = order_export(&world, ExportFormat::Csv).await;
+    write_due(&world.app, &ExportPace::default()).await.unwrap();
+    let export = reload(&world, &export).await;
+    assert_eq!(expire(&shared_dir_node).await.unwrap(), 0);
+    assert!(open(&shared_dir_node, &export, None).await.is_ok(), "it deletes nobody else's");
+    let error = open(&separate_dir_node, &export, None).await.unwrap_err();
+    assert_eq!(error.code, RECORDING_STORE_UNAVAILABLE);
+    assert!(error.detail.contains("node 10000"), "{error}");
+    // The owning node never returns.
     world.clock.advance_ms(7 * DAY_MS);
-    expire(&sharing).await.unwrap();
+    expire(&shared_dir_node).await.unwrap();
     assert!(!file::path(&world.app, &export).exists());
 }
 
 #[tokio::test]
-async fn whoever_loses_an_export_leaves_the_file_to_whoever_has_it_now() {
+async fn node_that_loses_an_export_leaves_the_file_to_the_new_owner() {
     let world = world().await;
-    let folder = world.app.settings().exports.folder();
-    let sharing = world.reopened_under(beside(&world, folder)).await;
-    let export = order_of(&world, ExportFormat::Csv).await;
-    let (taken, mut holder) = take(&world.app).await.unwrap().unwrap();
-    // It stands still for a minute.
+    let dir = world.app.settings().exports.folder();
+    let shared_dir_node = world.reopen_with_settings(second_node_settings(&world, dir)).await;
+    let export = order_export(&world, ExportFormat::Csv).await;
+    let (claimed, mut holder) = claim(&world.app).await.unwrap().unwrap();
+    // The first node stalls for a minute.
     world.clock.advance_ms(60_000);
-    write_due(&sharing, &Pace::default()).await.unwrap();
-    let end = file::turn(&world.app, &taken, &mut holder, &SMALL).await.unwrap();
-    assert_eq!(end, turn::TurnEnd::Lost);
-    file::let_go(&world.app, &taken).await;
-    assert!(!bytes_of(&world, &now_of(&world, &export).await).await.is_empty());
+    write_due(&shared_dir_node, &ExportPace::default()).await.unwrap();
+    let end = file::write_slice(&world.app, &claimed, &mut holder, &SMALL_PACE).await.unwrap();
+    assert_eq!(end, worker::SliceOutcome::LeaseLost);
+    file::discard_if_unneeded(&world.app, &claimed).await;
+    assert!(!bytes_of(&world, &reload(&world, &export).await).await.is_empty());
 }

@@ -1,4 +1,4 @@
-//! The fields of an agent, and status events.
+//! Agent settings and status events.
 
 use super::*;
 
@@ -11,9 +11,9 @@ fn each_status_change_emits_one_event() {
         ("logout", "logout"),
         ("login workStatus=2", "login"),
     ] {
-        rig.op("a", op).op("a", op).got("a", event);
+        rig.op("a", op).op("a", op).received("a", event);
     }
-    rig.is("a", Activity::Paused).op("a", "logout");
+    rig.has_activity("a", Activity::Paused).op("a", "logout");
     for op in ["ready", "pause", "callOut userNumber=13800100001"] {
         assert_eq!(rig.try_op("a", op), Err(Refused::SignedOff));
     }
@@ -22,10 +22,10 @@ fn each_status_change_emits_one_event() {
 #[test]
 fn wrap_up_ends_in_ready_or_in_an_earlier_pause() {
     let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
-    rig.bye("c0").op("a", "login").after(4).got("a", "completed/2 completed:5");
-    assert_eq!(rig.after(1).got("a", "autoReady").wrap_ups_ms, [5_000]);
+    rig.bye("c0").op("a", "login").after(4).received("a", "completed/2 completed:5");
+    assert_eq!(rig.after(1).received("a", "autoReady").wrap_ups_ms, [5_000]);
     let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
-    rig.op("a", "pause").bye("c0").after(5).got("a", "pause completed/2 completed:5 pause");
+    rig.op("a", "pause").bye("c0").after(5).received("a", "pause completed/2 completed:5 pause");
 }
 
 #[test]
@@ -37,23 +37,23 @@ fn the_agent_can_end_wrap_up_early() {
         ("callOut userNumber=13800100001", "initiated/2 autoReady"),
     ] {
         let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
-        rig.bye("c0").got("a", "completed/2 completed:5").after(2).op("a", op);
-        assert_eq!(rig.after(5).got("a", events).wrap_ups_ms, [2_000]);
+        rig.bye("c0").received("a", "completed/2 completed:5").after(2).op("a", op);
+        assert_eq!(rig.after(5).received("a", events).wrap_ups_ms, [2_000]);
     }
 }
 
 #[test]
 fn a_direct_call_ends_wrap_up_only_if_it_is_answered() {
     let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
-    rig.bye("c0").call("a").bye("c1").is("a", Activity::WrapUp);
+    rig.bye("c0").call("a").bye("c1").has_activity("a", Activity::WrapUp);
     assert_eq!(rig.after(2).call("a").answer("a").wrap_ups_ms, [2_000]);
 }
 
 #[test]
 fn wrap_up_without_a_queue_is_the_agents_longest() {
     let mut rig = Rig::queue(json!({"wrap_up_s": 7}), json!({"a": {"queues": {"q": 1, "r": 1}}}));
-    rig.call("r").answer("a").bye("a").got("a", "up/2 completed/2");
-    rig.call("a").answer("a").bye("a").got("a", "up/2 completed/2 completed:7");
+    rig.call("r").answer("a").bye("a").received("a", "up/2 completed/2");
+    rig.call("a").answer("a").bye("a").received("a", "up/2 completed/2 completed:7");
 }
 
 #[test]
@@ -79,18 +79,18 @@ fn an_off_duty_agent_is_busy_in_any_call_and_skipped_for_60_s_after_a_miss() {
     let mut rig = Rig::queue(json!({}), json!({"a": {"reached_off_duty": true}}));
     let click_to_call = ConversationId::new("ctc");
     rig.op("a", "logout");
-    rig.acd.request(&click_to_call, Request::Occupy("a".into()), rig.now);
+    rig.acd.request(&click_to_call, AcdRequest::Occupy("a".into()), rig.now);
     rig.call("q").rings("");
-    rig.acd.request(&click_to_call, Request::Ended, rig.now);
+    rig.acd.request(&click_to_call, AcdRequest::Ended, rig.now);
     assert!(matches!(rig.after(1).phone("a").target, Target::Number { .. }));
-    rig.reject("a", 603).after(59).is("a", Activity::Ready).after(1).rings("a:0");
+    rig.reject("a", 603).after(59).has_activity("a", Activity::Ready).after(1).rings("a:0");
 }
 
 #[test]
 fn a_web_phone_without_a_page_is_skipped_and_then_paused() {
     let mut rig = Rig::queue(json!({}), json!({"a": {"phone": "browser"}}));
     rig.acd.set_page_attached("a", false, rig.now);
-    rig.call("q").after(9).got("a", "").after(1).got("a", "pause:unreachable");
+    rig.call("q").after(9).received("a", "").after(1).received("a", "pause:unreachable");
     assert_eq!(rig.try_op("a", "login"), Err(Refused::NoPhone));
 }
 
@@ -98,8 +98,16 @@ fn a_web_phone_without_a_page_is_skipped_and_then_paused() {
 fn a_sip_phone_with_auto_answer_waits_for_bridge() {
     let mut rig = Rig::queue(json!({"ring_s": 5}), json!({"a": {"auto_answer": true}}));
     rig.call("q").answer("a").hears("a=Beep").after(2).hears("c0=RingbackTone, a=");
-    rig.op("a", "bridge").after(9).hears("c0=a").bye("c0").got("a", "up/2° answered/2 completed/2");
-    rig.after(1).call("q").answer("a").after(5).got("a", "up/2° failed/2:time-out pause:missed");
+    rig.op("a", "bridge")
+        .after(9)
+        .hears("c0=a")
+        .bye("c0")
+        .received("a", "up/2° answered/2 completed/2");
+    rig.after(1)
+        .call("q")
+        .answer("a")
+        .after(5)
+        .received("a", "up/2° failed/2:time-out pause:missed");
 }
 
 #[test]
@@ -109,7 +117,7 @@ fn a_web_phone_with_auto_answer_connects_after_a_tone() {
         rig.call("q").phone("a").target,
         Target::Phone { auto_answer: true, colleague: None }
     );
-    rig.answer("a").hears("a=Beep").after(1).hears("a=c0").got("a", "up/2");
+    rig.answer("a").hears("a=Beep").after(1).hears("a=c0").received("a", "up/2");
 }
 
 #[test]
@@ -119,7 +127,7 @@ fn a_colleague_cannot_open_a_web_phone_without_a_tone() {
         let b = json!({"auto_answer": true, "phone": "browser", "queues": {}});
         let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": b}));
         rig.call("q").answer("a").op("a", op).answer("b").hears(heard);
-        let tone = Output::Announce { party: rig.phone("b").party, what: Segment::Beep };
+        let tone = Output::Announce { party: rig.phone("b").party, segment: Segment::Beep };
         assert!(rig.calls[0].outputs.contains(&tone), "{op}");
     }
 }

@@ -1,12 +1,12 @@
-//! A queue, as an impatient caller experiences it.
+//! Queue behaviour from the caller's side.
 
 use super::*;
 
-/// `c0` has asked for a call-back, and `c1` waits behind it. `a` is paused.
-fn promised() -> Rig {
+/// `c0` has requested a call-back, and `c1` waits behind it. `a` is paused.
+fn rig_with_call_back() -> Rig {
     let queue = json!({
-        "call_back": {"after_s": 0, "say": say("offer"), "key": "1"},
-        "announcements": [{"say": say("{position}"), "after_s": 5, "every_s": 5}],
+        "call_back": {"after_s": 0, "say": voice_prompt("offer"), "key": "1"},
+        "announcements": [{"say": voice_prompt("{position}"), "after_s": 5, "every_s": 5}],
     });
     let mut rig = Rig::queue(queue, json!({"a": {}}));
     rig.caller = Some(CUSTOMER);
@@ -17,7 +17,7 @@ fn promised() -> Rig {
 
 #[test]
 fn a_caller_who_was_promised_a_call_back_takes_its_place_and_is_not_called_again() {
-    let mut rig = promised();
+    let mut rig = rig_with_call_back();
     rig.call("q").after(5).hears("c2=1").after(2).hears("c1=2");
     rig.op("a", "ready").rings("a:2").answer("a").bye("c2").bye("c1").after(600).rings("");
     assert!(rig.to_dial.is_empty());
@@ -26,7 +26,7 @@ fn a_caller_who_was_promised_a_call_back_takes_its_place_and_is_not_called_again
 #[test]
 fn a_call_back_survives_a_second_call_that_is_not_answered() {
     for keys in ["", "1"] {
-        let mut rig = promised();
+        let mut rig = rig_with_call_back();
         rig.call("q").press("c2", keys).bye("c2").after(3).op("a", "ready").rings("c3:3");
         // No second call-back is offered at once.
         rig.answer("c3").hears("c3=RingbackTone").answer("a").bye("c3").bye("c1");
@@ -36,7 +36,7 @@ fn a_call_back_survives_a_second_call_that_is_not_answered() {
 
 #[test]
 fn a_long_announcement_is_followed_by_music() {
-    let announcement = json!({"say": say("busy"), "after_s": 0, "every_s": 5});
+    let announcement = json!({"say": voice_prompt("busy"), "after_s": 0, "every_s": 5});
     let mut rig = Rig::queue(json!({"announcements": [announcement]}), json!({}));
     rig.call("q").phones[0].playing.as_mut().unwrap().2 = Some(rig.now.plus_ms(8_000));
     rig.after(12).hears("c0=RingbackTone").after(1).hears("c0=busy");
@@ -44,11 +44,11 @@ fn a_long_announcement_is_followed_by_music() {
 
 #[test]
 fn a_caller_hears_each_welcome_once() {
-    let mut rig = Rig::offered(json!({"welcome": say("hello")}));
+    let mut rig = Rig::offered(json!({"welcome": voice_prompt("hello")}));
     rig.hears("c0=hello").after(1).answer("a").op("a", "transfer queue=q");
     rig.hears("c0=RingbackTone").rings("b:0");
-    let overflow = json!({"welcome": say("hello"), "when_nobody": {"queue": "r"}});
-    let queues = json!({"q": overflow, "r": {"welcome": say("hello"), "music": "jazz"}});
+    let overflow = json!({"welcome": voice_prompt("hello"), "when_nobody": {"queue": "r"}});
+    let queues = json!({"q": overflow, "r": {"welcome": voice_prompt("hello"), "music": "jazz"}});
     Rig::new(json!({"queues": queues})).call("q").hears("c0=hello").after(1).hears("c0=jazz");
 }
 
@@ -62,7 +62,8 @@ fn an_agent_who_declines_a_transfer_is_not_rung_again_for_that_customer_at_once(
 #[test]
 fn a_customer_who_returns_to_the_queue_counts_once_and_hears_nothing_twice() {
     for is_answered_again in [true, false] {
-        let mut rig = Rig::offered(json!({"announcements": [{"say": say("once"), "after_s": 1}]}));
+        let mut rig =
+            Rig::offered(json!({"announcements": [{"say": voice_prompt("once"), "after_s": 1}]}));
         rig.after(1).hears("c0=once").answer("a").after(2);
         rig.op("a", "transfer agentNo=s").bye("a").reject("s", 603);
         rig.after(1).hears("c0=RingbackTone");
@@ -70,7 +71,8 @@ fn a_customer_who_returns_to_the_queue_counts_once_and_hears_nothing_twice() {
             rig.answer("b").after(6);
         }
         let visit = &rig.bye("c0").exits(0, &[Exit::Answered]).calls[0].visits[&0];
-        let shares: Vec<_> = visit.shares.iter().map(|one| (&*one.agent, one.talk_ms)).collect();
+        let shares: Vec<_> =
+            visit.shares.iter().map(|share| (&*share.agent, share.talk_ms)).collect();
         assert_eq!(shares, [("a", 2_000), ("b", 6_000)][..1 + usize::from(is_answered_again)]);
         assert_eq!(visit.wait_ms, 1_000);
     }

@@ -1,4 +1,4 @@
-//! Call events, who hears whom, and `byeType`.
+//! Call events, audio routing and `byeType`.
 
 use super::*;
 use crate::conversation::CallStatus;
@@ -12,7 +12,7 @@ fn calling_out(phone: &str) -> Rig {
 pub(super) fn consulting() -> Rig {
     let mut rig = Rig::talking(json!({}));
     rig.op("a", "consult agentNo=b").hears("c0=HoldMusic, a=RingbackTone");
-    rig.answer("b").hears("c0=HoldMusic, a=b, b=a").got("a", "up/5").got("b", "up/4");
+    rig.answer("b").hears("c0=HoldMusic, a=b, b=a").received("a", "up/5").received("b", "up/4");
     rig
 }
 
@@ -25,18 +25,22 @@ pub(super) fn on_second_line() -> Rig {
 }
 
 #[test]
-fn bye_type_says_who_ended_the_call() {
+fn bye_type_identifies_who_ended_the_call() {
     Rig::offered(json!({})).bye("c0").ended(1);
     Rig::talking(json!({})).bye("c0").ended(3);
     Rig::talking(json!({})).op("a", "hangup").ended(4);
     Rig::talking(json!({})).signal("a", LegInput::MediaLost { silent_ms: 30_000 }).ended(4);
-    calling_out("sip").reject("a", 486).ended(0).got("a", "initiated/2 failed/2:failed");
+    calling_out("sip").reject("a", 486).ended(0).received("a", "initiated/2 failed/2:failed");
     calling_out("browser")
         .answer("a")
         .op("a", "hangup")
         .ended(1)
-        .got("a", "initiated/1 failed/1:canceled");
-    calling_out("browser").answer("a").after(62).ended(2).got("a", "initiated/1 failed/1:time-out");
+        .received("a", "initiated/1 failed/1:canceled");
+    calling_out("browser")
+        .answer("a")
+        .after(62)
+        .ended(2)
+        .received("a", "initiated/1 failed/1:time-out");
     calling_out("sip").answer("a").answer("c0").bye("a").ended(3);
 }
 
@@ -51,9 +55,9 @@ fn call_out_events_depend_on_the_phone() {
         let to = crate::Number::parse_voice(CUSTOMER).unwrap();
         assert_eq!(rig.phone("c0").target, Target::Number { to, by: Some("a".into()) });
         assert_eq!(rig.last_events["a"].1.state, "ringing");
-        rig.answer("c0").hears("a=c0, c0=a").got("a", events);
+        rig.answer("c0").hears("a=c0, c0=a").received("a", events);
         assert_eq!(rig.last_events["a"].1.state, "connected");
-        rig.bye("c0").got("a", "completed/1").ended(4);
+        rig.bye("c0").received("a", "completed/1").ended(4);
     }
 }
 
@@ -62,7 +66,7 @@ fn a_keypad_reaches_a_customer_a_colleague_or_a_queue() {
     for (dialled, callee) in [(CUSTOMER, "c0"), ("b", "b"), ("q", "b")] {
         let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": {}}));
         rig.keypad("a", dialled).answer(callee).hears(&format!("a={callee}, {callee}=a"));
-        rig.bye("a").got("a", "up/1 completed/1").ended(3);
+        rig.bye("a").received("a", "up/1 completed/1").ended(3);
     }
 }
 
@@ -71,7 +75,7 @@ fn a_forwarded_call_rings_until_it_is_picked_up() {
     for (destination, callee) in [("a", "a"), (OUTSIDE, "outside")] {
         let mut rig = Rig::queue(json!({}), json!({"a": {}}));
         assert_eq!(rig.call(destination).after(5).phone("c0").status, CallStatus::Ringing);
-        rig.answer(callee).did(Effect::Answer(Party::FIRST)).hears(&format!("c0={callee}"));
+        rig.answer(callee).emitted(Effect::Answer(Party::FIRST)).hears(&format!("c0={callee}"));
     }
 }
 
@@ -86,7 +90,9 @@ fn hold_and_mute_are_independent_and_emit_no_call_event() {
     let mut rig = Rig::talking(json!({}));
     rig.op("a", "holdCall").hears("c0=HoldMusic, a=");
     rig.op("a", "mute").op("a", "retrieveCall").hears("c0=, a=c0");
-    rig.op("a", "unmute").hears("c0=a").got("a", "Hold(true) Mute(true) Hold(false) Mute(false)");
+    rig.op("a", "unmute")
+        .hears("c0=a")
+        .received("a", "Hold(true) Mute(true) Hold(false) Mute(false)");
 }
 
 #[test]
@@ -103,26 +109,26 @@ fn a_refused_operation_changes_nothing() {
             &["logout", "login phoneType=2", "callOut userNumber=b", "barge agentNo=a"],
         ),
     ];
-    for (why, ops) in cases {
+    for (refusal, ops) in cases {
         for op in ops {
-            assert_eq!(rig.try_op("a", op), Err(why), "{op}");
-            rig.hears("c0=a, a=c0").got("a", "");
+            assert_eq!(rig.try_op("a", op), Err(refusal), "{op}");
+            rig.hears("c0=a, a=c0").received("a", "");
         }
     }
 }
 
 #[test]
-fn digits_go_to_the_party_that_the_agent_hears() {
+fn dtmf_goes_to_the_party_that_the_agent_hears() {
     Rig::talking(json!({}))
         .op("a", "sendDtmf digits=1#")
-        .did(Effect::SendDtmf(Party(0), "1#".into()));
-    consulting().op("a", "sendDtmf digits=1#").did(Effect::SendDtmf(Party(2), "1#".into()));
+        .emitted(Effect::SendDtmf(Party(0), "1#".into()));
+    consulting().op("a", "sendDtmf digits=1#").emitted(Effect::SendDtmf(Party(2), "1#".into()));
 }
 
 #[test]
-fn an_agent_who_calls_a_flow_presses_its_keys() {
-    let menu = json!({"say": say("menu"), "keys": {"1": "yes"}, "otherwise": "start"});
-    let steps = json!({"start": {"menu": menu}, "yes": {"hang_up": {"say": say("yes")}}});
+fn an_agent_can_send_dtmf_to_a_flow() {
+    let menu = json!({"say": voice_prompt("menu"), "keys": {"1": "yes"}, "otherwise": "start"});
+    let steps = json!({"start": {"menu": menu}, "yes": {"hang_up": {"say": voice_prompt("yes")}}});
     let agents = json!({"a": {"phone": "browser"}});
     let mut rig = Rig::new(json!({"flows": {"f": {"steps": steps}}, "agents": agents}));
     rig.op("a", "callOut userNumber=f").answer("a").hears("a=menu");
@@ -135,17 +141,17 @@ fn a_transfer_goes_to_an_agent_or_a_queue() {
         [("transfer agentNo=b", "up/3 completed/2"), ("transfer queue=q", "completed/2")]
     {
         let mut rig = Rig::talking(json!({}));
-        rig.op("a", op).answer("b").hears("c0=b, b=c0, a=ended").got("a", events);
+        rig.op("a", op).answer("b").hears("c0=b, b=c0, a=ended").received("a", events);
         assert_eq!(rig.last_events["b"].1.co_agent.as_deref(), Some("a"));
-        rig.bye("b").got("b", "up/3 completed/3").ended(4);
+        rig.bye("b").received("b", "up/3 completed/3").ended(4);
     }
 }
 
 #[test]
 fn a_transfer_to_a_flow_releases_the_agent() {
-    let flow = json!({"steps": {"start": {"hang_up": {"say": say("survey")}}}});
+    let flow = json!({"steps": {"start": {"hang_up": {"say": voice_prompt("survey")}}}});
     let mut rig = Rig::new(json!({"flows": {"f": flow}, "agents": {"a": {}}}));
-    rig.call("a").answer("a").op("a", "transfer flow=f").got("a", "up/2 completed/2");
+    rig.call("a").answer("a").op("a", "transfer flow=f").received("a", "up/2 completed/2");
     rig.hears("c0=survey").after(1).ended(4);
 }
 
@@ -160,37 +166,44 @@ fn the_end_of_a_consultation_retrieves_the_customer() {
         consulting()
             .op(agent, op)
             .hears("c0=a, a=c0")
-            .got("a", "completed/5")
-            .got("b", "completed/4");
+            .received("a", "completed/5")
+            .received("b", "completed/4");
     }
 }
 
 #[test]
 fn a_consultation_ends_for_all_when_the_customer_leaves() {
-    consulting().bye("c0").got("a", "completed/5 completed/2").got("b", "completed/4").ended(3);
+    consulting()
+        .bye("c0")
+        .received("a", "completed/5 completed/2")
+        .received("b", "completed/4")
+        .ended(3);
 }
 
 #[test]
 fn a_conference_continues_when_either_agent_leaves() {
     let mut rig = consulting();
-    rig.op("a", "conference").hears("c0=a+b, a=c0+b, b=c0+a").got("a", "Conference").got("b", "");
-    rig.bye("a").hears("c0=b, b=c0").got("a", "completed/5 completed/2");
-    rig.bye("b").got("b", "Control completed/4");
+    rig.op("a", "conference")
+        .hears("c0=a+b, a=c0+b, b=c0+a")
+        .received("a", "Conference")
+        .received("b", "");
+    rig.bye("a").hears("c0=b, b=c0").received("a", "completed/5 completed/2");
+    rig.bye("b").received("b", "Control completed/4");
     let mut rig = consulting();
     rig.op("a", "conference").op("a", "holdCall").hears("c0=HoldMusic, a=b");
-    rig.bye("b").hears("c0=HoldMusic").got("b", "completed/4");
-    rig.got("a", "Conference Hold(true) completed/5");
+    rig.bye("b").hears("c0=HoldMusic").received("b", "completed/4");
+    rig.received("a", "Conference Hold(true) completed/5");
 }
 
 #[test]
 fn a_supervisor_monitors_whispers_and_barges() {
     let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
     rig.op("s", "monitor agentNo=a").answer("s").hears("c0=a, a=c0, s=c0+a");
-    rig.got("s", "monitor:ringing monitor:connected");
+    rig.received("s", "monitor:ringing monitor:connected");
     rig.op("s", "whisper agentNo=a").hears("c0=a, a=c0+s, s=c0+a");
     rig.op("s", "barge agentNo=a").hears("c0=a+s, a=c0+s, s=c0+a");
-    rig.op("s", "hangup").hears("c0=a, a=c0").got("a", "");
-    rig.got("s", "whisper:connected barge:connected barge:ended");
+    rig.op("s", "hangup").hears("c0=a, a=c0").received("a", "");
+    rig.received("s", "whisper:connected barge:connected barge:ended");
 }
 
 #[test]
@@ -217,23 +230,27 @@ fn refer_transfers_the_call_and_reports_the_result() {
     let result = |code| Effect::ReferResult(Party(1), code);
     let blind = |name| Some(CallControl::Transfer(to(name)));
     let talking = || Rig::talking(json!({}));
-    talking().refer("a", blind("b")).answer("b").did(result(200)).hears("c0=b, a=ended");
-    talking().refer("a", blind("r")).did(result(200)).hears("c0=overflow");
-    talking().refer("a", blind("b")).reject("b", 486).did(result(480)).hears("c0=a");
-    talking().refer("a", blind("b")).bye("c0").did(result(487));
-    talking().refer("a", blind("missing")).did(result(480)).refer("a", None).did(result(404));
+    talking().refer("a", blind("b")).answer("b").emitted(result(200)).hears("c0=b, a=ended");
+    talking().refer("a", blind("r")).emitted(result(200)).hears("c0=overflow");
+    talking().refer("a", blind("b")).reject("b", 486).emitted(result(480)).hears("c0=a");
+    talking().refer("a", blind("b")).bye("c0").emitted(result(487));
+    talking()
+        .refer("a", blind("missing"))
+        .emitted(result(480))
+        .refer("a", None)
+        .emitted(result(404));
     talking().phone_hold("a", true).refer("a", blind("b")).reject("b", 486).hears("c0=HoldMusic");
     let mut rig = on_second_line();
-    rig.refer("a", Some(CallControl::ConsultComplete)).did(result(200));
+    rig.refer("a", Some(CallControl::ConsultComplete)).emitted(result(200));
     rig.hears("c0=b, b=c0, a=ended, line=ended");
 }
 
 #[test]
 fn refer_from_a_trunk_is_refused() {
     let mut rig = Rig::talking(json!({}));
-    rig.op("a", "transfer number=13800100002").answer("outside").got("a", "up/3 completed/2");
+    rig.op("a", "transfer number=13800100002").answer("outside").received("a", "up/3 completed/2");
     for (name, party) in [("c0", Party(0)), ("outside", Party(2))] {
         rig.refer(name, Some(CallControl::Transfer(to(CUSTOMER))));
-        rig.did(Effect::ReferResult(party, 403)).rings("");
+        rig.emitted(Effect::ReferResult(party, 403)).rings("");
     }
 }

@@ -5,20 +5,20 @@ use super::*;
 
 const COMPLETE: Option<CallControl> = Some(CallControl::ConsultComplete);
 
-/// `a` talks to `c0` from `q`. `d` serves `r`, which the flow `f` leads to.
+/// `a` is talking to `c0` from queue `q`. `d` serves queue `r`, which flow `f` leads to.
 fn departments() -> Rig {
-    let menu = json!({"say": say("menu"), "keys": {"1": "wait"}, "otherwise": "bye"});
+    let menu = json!({"say": voice_prompt("menu"), "keys": {"1": "wait"}, "otherwise": "bye"});
     let steps = json!({
         "start": {"menu": menu},
         "wait": {"queue": {"queue": "r"}},
-        "bye": {"hang_up": {"say": say("bye")}},
+        "bye": {"hang_up": {"say": voice_prompt("bye")}},
     });
     let mut rig = Rig::new(json!({
         "queues": {"q": {"music": "jazz"}, "r": {"music": "sales", "wrap_up_s": 7}},
         "flows": {"f": {"steps": steps}},
         "agents": {"a": {}, "b": {}, "d": {"queues": {"r": 1}}},
     }));
-    rig.call("q").answer("a").got("a", "up/2");
+    rig.call("q").answer("a").received("a", "up/2");
     rig
 }
 
@@ -41,15 +41,15 @@ fn a_bye_just_after_a_failed_transfer_returns_the_customer_to_the_queue() {
 
 #[test]
 fn ending_the_customers_line_leaves_the_second_line_up() {
-    for leaver in ["a", "c0"] {
+    for leaving_party in ["a", "c0"] {
         let mut rig = on_line_to_supplier();
         rig.phone_hold("line", true).phone_hold("a", false).hears("c0=a, outside=HoldMusic");
-        rig.bye(leaver).hears("c0=ended, a=ended, outside=HoldMusic");
+        rig.bye(leaving_party).hears("c0=ended, a=ended, outside=HoldMusic");
         assert!(!rig.calls[0].is_recording);
         rig.phone_hold("line", false).hears("line=outside, outside=line");
-        rig.call("q").call("q").after(9).is("a", Activity::Talking).rings("b:1");
-        rig.bye("outside").hears("line=ended").ended(if leaver == "a" { 4 } else { 3 });
-        rig.got("a", "Hold(true) up/5 Hold(false) completed/5 completed/2 initiated/1 answered/1 Hold(true) Hold(false) completed/1");
+        rig.call("q").call("q").after(9).has_activity("a", Activity::Talking).rings("b:1");
+        rig.bye("outside").hears("line=ended").ended(if leaving_party == "a" { 4 } else { 3 });
+        rig.received("a", "Hold(true) up/5 Hold(false) completed/5 completed/2 initiated/1 answered/1 Hold(true) Hold(false) completed/1");
     }
 }
 
@@ -74,10 +74,10 @@ fn a_second_line_that_still_rings_or_waits_outlives_the_customer() {
 
 #[test]
 fn a_customer_whose_agent_vanishes_during_a_hold_is_queued_again() {
-    departments().phone_hold("a", true).lose("a").hears("c0=jazz, a=ended").rings("b:0");
-    departments().op("a", "holdCall").lose("a").rings("b:0");
-    on_line_to_supplier().lose("a").hears("c0=jazz, outside=ended, line=ended").rings("b:0");
-    consulting().lose("a").hears("b=ended").exits(0, &[Exit::Answered]).after(1).rings("b:0");
+    departments().phone_hold("a", true).lose_media("a").hears("c0=jazz, a=ended").rings("b:0");
+    departments().op("a", "holdCall").lose_media("a").rings("b:0");
+    on_line_to_supplier().lose_media("a").hears("c0=jazz, outside=ended, line=ended").rings("b:0");
+    consulting().lose_media("a").hears("b=ended").exits(0, &[Exit::Answered]).after(1).rings("b:0");
     let expired = LegInput::Ended(Termination::new(EndKind::SessionExpired));
     departments().phone_hold("a", true).signal("a", expired).rings("b:0");
 }
@@ -86,7 +86,7 @@ fn a_customer_whose_agent_vanishes_during_a_hold_is_queued_again() {
 fn a_phone_that_never_sends_audio_has_not_answered() {
     let silent = || {
         let mut rig = departments();
-        rig.after(30).lose("a").hears("c0=jazz").got("a", "completed/2 pause:no_audio");
+        rig.after(30).lose_media("a").hears("c0=jazz").received("a", "completed/2 pause:no_audio");
         rig
     };
     silent().bye("c0").exits(0, &[Exit::Abandoned]).ended(1);
@@ -94,18 +94,23 @@ fn a_phone_that_never_sends_audio_has_not_answered() {
     let visit = &rig.answer("b").after(5).bye("c0").ended(3).calls[0].visits[&0];
     assert_eq!((visit.agent.as_deref(), visit.wait_ms, visit.talk_ms), (Some("b"), 30_000, 5_000));
     let mut rig = departments();
-    rig.op("a", "transfer agentNo=d").answer("d").op("a", "pause").after(30).lose("d").rings("b:0");
-    rig.is("d", Activity::Paused).exits(0, &[Exit::Answered]);
-    departments().after(40).lose("a").ended(4).is("a", Activity::Ready);
+    rig.op("a", "transfer agentNo=d")
+        .answer("d")
+        .op("a", "pause")
+        .after(30)
+        .lose_media("d")
+        .rings("b:0");
+    rig.has_activity("d", Activity::Paused).exits(0, &[Exit::Answered]);
+    departments().after(40).lose_media("a").ended(4).has_activity("a", Activity::Ready);
 }
 
 #[test]
-fn a_phone_that_is_gone_pauses_its_agent_until_it_is_back() {
+fn an_unregistered_phone_pauses_its_agent_until_it_registers() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     rig.acd.set_sip_registered("a", false);
-    rig.call("q").after(9).got("a", "").after(2).rings("").got("a", "pause:unreachable");
+    rig.call("q").after(9).received("a", "").after(2).rings("").received("a", "pause:unreachable");
     rig.acd.set_sip_registered("a", true);
-    rig.after(1).rings("a:0").got("a", "ready initiated/2");
+    rig.after(1).rings("a:0").received("a", "ready initiated/2");
 }
 
 #[test]
@@ -117,7 +122,7 @@ fn when_nobody_ignores_agents_who_cannot_take_calls() {
     rig.op("a", "pause").call("q").after(60).hears("c0=RingbackTone");
     rig.acd.set_sip_registered("a", false);
     rig.after(1).hears("c0=overflow");
-    // A page that reloads is not gone.
+    // A reloading page does not count as unreachable.
     let mut rig = centre("browser");
     rig.acd.set_page_attached("a", false, rig.now);
     rig.call("q").after(9).hears("c0=RingbackTone").after(1).hears("c0=overflow");
@@ -127,12 +132,12 @@ fn when_nobody_ignores_agents_who_cannot_take_calls() {
 fn the_second_line_consults_a_queue_and_hands_the_customer_over() {
     let mut rig = departments();
     rig.after(2).second_line("a", "r").hears("c0=jazz, line=sales").after(1).answer("d");
-    rig.hears("c0=jazz, line=d, d=line").got("a", "Hold(true) initiated/5 answered/5");
+    rig.hears("c0=jazz, line=d, d=line").received("a", "Hold(true) initiated/5 answered/5");
     rig.after(4).refer("a", COMPLETE).hears("c0=d, d=c0, a=ended, line=ended");
-    rig.got("a", "completed/5 completed/2").after(6).op("d", "holdCall").hears("c0=sales");
-    rig.bye("c0").got("d", "up/4 answered/3 Hold(true) completed/3 completed:7");
+    rig.received("a", "completed/5 completed/2").after(6).op("d", "holdCall").hears("c0=sales");
+    rig.bye("c0").received("d", "up/4 answered/3 Hold(true) completed/3 completed:7");
     let times: Vec<_> =
-        rig.calls[0].visits.values().map(|one| (one.talk_ms, one.hold_ms)).collect();
+        rig.calls[0].visits.values().map(|visit| (visit.talk_ms, visit.hold_ms)).collect();
     assert_eq!(times, [(2_000, 5_000), (6_000, 0)]);
 }
 
@@ -151,12 +156,12 @@ fn a_customer_who_is_handed_over_early_takes_the_second_lines_place() {
     let mut rig = departments();
     rig.op("d", "pause").second_line("a", "r").after(1).call("r").refer("a", COMPLETE);
     rig.hears("c0=sales, a=ended, line=ended").op("d", "ready").rings("d:0");
-    rig.answer("d").hears("c0=d").got("d", "pause ready up/3");
+    rig.answer("d").hears("c0=d").received("d", "pause ready up/3");
     departments().second_line("a", "f").refer("a", COMPLETE).hears("c0=menu, line=ended");
 }
 
 #[test]
-fn a_party_that_a_holding_phone_leaves_alone_hears_music() {
+fn a_party_held_by_a_phone_hears_music() {
     on_second_line().phone_hold("line", true).phone_hold("a", false).hears("c0=a, b=HoldMusic");
     on_second_line().phone_hold("b", true).hears("line=HoldMusic");
     consulting().phone_hold("b", true).hears("a=HoldMusic").phone_hold("b", false).hears("a=b");
@@ -172,7 +177,7 @@ fn a_party_that_a_holding_phone_leaves_alone_hears_music() {
 fn only_the_phone_ends_its_own_hold() {
     let mut rig = departments();
     assert_eq!(rig.phone_hold("a", true).try_op("a", "retrieveCall"), Err(Refused::CallState));
-    rig.hears("c0=jazz").got("a", "Hold(true)");
+    rig.hears("c0=jazz").received("a", "Hold(true)");
 }
 
 #[test]
@@ -180,7 +185,7 @@ fn a_call_that_fails_ends_with_a_tone() {
     for code in [404, 486, 503] {
         let mut rig = Rig::queue(json!({}), json!({"a": {}}));
         rig.keypad("a", CUSTOMER).reject("c0", code).after(1).hears("a=BusyTone");
-        rig.after(1).ended(2).got("a", "initiated/1 failed/1:failed");
+        rig.after(1).ended(2).received("a", "initiated/1 failed/1:failed");
     }
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     rig.keypad("a", CUSTOMER).reject("c0", 486).bye("a").ended(2);
@@ -203,16 +208,21 @@ fn a_consulted_phone_shows_the_colleague_until_it_gets_the_customer() {
     let mut through_queue = departments();
     through_queue.second_line("a", "r").answer("d");
     for (mut rig, phone) in [(on_second_line(), "b"), (consulting(), "b"), (through_queue, "d")] {
-        assert_eq!(rig.phone(phone).shows.as_deref(), Some("a"));
-        assert_eq!(rig.op("a", "consultComplete").phone(phone).shows, None);
+        assert_eq!(rig.phone(phone).displayed_colleague.as_deref(), Some("a"));
+        assert_eq!(rig.op("a", "consultComplete").phone(phone).displayed_colleague, None);
     }
-    assert_eq!(departments().op("a", "transfer agentNo=b").phone("b").shows, None);
+    assert_eq!(departments().op("a", "transfer agentNo=b").phone("b").displayed_colleague, None);
 }
 
 #[test]
 fn a_phone_forwards_the_calls_that_are_addressed_to_its_agent() {
     let centre = || Rig::queue(json!({}), json!({"a": {}, "b": {}}));
-    centre().call("a").forward("a", "b").answer("b").hears("c0=b").is("a", Activity::Ready);
+    centre()
+        .call("a")
+        .forward("a", "b")
+        .answer("b")
+        .hears("c0=b")
+        .has_activity("a", Activity::Ready);
     centre().call("a").forward("a", "r").hears("c0=overflow");
     let (mut rig, to) = (centre(), crate::Number::parse_voice(OUTSIDE).unwrap());
     rig.call("a").forward("a", OUTSIDE);

@@ -1,19 +1,20 @@
-//! What holds for every customer, with random holds, second lines, transfers, refusals, dead phones
-//! and lost media. It is judged from outside: by what each phone hears, and by events and records.
+//! Invariants for every customer under random holds, second lines, transfers, rejections, dead
+//! phones and lost media. They are checked externally, from each phone's audio and from events and
+//! records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::{ProptestConfig, any, prop, proptest};
 use proptest::test_runner::RngSeed;
 
-use super::properties::{AGENTS, PLACES, centre, pick};
+use super::properties::{AGENTS, DESTINATIONS, centre, pick};
 use super::runtime::{Call, Phone};
 use super::*;
 use crate::conversation::Outcome;
 
 /// The ACD may ring a phone this long after it chose the agent.
 const OFFER_DELAY_MS: i64 = 300;
-/// The time after which an agent without a phone is paused, and one tick.
+/// The time after which an agent without a phone is paused, plus one tick.
 const PAUSE_MS: i64 = 10_100;
 const CONTROLS: [&str; 6] = [
     "holdCall",
@@ -32,18 +33,19 @@ const HANDOVERS: [&str; 6] = [
     "conference",
 ];
 
-struct Trial {
+struct Simulation {
     rig: Rig,
     /// The legs that an agent has asked to connect to the customer.
     permitted: BTreeSet<(usize, Party)>,
-    /// Since when each agent has had no working phone or microphone.
+    /// The time at which each agent's phone or microphone stopped working.
     broken_since: BTreeMap<&'static str, Micros>,
-    /// How long each call's customer has heard a live party. Absent if no report covers all of it.
+    /// The time for which each call's customer has heard a live party. `None` if no report covers
+    /// all of it.
     talk_ms: BTreeMap<usize, Option<i64>>,
     phones_seen: usize,
 }
 
-impl Trial {
+impl Simulation {
     fn legs(&self, call: usize) -> impl Iterator<Item = &Phone> {
         self.rig.phones.iter().filter(move |phone| phone.call == call)
     }
@@ -53,46 +55,52 @@ impl Trial {
     }
 
     fn hears_live_party(&self, customer: &Phone) -> bool {
-        let is_live = |one: &Phone| one.is_up() && !one.is_holding;
+        let is_live = |phone: &Phone| phone.is_up() && !phone.is_holding;
         customer.playing.is_none()
             && self
                 .legs(customer.call)
-                .any(|one| is_live(one) && customer.listens_to.contains(&one.party))
+                .any(|phone| is_live(phone) && customer.listens_to.contains(&phone.party))
     }
 
-    fn permit(&mut self, call: usize, which: impl Fn(&Phone) -> bool) {
-        let legs: Vec<_> = self.legs(call).filter(|one| which(one)).map(|one| one.party).collect();
+    fn permit(&mut self, call: usize, predicate: impl Fn(&Phone) -> bool) {
+        let legs: Vec<_> =
+            self.legs(call).filter(|phone| predicate(phone)).map(|phone| phone.party).collect();
         self.permitted.extend(legs.into_iter().map(|party| (call, party)));
     }
 
     /// Hanging up completes a consultation from the toolbar. On a second line it does so only for a
     /// colleague on the active line.
     fn permit_on_hang_up(&mut self, call: usize, party: Party) {
-        let Some(first) = self.legs(call).find(|one| one.party == party && one.is_handler) else {
+        let Some(first) = self.legs(call).find(|phone| phone.party == party && phone.is_handler)
+        else {
             return;
         };
-        let line = self.legs(call).find(|one| one.name == "line" && one.is_live());
+        let line = self.legs(call).find(|phone| phone.name == "line" && phone.is_live());
         match line {
             None => self.permit(call, |_| true),
             Some(line) if first.is_holding && !line.is_holding => {
-                self.permit(call, |one| one.agent.is_some())
+                self.permit(call, |phone| phone.agent.is_some())
             }
             Some(_) => {}
         }
     }
 
     fn tick(&mut self) {
-        let talking: Vec<_> =
-            self.customers().filter(|one| self.hears_live_party(one)).map(|one| one.call).collect();
+        let talking: Vec<_> = self
+            .customers()
+            .filter(|item| self.hears_live_party(item))
+            .map(|item| item.call)
+            .collect();
         for call in talking {
-            let exits: Vec<_> = self.rig.calls[call].visits.values().map(|one| one.exit).collect();
-            let first_agent = self.legs(call).find(|one| one.is_handler).map(|one| &one.agent);
-            let is_reported = self.rig.calls[call].visits.get(&0).map(|one| &one.agent)
+            let exits: Vec<_> =
+                self.rig.calls[call].visits.values().map(|item| item.exit).collect();
+            let first_agent = self.legs(call).find(|item| item.is_handler).map(|item| &item.agent);
+            let is_reported = self.rig.calls[call].visits.get(&0).map(|item| &item.agent)
                 == first_agent
                 && exits
                     .iter()
                     .all(|exit| matches!(exit, None | Some(Exit::Answered | Exit::Abandoned)))
-                && !self.legs(call).any(|one| one.is_handler && one.agent.is_none());
+                && !self.legs(call).any(|item| item.is_handler && item.agent.is_none());
             let total = self.talk_ms.entry(call).or_insert(Some(0));
             *total = total.filter(|_| is_reported).map(|ms| ms + 100);
         }
@@ -111,63 +119,67 @@ impl Trial {
         self.rig.flush();
     }
 
-    fn step(&mut self, (kind, who, what): (u8, u8, u8)) {
-        let up: Vec<_> =
-            self.rig.phones.iter().filter(|one| one.is_up() && one.agent.is_some()).collect();
-        let (ringing, place) = (self.rig.ringing(), to(pick(&PLACES, what)));
+    fn step(&mut self, (kind, selector, choice): (u8, u8, u8)) {
+        let up: Vec<_> = self
+            .rig
+            .phones
+            .iter()
+            .filter(|candidate| candidate.is_up() && candidate.agent.is_some())
+            .collect();
+        let (ringing, destination) = (self.rig.ringing(), to(pick(&DESTINATIONS, choice)));
         let leg = |phones: &[&Phone]| {
-            let phone = (!phones.is_empty()).then(|| pick(phones, who))?;
+            let phone = (!phones.is_empty()).then(|| pick(phones, selector))?;
             Some((phone.call, phone.party, phone.agent.clone().unwrap_or_default()))
         };
         let message = |message: Message| Input::Centre(message.into());
         match (kind, leg(&up), leg(&ringing)) {
-            (0, ..) => (0..what / 2).for_each(|_| self.tick()),
-            (1, ..) => self.set_broken(pick(&AGENTS, who), what < 64),
-            (2, ..) => _ = self.rig.try_op(pick(&AGENTS, who), "ready"),
-            (3, ..) if what < 64 && self.customers().next().is_some() => {
-                let customer = pick(&self.customers().collect::<Vec<_>>(), who).name.clone();
+            (0, ..) => (0..choice / 2).for_each(|_| self.tick()),
+            (1, ..) => self.set_broken(pick(&AGENTS, selector), choice < 64),
+            (2, ..) => _ = self.rig.try_op(pick(&AGENTS, selector), "ready"),
+            (3, ..) if choice < 64 && self.customers().next().is_some() => {
+                let customer = pick(&self.customers().collect::<Vec<_>>(), selector).name.clone();
                 self.rig.bye(&customer);
             }
             (4, _, Some((call, party, agent))) => {
                 let is_permitted = self.permitted.contains(&(call, party));
-                let end = match what % 4 {
+                let end = match choice % 4 {
                     0 if !agent.is_empty() => {
                         self.rig.input(
                             call,
-                            message(Message::Forwarded(party, to(pick(&PLACES, what / 4)))),
+                            message(Message::Forwarded(party, to(pick(&DESTINATIONS, choice / 4)))),
                         );
                         Termination::rejected(302)
                     }
                     1 => Termination::new(EndKind::MediaFailed),
-                    _ => Termination::rejected(pick(&[486, 603], what)),
+                    _ => Termination::rejected(pick(&[486, 603], choice)),
                 };
                 self.rig.input(call, Input::Leg(party, LegInput::Ended(end)));
                 // A forwarded transfer is still a transfer.
-                self.permit(call, |one| is_permitted && one.party > party);
+                self.permit(call, |candidate| is_permitted && candidate.party > party);
             }
             (5..=6, Some((call, party, _)), _) => {
-                self.rig.input(call, message(Message::PhoneHold(party, what < 128)))
+                self.rig.input(call, message(Message::PhoneHold(party, choice < 128)))
             }
             (7..=8, Some((call, party, agent)), _) => {
                 self.rig.input(call, message(Message::PhoneHold(party, true)));
-                _ = self.rig.command(&agent, &agent, Command::SecondLine(place));
+                _ = self.rig.command(&agent, &agent, Command::SecondLine(destination));
             }
             (9, Some((call, party, _)), _) => {
-                let is_attended = what < 128;
+                let is_attended = choice < 128;
                 let control = if is_attended {
                     CallControl::ConsultComplete
                 } else {
-                    CallControl::Transfer(place)
+                    CallControl::Transfer(destination)
                 };
                 let legs = self.legs(call).count();
                 self.rig.input(call, message(Message::Refer(party, Some(control))));
                 let accepted = Output::Centre(Effect::ReferResult(party, 200).into());
                 let is_done = is_attended && self.rig.calls[call].outputs.contains(&accepted);
-                self.permit(call, |one| is_done || usize::from(one.party.0) >= legs);
+                self.permit(call, |candidate| is_done || usize::from(candidate.party.0) >= legs);
             }
-            (10, Some((_, _, agent)), _) => _ = self.rig.try_op(&agent, pick(&CONTROLS, what)),
+            (10, Some((_, _, agent)), _) => _ = self.rig.try_op(&agent, pick(&CONTROLS, choice)),
             (11, Some((call, _, agent)), _) => {
-                let is_accepted = self.rig.try_op(&agent, pick(&HANDOVERS, what)).is_ok();
+                let is_accepted = self.rig.try_op(&agent, pick(&HANDOVERS, choice)).is_ok();
                 self.permit(call, |_| is_accepted);
             }
             (12, Some((call, party, _)), _) => {
@@ -181,7 +193,7 @@ impl Trial {
             (_, _, Some((call, party, _))) => {
                 self.rig.input(call, Input::Leg(party, LegInput::Answered))
             }
-            _ if self.customers().count() < 2 => _ = self.rig.call(pick(&PLACES, what)),
+            _ if self.customers().count() < 2 => _ = self.rig.call(pick(&DESTINATIONS, choice)),
             _ => self.tick(),
         }
         self.check();
@@ -191,7 +203,7 @@ impl Trial {
         self.customers_hear_something();
         self.customers_are_connected_only_by_routing_or_on_request();
         self.only_calls_with_media_count_as_answered();
-        self.agents_who_cannot_take_calls_get_none_and_are_told();
+        self.unavailable_agents_are_not_rung_and_are_notified();
         self.phones_seen = self.rig.phones.len();
     }
 
@@ -204,7 +216,9 @@ impl Trial {
 
     fn customers_are_connected_only_by_routing_or_on_request(&self) {
         for customer in self.customers() {
-            for other in self.legs(customer.call).filter(|one| one.is_up() && one.is_side_call) {
+            for other in
+                self.legs(customer.call).filter(|phone| phone.is_up() && phone.is_side_call)
+            {
                 let is_connected = customer.listens_to.contains(&other.party)
                     || other.listens_to.contains(&customer.party);
                 let is_permitted = self.permitted.contains(&(other.call, other.party));
@@ -215,9 +229,9 @@ impl Trial {
 
     fn only_calls_with_media_count_as_answered(&self) {
         for (index, call) in self.rig.calls.iter().enumerate() {
-            let answered = || self.legs(index).filter(|one| one.was_answered);
+            let answered = || self.legs(index).filter(|phone| phone.was_answered);
             for visit in call.visits.values().filter(|visit| visit.exit == Some(Exit::Answered)) {
-                assert!(answered().any(|one| one.agent == visit.agent));
+                assert!(answered().any(|phone| phone.agent == visit.agent));
             }
             if let Some(Output::Finished(Outcome { bridged_at: Some(_), .. })) = call.outputs.last()
             {
@@ -226,10 +240,11 @@ impl Trial {
         }
     }
 
-    fn agents_who_cannot_take_calls_get_none_and_are_told(&self) {
+    fn unavailable_agents_are_not_rung_and_are_notified(&self) {
         for (agent, since) in &self.broken_since {
             let broken_ms = self.rig.now.ms_since(*since);
-            let is_rung = self.rig.phones[self.phones_seen..].iter().any(|one| one.name == *agent);
+            let is_rung =
+                self.rig.phones[self.phones_seen..].iter().any(|phone| phone.name == *agent);
             assert!(!is_rung || broken_ms <= OFFER_DELAY_MS, "{agent} was rung");
             let view = self.rig.acd.agent(agent).unwrap();
             assert!(view.activity != Activity::Ready || broken_ms <= PAUSE_MS, "{agent} is ready");
@@ -262,18 +277,18 @@ proptest! {
     })]
 
     #[test]
-    fn no_customer_is_left_in_silence_or_with_a_stranger(
+    fn no_customer_is_left_in_silence_or_with_the_wrong_party(
         strategy in any::<u8>(),
         steps in prop::collection::vec((0..20_u8, any::<u8>(), any::<u8>()), 1..200),
     ) {
-        let mut trial = Trial {
+        let mut simulation = Simulation {
             rig: centre(strategy),
             permitted: BTreeSet::new(),
             broken_since: BTreeMap::new(),
             talk_ms: BTreeMap::new(),
             phones_seen: 0,
         };
-        steps.into_iter().for_each(|step| trial.step(step));
-        trial.talk_times_add_up();
+        steps.into_iter().for_each(|step| simulation.step(step));
+        simulation.talk_times_add_up();
     }
 }

@@ -1,4 +1,4 @@
-//! The specification's "Known failures of similar products", except those of browsers.
+//! The specification's "Known failures of similar products", except the browser cases.
 
 use super::*;
 
@@ -21,7 +21,7 @@ fn the_longest_wait_wins_among_queues_of_equal_priority() {
 }
 
 #[test]
-fn a_caller_whom_nobody_can_serve_blocks_nobody() {
+fn an_unservable_caller_does_not_block_others() {
     shared_agent(json!({"skills": {"en": 1}})).call("q").after(1).call("r").rings("a:1");
     let flow = json!({"steps": {"start": {"queue": {"queue": "q", "skills": {"en": 1}}}}});
     let mut rig = Rig::new(json!({"flows": {"f": flow}, "queues": {"q": {}}, "agents": {"a": {}}}));
@@ -29,57 +29,61 @@ fn a_caller_whom_nobody_can_serve_blocks_nobody() {
 }
 
 #[test]
-fn of_two_agents_who_answer_ring_all_together_one_is_bridged() {
+fn ring_all_bridges_only_one_of_two_simultaneous_answers() {
     let mut rig = Rig::offered(json!({"strategy": "ring_all", "wrap_up_s": 5}));
     rig.is_lagging = true;
-    rig.answer("b").answer("a").hears("c0=b, b=c0, a=ended").is("a", Activity::Ready);
+    rig.answer("b").answer("a").hears("c0=b, b=c0, a=ended").has_activity("a", Activity::Ready);
 }
 
 #[test]
 fn ring_all_answered_elsewhere_is_no_miss_and_leaves_no_reservation() {
     let mut rig = Rig::offered(json!({"strategy": "ring_all"}));
-    rig.rings("a:0 b:0").answer("b").got("a", "initiated/2 failed/2:canceled");
-    assert_eq!(rig.phone("a").hung_up, Some(HangUpWhy::AnsweredElsewhere));
+    rig.rings("a:0 b:0").answer("b").received("a", "initiated/2 failed/2:canceled");
+    assert_eq!(rig.phone("a").hung_up, Some(HangUpReason::AnsweredElsewhere));
     rig.call("q").after(1).rings("a:1");
 }
 
 #[test]
 fn a_caller_who_leaves_as_an_agent_is_dialled_causes_no_miss_or_wrap_up() {
     let mut rig = Rig::offered(json!({"wrap_up_s": 5}));
-    rig.bye("c0").rings("").got("a", "initiated/2 failed/2:canceled").exits(0, &[Exit::Abandoned]);
-    // The offer is still on its way this time.
+    rig.bye("c0")
+        .rings("")
+        .received("a", "initiated/2 failed/2:canceled")
+        .exits(0, &[Exit::Abandoned]);
+    // This time the offer is still in flight.
     rig.call("q")
-        .is("a", Activity::Ringing)
+        .has_activity("a", Activity::Ringing)
         .bye("c1")
         .after(1)
-        .got("a", "")
-        .is("a", Activity::Ready);
+        .received("a", "")
+        .has_activity("a", Activity::Ready);
 }
 
 #[test]
-fn the_caller_keeps_their_place_if_the_agent_drops_before_the_bridge() {
-    let mut rig = Rig::offered(json!({"agent_hears": say("sales"), "wrap_up_s": 5}));
+fn the_caller_keeps_their_position_if_the_agent_drops_before_the_bridge() {
+    let mut rig = Rig::offered(json!({"agent_hears": voice_prompt("sales"), "wrap_up_s": 5}));
     rig.op("b", "pause").call("q").answer("a").bye("a").exits(0, &[]);
-    rig.got("a", "initiated/2 ringing/2 failed/2:failed").op("b", "ready").rings("b:0");
+    rig.received("a", "initiated/2 ringing/2 failed/2:failed").op("b", "ready").rings("b:0");
 }
 
 #[test]
 fn a_busy_or_unregistered_agent_is_passed_over_at_once() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": {}, "d": {}}));
     rig.acd.set_sip_registered("b", false);
-    rig.call("q").reject("a", 486).rings("d:0").is("a", Activity::Ready);
+    rig.call("q").reject("a", 486).rings("d:0").has_activity("a", Activity::Ready);
 }
 
 #[test]
 fn an_agent_who_frees_up_during_an_announcement_is_rung_at_once() {
-    let mut rig = shared_agent(json!({"announcements": [{"say": say("busy"), "every_s": 10}]}));
+    let mut rig =
+        shared_agent(json!({"announcements": [{"say": voice_prompt("busy"), "every_s": 10}]}));
     rig.op("a", "pause").call("q").after(30).op("a", "ready").hears("c0=busy");
     rig.answer("a").hears("c0=a").after(10).hears("c0=a");
 }
 
 #[test]
 fn time_in_a_menu_does_not_count_in_the_queue() {
-    let menu = json!({"say": say("menu"), "keys": {"1": "wait"}, "otherwise": "wait"});
+    let menu = json!({"say": voice_prompt("menu"), "keys": {"1": "wait"}, "otherwise": "wait"});
     let flow = json!({"steps": {"start": {"menu": menu}, "wait": {"queue": {"queue": "q"}}}});
     let mut rig = Rig::new(json!({"flows": {"f": flow}, "queues": {"q": {}}, "agents": {"a": {}}}));
     rig.op("a", "pause").call("f").after(9).call("q").after(1).press("c0", "1");
@@ -96,7 +100,7 @@ fn an_agent_on_a_direct_call_gets_no_offer() {
 fn a_failed_transfer_returns_the_customer_to_the_agent_or_the_queue() {
     let mut rig = Rig::talking(json!({}));
     rig.op("a", "transfer agentNo=s").hears("c0=HoldMusic").after(30).hears("c0=a, a=c0");
-    rig.got("a", "initiated/3 failed/3:time-out");
+    rig.received("a", "initiated/3 failed/3:time-out");
     rig.op("a", "pause").op("b", "pause").call("q").op("a", "transfer agentNo=s").bye("a");
     rig.after(1).reject("s", 486).op("b", "ready").rings("b:0");
 }
@@ -106,8 +110,8 @@ fn an_attended_transfer_leaves_the_agent_signed_in_and_the_others_connected() {
     for op in ["consultComplete", "hangup"] {
         let mut rig = Rig::talking(json!({}));
         rig.op("a", "consult agentNo=b").answer("b").op("a", op).hears("c0=b, b=c0");
-        rig.got("a", "up/5 completed/5 completed/2").is("a", Activity::Ready);
-        rig.bye("c0").got("b", "up/4 answered/3 completed/3");
+        rig.received("a", "up/5 completed/5 completed/2").has_activity("a", Activity::Ready);
+        rig.bye("c0").received("b", "up/4 answered/3 completed/3");
     }
 }
 

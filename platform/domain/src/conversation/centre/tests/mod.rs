@@ -17,9 +17,9 @@ mod web_phones;
 
 use serde_json::{Value, json};
 
-use self::rig::{CUSTOMER, OUTSIDE, Rig, say, to};
+use self::rig::{CUSTOMER, OUTSIDE, Rig, to, voice_prompt};
 use super::{Command, Effect, Message, Origin, Target};
-use crate::centre::acd::{Activity, Exit, Outbound, Request, Ticket};
+use crate::centre::acd::{AcdRequest, Activity, Exit, Outbound, Ticket};
 use crate::centre::operation::{CallControl, Refused};
-use crate::conversation::{HangUpWhy, Input, LegInput, Output, Party, PlayEnd};
+use crate::conversation::{HangUpReason, Input, LegInput, Output, Party, PlayEnd};
 use crate::{ConversationId, EndKind, Micros, Termination};

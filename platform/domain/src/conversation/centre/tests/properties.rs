@@ -8,7 +8,7 @@ use super::*;
 use crate::conversation::CallStatus;
 
 pub(super) const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
-pub(super) const PLACES: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
+pub(super) const DESTINATIONS: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
 const STRATEGIES: [&str; 5] =
     ["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"];
 const CONTROLS: [&str; 16] = [
@@ -42,8 +42,8 @@ const OPERATIONS: [&str; 10] = [
     "barge agentNo=d",
 ];
 
-pub(super) fn pick<T: Copy>(items: &[T], dice: u8) -> T {
-    items[usize::from(dice) % items.len()]
+pub(super) fn pick<T: Copy>(items: &[T], random: u8) -> T {
+    items[usize::from(random) % items.len()]
 }
 
 pub(super) fn centre(strategy: u8) -> Rig {
@@ -51,16 +51,16 @@ pub(super) fn centre(strategy: u8) -> Rig {
         "queues": {
             "q": {
                 "strategy": pick(&STRATEGIES, strategy), "ring_s": 5, "pause_after_missed": 3,
-                "call_back": {"after_s": 0, "say": say("offer"), "key": "1"},
+                "call_back": {"after_s": 0, "say": voice_prompt("offer"), "key": "1"},
                 "max_waiting": 3, "when_full": {"queue": "r"}, "when_nobody": {"agent": "s"},
             },
             "r": {
-                "welcome": say("hello"), "agent_hears": say("sales"), "wrap_up_s": 2,
+                "welcome": voice_prompt("hello"), "agent_hears": voice_prompt("sales"), "wrap_up_s": 2,
                 "max_wait_s": 4, "when_late": {"flow": "f"},
             },
         },
         "flows": {"f": {"steps": {
-            "start": {"play": {"say": say("hello"), "next": "ring"}},
+            "start": {"play": {"say": voice_prompt("hello"), "next": "ring"}},
             "ring": {"transfer": {"to": {"agent": "b"}, "ring_s": 5, "otherwise": "wait"}},
             "wait": {"queue": {"queue": "q"}},
         }}},
@@ -73,65 +73,66 @@ pub(super) fn centre(strategy: u8) -> Rig {
     }))
 }
 
-fn step(rig: &mut Rig, (kind, who, what): (u8, u8, u8)) {
+fn step(rig: &mut Rig, (kind, selector, choice): (u8, u8, u8)) {
     let live: Vec<_> = rig.phones.iter().filter(|phone| phone.is_live()).collect();
     if live.is_empty() || kind == 0 {
-        rig.call(pick(&PLACES, what));
+        rig.call(pick(&DESTINATIONS, choice));
         return;
     }
-    let (phone, agent) = (pick(&live, who), pick(&AGENTS, who));
+    let (phone, agent) = (pick(&live, selector), pick(&AGENTS, selector));
     let (call, party) = (phone.call, phone.party);
     let actor = AGENTS.into_iter().find(|agent| *agent == phone.name).unwrap_or(agent);
-    let place = to(pick(&PLACES, what));
+    let destination = to(pick(&DESTINATIONS, choice));
     match kind {
-        1 => rig.is_lagging = what < 100,
-        2 => (0..what / 4).for_each(|_| rig.tick()),
-        3..=4 => _ = rig.try_op(agent, pick(&OPERATIONS, what)),
-        5..=10 => _ = rig.try_op(actor, pick(&CONTROLS, what)),
+        1 => rig.is_lagging = choice < 100,
+        2 => (0..choice / 4).for_each(|_| rig.tick()),
+        3..=4 => _ = rig.try_op(agent, pick(&OPERATIONS, choice)),
+        5..=10 => _ = rig.try_op(actor, pick(&CONTROLS, choice)),
         11 => {
-            rig.input(call, Input::Centre(Message::PhoneHold(party, what < 200).into()));
-            _ = rig.command(actor, actor, Command::SecondLine(place));
+            rig.input(call, Input::Centre(Message::PhoneHold(party, choice < 200).into()));
+            _ = rig.command(actor, actor, Command::SecondLine(destination));
         }
         12 => {
-            let control = if what < 128 {
-                CallControl::Transfer(place)
+            let control = if choice < 128 {
+                CallControl::Transfer(destination)
             } else {
                 CallControl::ConsultComplete
             };
             rig.input(call, Input::Centre(Message::Refer(party, Some(control)).into()));
         }
         13..=14 => {
-            let input = match what % 6 {
+            let input = match choice % 6 {
                 0 => rig::RINGING,
                 1 => LegInput::Dtmf('1'),
                 2 => LegInput::MediaLost { silent_ms: 30_000 },
                 _ if phone.status == CallStatus::Answered => {
                     LegInput::Ended(Termination::new(EndKind::RemoteBye))
                 }
-                _ => LegInput::Ended(Termination::rejected(pick(&[486, 603], what))),
+                _ => LegInput::Ended(Termination::rejected(pick(&[486, 603], choice))),
             };
             rig.input(call, Input::Leg(party, input));
         }
-        15 if what < 32 => _ = rig.queue_call(),
+        15 if choice < 32 => _ = rig.queue_call(),
         15 if rig.acd.agent(agent).unwrap().conversation.is_none() => {
-            _ = rig.keypad(agent, pick(&PLACES, what))
+            _ = rig.keypad(agent, pick(&DESTINATIONS, choice))
         }
         _ if rig.ringing().is_empty() => rig.tick(),
         _ => {
-            let phone = pick(&rig.ringing(), who);
+            let phone = pick(&rig.ringing(), selector);
             rig.input(phone.call, Input::Leg(phone.party, LegInput::Answered));
         }
     }
 }
 
-/// The ACD has every waiting caller, and every other customer has company or hears something.
-fn assert_nobody_is_lost(rig: &Rig) {
+/// Asserts that the ACD has every waiting caller, and that every other customer is with another
+/// party or hears audio.
+fn assert_no_caller_is_lost(rig: &Rig) {
     let queued: usize = rig.acd.queues(rig.now).iter().map(|queue| queue.waiting).sum();
     assert_eq!(rig.calls.iter().filter(|call| call.is_queued).count(), queued);
     for (index, call) in rig.calls.iter().enumerate() {
         let live: Vec<_> =
-            rig.phones.iter().filter(|one| one.call == index && one.is_live()).collect();
-        assert_eq!(live.is_empty(), call.machine.is_over());
+            rig.phones.iter().filter(|phone| phone.call == index && phone.is_live()).collect();
+        assert_eq!(live.is_empty(), call.machine.is_finished());
         assert!(call.is_queued || call.visits.values().all(|visit| visit.exit.is_some()));
         if let [alone] = live[..]
             && alone.status == CallStatus::Answered
@@ -172,10 +173,10 @@ proptest! {
         steps in prop::collection::vec((0..21_u8, any::<u8>(), any::<u8>()), 1..150),
     ) {
         let mut rig = centre(strategy);
-        for one in steps {
-            step(&mut rig, one);
+        for action in steps {
+            step(&mut rig, action);
             if rig.in_flight.is_empty() {
-                assert_nobody_is_lost(&rig);
+                assert_no_caller_is_lost(&rig);
             }
         }
         assert_queues_drain(&mut rig);

@@ -1,9 +1,9 @@
-//! The fields of a queue.
+//! Queue settings.
 
 use super::*;
 
-/// The agents who take a series of calls, each placed as soon as the last has ended.
-fn takers(rig: &mut Rig, calls: usize) -> String {
+/// Places calls one after another, and returns the agents who answered them.
+fn answering_agents(rig: &mut Rig, calls: usize) -> String {
     let take = |_| {
         let agent = rig.call("q").after(1).ringing()[0].name.clone();
         rig.answer(&agent).bye(&agent);
@@ -13,7 +13,7 @@ fn takers(rig: &mut Rig, calls: usize) -> String {
 }
 
 fn call_back() -> Value {
-    json!({"call_back": {"after_s": 5, "say": say("offer"), "key": "1"}})
+    json!({"call_back": {"after_s": 5, "say": voice_prompt("offer"), "key": "1"}})
 }
 
 #[test]
@@ -30,7 +30,7 @@ fn each_strategy_chooses_its_agent() {
             json!({"a": level(1), "b": level(2), "d": level(9)}),
         );
         rig.after(1).call("a").answer("a").bye("a").call("a").answer("a").bye("a");
-        assert_eq!(takers(&mut rig, 4), expected, "{strategy}");
+        assert_eq!(answering_agents(&mut rig, 4), expected, "{strategy}");
     }
 }
 
@@ -46,15 +46,15 @@ fn call_counts_restart_at_local_midnight() {
 fn the_second_tier_rings_only_if_the_first_is_busy_and_has_its_own_rotation() {
     let agents = json!({"a": {}, "b": {"queues": {"q": 2}}, "d": {"queues": {"q": 2}}});
     let mut rig = Rig::queue(json!({"strategy": "round_robin"}), agents);
-    assert_eq!(takers(&mut rig, 2), "aa");
+    assert_eq!(answering_agents(&mut rig, 2), "aa");
     for expected in ["b", "d", "b"] {
-        assert_eq!(takers(rig.call("q").after(1).answer("a"), 1), expected);
+        assert_eq!(answering_agents(rig.call("q").after(1).answer("a"), 1), expected);
         rig.bye("a");
     }
 }
 
 #[test]
-fn a_phone_is_not_rung_in_the_instant_that_its_last_call_ends() {
+fn a_phone_is_not_rung_immediately_after_its_last_call() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     rig.call("q").call("q").answer("a").bye("c0").rings("").after(1).rings("a:1");
 }
@@ -75,7 +75,7 @@ fn skills_are_required_until_any_skill_after_s() {
 }
 
 #[test]
-fn the_last_agent_goes_before_tiers_and_skills_but_nobody_waits_for_them() {
+fn the_last_agent_outranks_tiers_and_skills_only_when_free() {
     let mut rig = Rig::queue(
         json!({"skills": {"en": 5}, "same_agent_days": 7}),
         json!({"a": {"skills": {"en": 5}}, "b": {"queues": {"q": 2}}, "s": {"queues": {}}}),
@@ -90,17 +90,17 @@ fn the_last_agent_goes_before_tiers_and_skills_but_nobody_waits_for_them() {
 fn an_agent_who_misses_calls_is_paused() {
     let mut rig = Rig::offered(json!({}));
     rig.after(19).rings("a:0").after(1).rings("b:0");
-    rig.got("a", "initiated/2 failed/2:time-out pause:missed");
-    rig.reject("b", 603).got("b", "initiated/2 failed/2:failed pause:missed");
+    rig.received("a", "initiated/2 failed/2:time-out pause:missed");
+    rig.reject("b", 603).received("b", "initiated/2 failed/2:failed pause:missed");
     let mut rig = Rig::queue(json!({"ring_s": 5, "pause_after_missed": 2}), json!({"a": {}}));
-    rig.call("q").after(5).is("a", Activity::Ready);
-    rig.after(5).rings("a:0").op("a", "hangup").is("a", Activity::Paused);
+    rig.call("q").after(5).has_activity("a", Activity::Ready);
+    rig.after(5).rings("a:0").op("a", "hangup").has_activity("a", Activity::Paused);
 }
 
 #[test]
 fn a_visit_counts_the_wait_from_the_welcome_to_the_bridge() {
     let mut rig = Rig::offered(json!({
-        "welcome": say("hello"), "music": "jazz", "agent_hears": say("sales"),
+        "welcome": voice_prompt("hello"), "music": "jazz", "agent_hears": voice_prompt("sales"),
         "application": "library", "service_level": {"percent": 90, "within_s": 15},
     }));
     rig.hears("c0=hello").rings("").after(3).answer("a").hears("c0=jazz, a=sales");
@@ -128,9 +128,12 @@ fn unplayable_music_is_replaced_and_not_retried() {
 
 #[test]
 fn announcements_give_the_position_and_the_expected_wait() {
-    let repeated = json!({"say": say("{position} {wait_min}"), "after_s": 5, "every_s": 10});
-    let mut rig =
-        Rig::queue(json!({"announcements": [repeated, {"say": say("once")}]}), json!({"a": {}}));
+    let repeated =
+        json!({"say": voice_prompt("{position} {wait_min}"), "after_s": 5, "every_s": 10});
+    let mut rig = Rig::queue(
+        json!({"announcements": [repeated, {"say": voice_prompt("once")}]}),
+        json!({"a": {}}),
+    );
     rig.op("a", "pause").call("q").after(30).hears("c0=once").after(30).hears("c0=RingbackTone");
     rig.after(90).op("a", "ready").answer("a").call("q").call("q");
     rig.after(5).hears("c1=1 3, c2=2 3").bye("c1").after(10).hears("c2=1 3");
@@ -149,9 +152,9 @@ fn a_full_queue_diverts_only_callers_who_would_have_to_wait() {
 #[test]
 fn max_wait_s_diverts_unless_an_agent_has_accepted() {
     let mut rig = Rig::offered(json!({"max_wait_s": 3, "when_late": {"queue": "r"}}));
-    rig.after(3).hears("c0=overflow").exits(0, &[Exit::Late]).is("a", Activity::Ready);
+    rig.after(3).hears("c0=overflow").exits(0, &[Exit::Late]).has_activity("a", Activity::Ready);
     Rig::offered(json!({"max_wait_s": 3})).after(3).hears("c0=AgentsBusy").after(1).ended(2);
-    let mut rig = Rig::offered(json!({"max_wait_s": 1, "agent_hears": say("sales")}));
+    let mut rig = Rig::offered(json!({"max_wait_s": 1, "agent_hears": voice_prompt("sales")}));
     rig.tick();
     rig.answer("a").after(3).hears("c0=a");
     let mut rig = Rig::queue(json!({"max_wait_s": 3}), json!({"a": {"auto_answer": true}}));
@@ -166,7 +169,7 @@ fn when_nobody_applies_once_the_last_agent_signs_off() {
 }
 
 #[test]
-fn a_closed_queue_takes_no_caller_and_dials_nobody() {
+fn a_closed_queue_neither_accepts_nor_dials_calls() {
     for (when_closed, heard) in [(json!({"queue": "r"}), "c0=overflow"), (Value::Null, "c0=Closed")]
     {
         let mut rig = Rig::new(json!({
@@ -183,16 +186,20 @@ fn a_closed_queue_takes_no_caller_and_dials_nobody() {
 }
 
 #[test]
-fn a_call_back_keeps_the_callers_place() {
+fn a_call_back_keeps_the_callers_position() {
     let mut rig = Rig::queue(call_back(), json!({"a": {}}));
     rig.op("a", "pause").call("q").press("c0", "1").after(1).call("q").after(4);
     rig.press("c0", "2").hears("c0=offer").press("c0", "1").hears("c0=CallBackPromised");
     rig.after(3).exits(0, &[Exit::CallBack]).ended(2).op("a", "ready").rings("c2:2");
-    rig.answer("c2").answer("a").hears("c2=a").bye("c2").got("a", "pause ready up/2 completed/2");
+    rig.answer("c2")
+        .answer("a")
+        .hears("c2=a")
+        .bye("c2")
+        .received("a", "pause ready up/2 completed/2");
 }
 
 #[test]
-fn a_call_back_needs_a_number_and_a_stored_promise() {
+fn a_call_back_needs_a_number_and_must_be_stored() {
     let mut rig = Rig::offered(call_back());
     rig.is_store_down = true;
     rig.after(6).press("c0", "1").hears("c0=RingbackTone").exits(0, &[]);
@@ -227,5 +234,5 @@ fn a_new_configuration_keeps_calls_and_closes_deleted_queues() {
     let mut rig = Rig::talking(json!({}));
     rig.op("b", "pause").call("q").call("r");
     rig.configure(json!({"queues": {"q": {}}, "agents": {"a": {}, "s": {}}}));
-    rig.is("a", Activity::Talking).rings("s:1").hears("c0=a, c2=Closed");
+    rig.has_activity("a", Activity::Talking).rings("s:1").hears("c0=a, c2=Closed");
 }

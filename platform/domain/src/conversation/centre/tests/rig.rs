@@ -1,5 +1,5 @@
-//! What tests do and observe. A phone is named by its agent, `c0` for the customer of call 0,
-//! `outside` for another number, or `line` for a second line.
+//! The test actions and assertions. A phone is named after its agent, or `c0` for the customer of
+//! call 0, `outside` for another number, or `line` for a second line.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -25,11 +25,12 @@ pub(super) struct Rig {
     pub(super) acd: Acd,
     pub(super) calls: Vec<Call>,
     pub(super) phones: Vec<Phone>,
-    /// If absent, `CUSTOMER` calls first, and then a different number each time.
+    /// The caller's number. If `None`, the first caller is `CUSTOMER` and each later one has a new
+    /// number.
     pub(super) caller: Option<&'static str>,
     pub(super) last_agent: Option<&'static str>,
     pub(super) is_store_down: bool,
-    /// Holds back notices, timers and the engine's reports, to stage races.
+    /// Delays ACD notices, timers and engine events, to stage races.
     pub(super) is_lagging: bool,
     pub(super) in_flight: VecDeque<(usize, Input)>,
     pub(super) to_dial: BTreeMap<ConversationId, Origin>,
@@ -43,7 +44,7 @@ pub(super) struct Rig {
     ids: u32,
 }
 
-pub(super) fn say(text: &str) -> Value {
+pub(super) fn voice_prompt(text: &str) -> Value {
     json!([{"type": "voice", "content": text}])
 }
 
@@ -113,7 +114,7 @@ impl Rig {
 
     pub(super) fn talking(queue: Value) -> Self {
         let mut rig = Self::offered(queue);
-        rig.answer("a").got("a", "up/2").hears("c0=a, a=c0");
+        rig.answer("a").received("a", "up/2").hears("c0=a, a=c0");
         rig
     }
 
@@ -135,7 +136,7 @@ impl Rig {
 
     pub(super) fn create(&mut self, id: ConversationId, origin: Origin) -> usize {
         let caller = match (self.caller, &origin) {
-            (_, Origin::Agent { to, .. }) => to.dialled(),
+            (_, Origin::Agent { to, .. }) => to.dial_string(),
             (Some(caller), _) => caller.to_owned(),
             (None, Origin::Inbound(_)) if self.calls.is_empty() => CUSTOMER.to_owned(),
             (None, _) => format!("1370010{:04}", self.calls.len()),
@@ -166,7 +167,7 @@ impl Rig {
         self
     }
 
-    /// An inbound call, steered if `name` is empty.
+    /// Starts an inbound call. If `name` is empty, a webhook routes it.
     pub(super) fn call(&mut self, name: &str) -> &mut Self {
         let id = self.next_id();
         self.start(id, Origin::Inbound((!name.is_empty()).then(|| to(name))))
@@ -174,14 +175,14 @@ impl Rig {
 
     pub(super) fn keypad(&mut self, agent: &str, dialled: &str) -> &mut Self {
         let id = self.next_id();
-        self.acd.request(&id, Request::Occupy(agent.into()), self.now);
+        self.acd.request(&id, AcdRequest::Occupy(agent.into()), self.now);
         let assignment =
             Assignment { agent: Arc::clone(&self.routing.agents[agent]), phone: PhoneType::Sip };
         self.start(
             id,
             Origin::Agent {
                 assignment,
-                to: self.routing.dialled(dialled).unwrap(),
+                to: self.routing.resolve_dialled(dialled).unwrap(),
                 is_keypad: true,
             },
         )
@@ -193,7 +194,7 @@ impl Rig {
         self.to_dial.insert(id, Origin::Outbound { customer, greeting: Prompt::default(), ticket });
     }
 
-    /// A customer for `q` to dial when no caller waits.
+    /// Adds a customer for `q` to dial when no caller is waiting.
     pub(super) fn queue_call(&mut self) -> &mut Self {
         let ticket = Ticket::new("q".into(), ApplicationId::new("app"), self.now);
         self.add_outbound(
@@ -204,7 +205,7 @@ impl Rig {
         self
     }
 
-    /// A CTI operation, written `name key=value`.
+    /// Runs a CTI operation, written as `name key=value`.
     pub(super) fn try_op(&mut self, agent: &str, text: &str) -> Result<(), Refused> {
         let pairs = text.split(' ').filter_map(|word| word.split_once('='));
         let params = pairs.map(|(key, value)| (key.to_owned(), json!(value))).collect();
@@ -218,9 +219,11 @@ impl Rig {
                 self.start(id, Origin::Agent { assignment, to: to(&number), is_keypad: false });
             }
             Operation::Call(control) => self.command(agent, agent, Command::Control(control))?,
-            Operation::Supervise { mode, agent: of } => {
-                self.command(agent, &of, Command::Supervise { mode, agent: Arc::clone(&of) })?
-            }
+            Operation::Supervise { mode, agent: target_agent } => self.command(
+                agent,
+                &target_agent,
+                Command::Supervise { mode, agent: Arc::clone(&target_agent) },
+            )?,
             other => panic!("the runtime handles {other:?}"),
         }
         self.flush();
@@ -233,14 +236,14 @@ impl Rig {
         self
     }
 
-    /// Sends `agent`'s command to the call that `of` is in.
+    /// Sends `agent`'s command to the call that `target_agent` is in.
     pub(super) fn command(
         &mut self,
         agent: &str,
-        of: &str,
+        target_agent: &str,
         command: Command,
     ) -> Result<(), Refused> {
-        let id = self.acd.agent(of).unwrap().conversation;
+        let id = self.acd.agent(target_agent).unwrap().conversation;
         let call = self.calls.iter().position(|call| {
             Some(&call.id) == id.as_ref() && call.machine.phase() != ConversationPhase::Ending
         });
@@ -291,7 +294,7 @@ impl Rig {
         self.message(name, |party| Message::Forwarded(party, to(target))).reject(name, 302)
     }
 
-    pub(super) fn lose(&mut self, name: &str) -> &mut Self {
+    pub(super) fn lose_media(&mut self, name: &str) -> &mut Self {
         self.signal(name, LegInput::MediaLost { silent_ms: 30_000 })
     }
 
@@ -341,7 +344,7 @@ impl Rig {
         self
     }
 
-    pub(super) fn heard(&self, phone: &Phone) -> String {
+    pub(super) fn audio_of(&self, phone: &Phone) -> String {
         let speakers = self
             .phones
             .iter()
@@ -358,14 +361,14 @@ impl Rig {
     pub(super) fn hears(&mut self, expected: &str) -> &mut Self {
         let names = expected.split(", ").map(|pair| pair.split_once('=').unwrap().0);
         let heard: Vec<_> =
-            names.map(|name| format!("{name}={}", self.heard(self.phone(name)))).collect();
+            names.map(|name| format!("{name}={}", self.audio_of(self.phone(name)))).collect();
         assert_eq!(heard.join(", "), expected);
         self
     }
 
     /// Asserts an agent's events since the last check, in the specification's notation.
     #[track_caller]
-    pub(super) fn got(&mut self, agent: &str, expected: &str) -> &mut Self {
+    pub(super) fn received(&mut self, agent: &str, expected: &str) -> &mut Self {
         let events = self.events.remove(agent).unwrap_or_default().join(" ");
         let events = (1..=5).fold(events, |text, n| {
             text.replace(&format!("initiated/{n} ringing/{n} answered/{n}"), &format!("up/{n}"))
@@ -375,7 +378,7 @@ impl Rig {
     }
 
     #[track_caller]
-    pub(super) fn is(&mut self, agent: &str, activity: Activity) -> &mut Self {
+    pub(super) fn has_activity(&mut self, agent: &str, activity: Activity) -> &mut Self {
         assert_eq!(self.acd.agent(agent).unwrap().activity, activity);
         self
     }
@@ -390,9 +393,9 @@ impl Rig {
 
     /// Asserts that call 0 produced an effect exactly once.
     #[track_caller]
-    pub(super) fn did(&mut self, effect: Effect) -> &mut Self {
+    pub(super) fn emitted(&mut self, effect: Effect) -> &mut Self {
         let wanted = Output::Centre(effect.into());
-        assert_eq!(self.calls[0].outputs.iter().filter(|one| **one == wanted).count(), 1);
+        assert_eq!(self.calls[0].outputs.iter().filter(|output| **output == wanted).count(), 1);
         self
     }
 
@@ -403,7 +406,7 @@ impl Rig {
         let Some(Output::Finished(Outcome { summary, bridged_at, .. })) = last else {
             panic!("not finished")
         };
-        let Summary::ClickToCall { ending, .. } = summary else { panic!("{summary:?}") };
+        let Summary::MultiLeg { ending, .. } = summary else { panic!("{summary:?}") };
         assert_eq!((ending.bye_type.number(), bridged_at.is_some()), (bye_type, bye_type >= 3));
         self
     }

@@ -26,19 +26,19 @@ pub(super) struct Phone {
     pub(super) party: Party,
     pub(super) target: Target,
     pub(super) status: CallStatus,
-    pub(super) hung_up: Option<HangUpWhy>,
+    pub(super) hung_up: Option<HangUpReason>,
     pub(super) listens_to: Vec<Party>,
-    /// The agent whose phone this is.
+    /// The agent who owns this phone.
     pub(super) agent: Option<Name>,
-    /// The colleague on its display, or else the customer.
-    pub(super) shows: Option<Name>,
+    /// The colleague on the display. `None` means the customer.
+    pub(super) displayed_colleague: Option<Name>,
     pub(super) is_holding: bool,
     pub(super) was_answered: bool,
-    /// Whether it has talked to the customer, or dialled them.
+    /// Whether this phone has talked to the customer, or dialled them.
     pub(super) is_handler: bool,
-    /// Whether it was rung while an agent had the customer, and so not by routing.
+    /// Whether this phone was rung while an agent had the customer, and so not by routing.
     pub(super) is_side_call: bool,
-    /// The play's number, its text and its end.
+    /// The current play's ID, text and end time.
     pub(super) playing: Option<(u32, String, Option<Micros>)>,
 }
 
@@ -58,7 +58,7 @@ impl Rig {
         self.flush();
     }
 
-    /// Settles the ACD, and delivers what is in flight unless the rig lags.
+    /// Settles the ACD, and delivers in-flight inputs unless `is_lagging` is set.
     pub(super) fn flush(&mut self) {
         self.settle();
         while !self.is_lagging
@@ -104,7 +104,10 @@ impl Rig {
                 acd::Effect::Status(agent, event) => {
                     let detail =
                         event.wrap_up_s.map(|seconds| seconds.to_string()).or(event.sign_in.pause);
-                    self.note(&agent, format!("{}:{}", event.name, detail.unwrap_or_default()));
+                    self.record_event(
+                        &agent,
+                        format!("{}:{}", event.name, detail.unwrap_or_default()),
+                    );
                 }
                 acd::Effect::WrappedUp { ms, .. } => self.wrap_ups_ms.push(ms),
                 acd::Effect::CallBackServed(id) => drop(self.to_dial.remove(&id)),
@@ -113,7 +116,7 @@ impl Rig {
         }
     }
 
-    fn note(&mut self, agent: &str, event: String) {
+    fn record_event(&mut self, agent: &str, event: String) {
         self.events.entry(agent.into()).or_default().push(event.trim_end_matches(':').into());
     }
 
@@ -129,11 +132,11 @@ impl Rig {
             self.leg(call, party).is_holding = on;
         }
         let mut next = Some(input);
-        while let Some(input) = next.take().filter(|_| !self.calls[call].machine.is_over()) {
+        while let Some(input) = next.take().filter(|_| !self.calls[call].machine.is_finished()) {
             for output in self.calls[call].machine.handle(self.now, input) {
                 self.calls[call].outputs.push(output.clone());
-                if let Some(answer) = self.perform(call, output) {
-                    assert_eq!(next.replace(Input::Centre(answer.into())), None);
+                if let Some(response) = self.perform(call, output) {
+                    assert_eq!(next.replace(Input::Centre(response.into())), None);
                 }
             }
             self.settle();
@@ -162,18 +165,18 @@ impl Rig {
             }
             Output::Listen { party, to } => self.leg(call, party).listens_to = to,
             Output::StopPlay { party, .. } => self.leg(call, party).playing = None,
-            Output::Play { party, play, what } => {
-                let text = match what {
+            Output::Play { party, play, segment } => {
+                let text = match segment {
                     Segment::Prompt | Segment::QueueMusic => self.loaded.take().unwrap(),
-                    _ => format!("{what:?}"),
+                    _ => format!("{segment:?}"),
                 };
-                let ms = if what == Segment::BusyTone { 5_000 } else { PLAY_MS };
-                let end = (!what.repeats()).then(|| self.now.plus_ms(ms));
+                let ms = if segment == Segment::BusyTone { 5_000 } else { PLAY_MS };
+                let end = (!segment.repeats()).then(|| self.now.plus_ms(ms));
                 self.leg(call, party).playing = Some((play, text, end));
             }
-            Output::HangUp { party, why } => {
+            Output::HangUp { party, reason } => {
                 let leg = self.leg(call, party);
-                leg.hung_up = Some(why);
+                leg.hung_up = Some(reason);
                 let kind = if leg.status == CallStatus::Answered {
                     EndKind::LocalBye
                 } else {
@@ -185,7 +188,7 @@ impl Rig {
             Output::Finished(_) => {
                 assert!(state.timers.is_empty() && !state.is_recording);
                 assert!(state.visits.values().all(|visit| visit.exit.is_some()));
-                self.acd.request(&state.id, Request::Ended, self.now);
+                self.acd.request(&state.id, AcdRequest::Ended, self.now);
             }
             _ => {}
         }
@@ -196,11 +199,11 @@ impl Rig {
         let id = self.calls[call].id.clone();
         match effect {
             Effect::Acd(mut request) => {
-                if let Request::Enqueue(ticket) = &mut request {
+                if let AcdRequest::Enqueue(ticket) = &mut request {
                     ticket.last_agent = self.last_agent.map(Into::into);
                 }
-                if matches!(request, Request::Enqueue(_) | Request::Leave { .. }) {
-                    self.calls[call].is_queued = matches!(request, Request::Enqueue(_));
+                if matches!(request, AcdRequest::Enqueue(_) | AcdRequest::Leave { .. }) {
+                    self.calls[call].is_queued = matches!(request, AcdRequest::Enqueue(_));
                 }
                 return self.acd.request(&id, request, self.now).map(Message::Acd);
             }
@@ -216,9 +219,11 @@ impl Rig {
             }
             Effect::NewLeg { party, target, info } => {
                 let agent = info.agent.clone();
-                let is_side_call =
-                    self.phones.iter().any(|one| one.call == call && one.is_up() && one.is_handler);
-                let shows = match &target {
+                let is_side_call = self
+                    .phones
+                    .iter()
+                    .any(|phone| phone.call == call && phone.is_up() && phone.is_handler);
+                let displayed_colleague = match &target {
                     Target::Phone { colleague, .. } => colleague.clone(),
                     Target::Incoming | Target::Number { .. } => None,
                 };
@@ -242,7 +247,7 @@ impl Rig {
                     hung_up: None,
                     listens_to: Vec::new(),
                     agent,
-                    shows,
+                    displayed_colleague,
                     is_holding: false,
                     was_answered: false,
                     is_handler: info.role == LegRole::Handler,
@@ -253,7 +258,7 @@ impl Rig {
             Effect::LegChanged(party, info) => {
                 self.leg(call, party).is_handler = info.role == LegRole::Handler
             }
-            Effect::ShowCustomer(party) => self.leg(call, party).shows = None,
+            Effect::ShowCustomer(party) => self.leg(call, party).displayed_colleague = None,
             Effect::Ring(party) => {
                 self.in_flight.push_back((call, Input::Leg(party, rig::RINGING)))
             }
@@ -272,7 +277,8 @@ impl Rig {
                     Some((open, last)) if last.state != "idle" => {
                         assert_eq!(open, call, "{agent} got no idle")
                     }
-                    // Not `initiated`: a call out that fails at once, or a barging supervisor who takes over.
+                    // The exceptions to `initiated` are a call out that fails at once, and a
+                    // barging supervisor who takes over.
                     _ => assert!(
                         matches!(
                             (name, subtype),
@@ -282,15 +288,15 @@ impl Rig {
                     ),
                 }
                 let mark = if name == "answered" && !event.is_bridged { "°" } else { "" };
-                self.note(&agent, format!("{name}/{subtype}{mark}:{}", event.cause));
+                self.record_event(&agent, format!("{name}/{subtype}{mark}:{}", event.cause));
             }
             Effect::Agent(agent, AgentEvent::Supervise { mode, state, .. }) => {
-                self.note(&agent, format!("{}:{state}", mode.name()))
+                self.record_event(&agent, format!("{}:{state}", mode.name()))
             }
             Effect::Agent(agent, AgentEvent::Parties(parties)) => {
                 self.parties.insert(agent.to_string(), parties);
             }
-            Effect::Agent(agent, event) => self.note(&agent, format!("{event:?}")),
+            Effect::Agent(agent, event) => self.record_event(&agent, format!("{event:?}")),
             _ => {}
         }
         None
@@ -306,9 +312,9 @@ impl Drop for Rig {
         }
         self.is_lagging = false;
         self.flush();
-        while let Some(call) = self.calls.iter().position(|call| !call.machine.is_over()) {
+        while let Some(call) = self.calls.iter().position(|call| !call.machine.is_finished()) {
             self.input(call, Input::Shutdown);
-            assert!(self.calls[call].machine.is_over());
+            assert!(self.calls[call].machine.is_finished());
         }
         assert!(self.phones.iter().all(|phone| phone.status == CallStatus::Completed));
         assert!(self.last_events.values().all(|(_, event)| event.state == "idle"));

@@ -1,4 +1,4 @@
-//! Where a call goes during and after a media stream, and outbound calls that start in a flow.
+//! Call routing during and after a media stream, and outbound calls that start in a flow.
 
 use super::*;
 use crate::Number;
@@ -11,7 +11,7 @@ fn rig(fields: Value) -> Rig {
     stream.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
     let mut steps = json!({"start": {"stream": stream}});
     for (name, text) in [("done", "done"), ("no", "no"), ("echo", "{id}")] {
-        steps[name] = json!({"hang_up": {"say": say(text)}});
+        steps[name] = json!({"hang_up": {"say": voice_prompt(text)}});
     }
     Rig::new(json!({"flows": {"f": {"steps": steps}}, "queues": {"q": {}}, "agents": {"a": {}}}))
 }
@@ -51,11 +51,11 @@ fn a_stream_hands_over_to_a_queue_with_data() {
 }
 
 #[test]
-fn a_break_a_bad_choice_or_the_limit_takes_otherwise() {
+fn a_failure_bad_choice_or_timeout_follows_otherwise() {
     streaming().break_stream().hears("c0=no");
     streaming().hand_over(r#"{"next": "start"}"#).hears("c0=no");
     streaming().hand_over(r#"{"to": {"queue": "missing"}}"#).hears("c0=no");
-    streaming().after(60).did(Effect::StopStream).hears("c0=no");
+    streaming().after(60).emitted(Effect::StopStream).hears("c0=no");
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn a_server_that_always_closes_cannot_loop_for_ever() {
 }
 
 #[test]
-fn a_listener_has_no_time_limit() {
+fn a_listen_only_stream_has_no_time_limit() {
     let mut rig = rig(json!({"listen_only": true}));
     rig.call("f").after(61).hears("c0=").hand_over("").hears("c0=done");
 }

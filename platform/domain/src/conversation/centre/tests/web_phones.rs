@@ -1,4 +1,4 @@
-//! A WebPhone's audio and microphone, and what its toolbar shows.
+//! A WebPhone's audio, microphone and toolbar.
 
 use super::calls::consulting;
 use super::*;
@@ -12,8 +12,8 @@ fn no_audio() -> LegInput {
     LegInput::Ended(Termination::new(EndKind::MediaFailed))
 }
 
-/// The parties on an agent's toolbar. A star marks those whom the customer hears.
-fn shown(rig: &Rig, agent: &str) -> String {
+/// The parties on an agent's toolbar. A star marks each party that the customer hears.
+fn toolbar_parties(rig: &Rig, agent: &str) -> String {
     let show = |PartyView { kind, state, is_with_customer }: &PartyView| {
         let name = match kind {
             PartyKind::Customer => "c0".to_owned(),
@@ -26,36 +26,36 @@ fn shown(rig: &Rig, agent: &str) -> String {
 }
 
 #[test]
-fn a_web_phone_without_audio_is_paused_and_the_caller_keeps_their_place() {
+fn a_web_phone_without_audio_is_paused_and_the_caller_keeps_their_position() {
     let mut rig = centre();
     rig.op("b", "pause").call("q").after(1).call("q").signal("a", no_audio()).exits(0, &[]);
-    rig.got("a", "initiated/2 failed/2:failed pause:no_audio").op("b", "ready").rings("b:0");
+    rig.received("a", "initiated/2 failed/2:failed pause:no_audio").op("b", "ready").rings("b:0");
     let mut rig = centre();
     rig.call("b").answer("b").op("b", "transfer agentNo=a").signal("a", no_audio()).hears("c0=b");
-    rig.is("a", Activity::Paused);
+    rig.has_activity("a", Activity::Paused);
 }
 
 #[test]
 fn an_agent_without_a_microphone_is_paused_until_it_is_back() {
     let mut rig = centre();
     rig.acd.set_microphone("a", false);
-    rig.op("b", "pause").call("q").rings("").got("a", "pause:no_microphone");
+    rig.op("b", "pause").call("q").rings("").received("a", "pause:no_microphone");
     for op in ["ready", "callOut userNumber=13800100001"] {
         assert_eq!(rig.try_op("a", op), Err(Refused::NoPhone));
     }
     rig.acd.set_microphone("a", true);
-    rig.after(1).rings("a:0").got("a", "ready initiated/2");
+    rig.after(1).rings("a:0").received("a", "ready initiated/2");
     let mut rig = centre();
     rig.op("a", "pause pauseCause=meal").acd.set_microphone("a", false);
     rig.after(1).acd.set_microphone("a", true);
-    rig.after(1).got("a", "pause:meal");
+    rig.after(1).received("a", "pause:meal");
 }
 
 #[test]
 fn a_failed_call_names_the_side_that_failed() {
     let mut rig = centre();
     rig.op("a", "callOut userNumber=13800100001").signal("a", rig::RINGING).reject("a", 480);
-    assert_eq!(rig.got("a", "failed/1:failed").last_events["a"].1.failed_side(), "agent");
+    assert_eq!(rig.received("a", "failed/1:failed").last_events["a"].1.failed_side(), "agent");
     rig.op("a", "callOut userNumber=13800100001").answer("a").reject("c1", 486).after(2);
     assert_eq!(rig.last_events["a"].1.failed_side(), "other");
 }
@@ -64,14 +64,17 @@ fn a_failed_call_names_the_side_that_failed() {
 fn each_agent_sees_who_is_held_and_whom_the_customer_hears() {
     assert!(Rig::talking(json!({})).op("s", "monitor agentNo=a").answer("s").parties.is_empty());
     let mut rig = consulting();
-    assert_eq!([shown(&rig, "a"), shown(&rig, "b")], ["c0:Held b:Talking", "c0:Held a:Talking"]);
+    assert_eq!(
+        [toolbar_parties(&rig, "a"), toolbar_parties(&rig, "b")],
+        ["c0:Held b:Talking", "c0:Held a:Talking"]
+    );
     rig.op("a", "conference").op("s", "whisper agentNo=a").answer("s");
-    assert_eq!(shown(&rig, "b"), "c0:Talking* a:Talking*");
+    assert_eq!(toolbar_parties(&rig, "b"), "c0:Talking* a:Talking*");
     rig.op("s", "barge agentNo=a").bye("a");
-    assert_eq!(shown(&rig, "b"), "c0:Talking* s:Talking*");
-    assert_eq!(shown(rig.op("b", "holdCall"), "s"), "c0:Held b:Talking");
+    assert_eq!(toolbar_parties(&rig, "b"), "c0:Talking* s:Talking*");
+    assert_eq!(toolbar_parties(rig.op("b", "holdCall"), "s"), "c0:Held b:Talking");
     let mut rig = Rig::talking(json!({}));
-    assert_eq!(shown(rig.second_line("a", OUTSIDE), "a"), "c0:Held 13800100002:Ringing");
+    assert_eq!(toolbar_parties(rig.second_line("a", OUTSIDE), "a"), "c0:Held 13800100002:Ringing");
     rig.answer("outside").phone_hold("line", true).phone_hold("a", false);
-    assert_eq!(shown(&rig, "a"), "c0:Talking* 13800100002:Held");
+    assert_eq!(toolbar_parties(&rig, "a"), "c0:Talking* 13800100002:Held");
 }

@@ -1,13 +1,13 @@
-//! After the answer: plays, keys, the end.
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+//! Scripts for answered calls: plays, DTMF keys and hang-up.
+#![expect(clippy::unwrap_used, reason = "tests")]
 
-use super::{Plan, Script, keyed, plain};
+use super::{Plan, Script, default_plan, plan_with_keys};
 
 pub(super) fn scripts() -> Vec<Script> {
     vec![
         Script {
             name: "answered, heard out",
-            plan: plain(),
+            plan: default_plan(),
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 100 trying -> disarm no_reply
@@ -25,7 +25,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "once only; a bare 200",
-            plan: Plan { times: 1, ..plain() },
+            plan: Plan { times: 1, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 300 answered -> disarm no_reply, disarm ring, arm max_duration 600000, play 1 contents
@@ -35,7 +35,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "an extension is dialled before the first play",
-            plan: Plan { extension: Some("12,#,".to_owned()), ..plain() },
+            plan: Plan { extension: Some("12,#,".to_owned()), ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 0 answered -> disarm no_reply, disarm ring, arm max_duration 600000, arm extension 1000
@@ -48,7 +48,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "three times",
-            plan: Plan { times: 3, ..plain() },
+            plan: Plan { times: 3, ..default_plan() },
             lines: "
                 0 up
                 5000 played 1 -> play 2 contents
@@ -58,7 +58,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the confirming key in the last content: cut at once, finishvoice, hang-up",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 3000 key 1 ->
@@ -72,7 +72,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the confirming key after the last content, without a finishvoice",
-            plan: Plan { has_finish_voice: false, ..keyed() },
+            plan: Plan { has_finish_voice: false, ..plan_with_keys() },
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -83,7 +83,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "no key: the next play starts after the window, and so does the end",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -100,7 +100,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a replay does not count against times, and leaves no inputkey",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -120,7 +120,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "repeat, then confirm on the replay",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -135,7 +135,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "never more plays in all than may be; a replay asked for then is ignored",
-            plan: Plan { max_plays: 2, times: 3, ..keyed() },
+            plan: Plan { max_plays: 2, times: 3, ..plan_with_keys() },
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -153,7 +153,7 @@ pub(super) fn scripts() -> Vec<Script> {
             plan: Plan {
                 finish_key: Some("any".parse().unwrap()),
                 repeat_key: Some("2".parse().unwrap()),
-                ..plain()
+                ..default_plan()
             },
             lines: "
                 0 up
@@ -165,7 +165,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "any key repeats but the confirming one",
-            plan: Plan { repeat_key: Some("any".parse().unwrap()), ..keyed() },
+            plan: Plan { repeat_key: Some("any".parse().unwrap()), ..plan_with_keys() },
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -176,7 +176,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a mark or an end of an earlier play, or another mark, opens nothing",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -192,7 +192,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the callee hangs up in mid-prompt",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 2000 cut 1 -> arm leg_end 2000
@@ -202,7 +202,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the callee hangs up in the finishvoice: the key counts",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 4000 mark 1 1 -> await on
@@ -212,7 +212,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a play that dies without the leg",
-            plan: plain(),
+            plan: default_plan(),
             lines: "
                 0 up
                 2000 cut 1 -> arm leg_end 2000
@@ -222,7 +222,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the longest call, counted from the answer",
-            plan: Plan { max_duration_ms: 3_000, ..keyed() },
+            plan: Plan { max_duration_ms: 3_000, ..plan_with_keys() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 1000 ringing 180 -> disarm no_reply
@@ -236,7 +236,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "cancelled while it speaks",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 800 cancel -> disarm max_duration, hang_up requested
@@ -246,7 +246,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "cancelled in the key window",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 5000 played 1 -> await on, arm key_window 5000
@@ -255,7 +255,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "cancelled in the finishvoice: the key counts",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 5000 played 1 -> await on, arm key_window 5000
@@ -266,7 +266,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "cancelled while stranded",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 5000 cut 1 -> arm leg_end 2000
@@ -275,7 +275,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "shutdown while it speaks ends politely and at once",
-            plan: keyed(),
+            plan: plan_with_keys(),
             lines: "
                 0 up
                 800 shutdown -> disarm max_duration, hang_up platform_fault

@@ -1,12 +1,12 @@
-//! Before the answer: rings, failures, failover, crossing answers.
+//! Scripts for unanswered calls: ringing, failures, failover, and answers that cross a CANCEL.
 
-use super::{Plan, Script, plain};
+use super::{Plan, Script, default_plan};
 
 pub(super) fn scripts() -> Vec<Script> {
     vec![
         Script {
             name: "rings and is never answered: our own ring timer",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 ringing 183 -> disarm no_reply
@@ -16,7 +16,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "our ring timer, though the network says busy while we cancel",
-            plan: plain(),
+            plan: default_plan(),
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 ringing 180 -> disarm no_reply
@@ -27,7 +27,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a 200 crosses the CANCEL of the ring timer: the engine saw it",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 trying -> disarm no_reply
@@ -37,7 +37,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a 200 crosses the CANCEL of silence: never dialled again",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -48,7 +48,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a 200 crosses the tenant's CANCEL",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 ringing 180 -> disarm no_reply
@@ -59,7 +59,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "busy",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 trying -> disarm no_reply
@@ -68,7 +68,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the network says that nobody answered",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 ringing 180 -> disarm no_reply
@@ -77,7 +77,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "failover on 503, then on silence, then answered",
-            plan: Plan { trunks: 3, ..plain() },
+            plan: Plan { trunks: 3, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 100 trying -> disarm no_reply
@@ -91,7 +91,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "failover on 408 and on a trunk that cannot be reached, until none is left",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 200 ended rejected 408 -> disarm no_reply, disarm ring, dial 1, arm no_reply 4000, arm ring 60000
@@ -100,7 +100,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "silence broken by a 100 after we gave up: cancelled, next trunk",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -110,7 +110,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "silence broken by a 100 after we gave up, and no word on our CANCEL: it may ring yet",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -120,7 +120,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "never any word after we gave up: the next trunk at once",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -129,7 +129,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "silence broken by a 180 after we gave up: somebody was rung, no next trunk",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -139,7 +139,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "the tenant's wish while we give up on silence forbids the next trunk",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -149,7 +149,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "so does shutdown",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 4000 timer no_reply -> disarm ring, hang_up no_reply
@@ -159,7 +159,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "no failover after an 18x, on 4xx, 6xx, useless media or a fault of the engine",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 100 ringing 180 -> disarm no_reply
@@ -168,7 +168,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "no failover on 404",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 200 ended rejected 404 -> disarm no_reply, disarm ring, finished 1 failed client attempts 1 plays 0 reason 2
@@ -176,7 +176,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "no failover on 603",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 200 ended rejected 603 -> disarm no_reply, disarm ring, finished 1 failed callee attempts 1 plays 0 reason 2
@@ -184,7 +184,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "no failover after useless media: somebody has picked up",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 200 ended no_common_media -> disarm no_reply, disarm ring, finished 1 failed trunk attempts 1 plays 0 reason 2
@@ -192,7 +192,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "a stale timer is dropped, an early one is armed for the rest",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 0 timer key_window ->
@@ -205,7 +205,7 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "cancelled before it was dialled",
-            plan: plain(),
+            plan: default_plan(),
             lines: "
                 0 ringing 180 ->
                 0 answered ->
@@ -217,21 +217,21 @@ pub(super) fn scripts() -> Vec<Script> {
         },
         Script {
             name: "shutdown before it was dialled",
-            plan: plain(),
+            plan: default_plan(),
             lines: "
                 0 shutdown -> finished 1 failed platform attempts 0 plays 0 reason 2
             ",
         },
         Script {
             name: "a plan without a trunk ends at once",
-            plan: Plan { trunks: 0, ..plain() },
+            plan: Plan { trunks: 0, ..default_plan() },
             lines: "
                 0 start -> finished 1 failed platform attempts 0 plays 0 reason 2
             ",
         },
         Script {
             name: "cancelled while it rings",
-            plan: Plan { trunks: 2, ..plain() },
+            plan: Plan { trunks: 2, ..default_plan() },
             lines: "
                 0 start -> dial 0, arm no_reply 4000, arm ring 60000
                 500 ringing 180 -> disarm no_reply

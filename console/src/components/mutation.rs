@@ -1,0 +1,196 @@
+//! User-initiated API actions from forms and buttons. An action cannot be repeated while it runs,
+//! and its error is shown at the field or form concerned.
+
+use std::future::Future;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast as _;
+use web_sys::{FormData, HtmlFormElement};
+
+use super::{error_view, icon, toast};
+use crate::api::{Failure, Raw, Request};
+
+/// The state of an action that runs once at a time.
+#[derive(Debug, Clone, Copy)]
+pub struct Mutation {
+    busy: RwSignal<bool>,
+    failure: RwSignal<Option<Failure>>,
+}
+
+impl Mutation {
+    pub fn new() -> Self {
+        Self { busy: RwSignal::new(false), failure: RwSignal::new(None) }
+    }
+
+    /// Runs `future` and passes its result to `on_success`. Does nothing if already busy.
+    pub fn run<T: 'static>(
+        self,
+        future: impl Future<Output = Result<T, Failure>> + 'static,
+        on_success: impl FnOnce(T) + 'static,
+    ) {
+        if self.busy.get_untracked() {
+            return;
+        }
+        self.busy.set(true);
+        self.failure.set(None);
+        spawn_local(async move {
+            let result = future.await;
+            let _ = self.busy.try_set(false);
+            match result {
+                Ok(value) => on_success(value),
+                Err(failure) => {
+                    let _ = self.failure.try_set(Some(failure));
+                }
+            }
+        });
+    }
+
+    /// Whether the action is running, tracked.
+    pub fn is_busy(self) -> bool {
+        self.busy.get()
+    }
+
+    /// The last failure, tracked.
+    pub fn failure(self) -> Option<Failure> {
+        self.failure.get()
+    }
+
+    /// The API's error message for a field, tracked.
+    pub(super) fn field_error(self, field: &str) -> Option<String> {
+        self.failure.with(|failure| failure.as_ref()?.field_message(field))
+    }
+
+    /// Renders the failure, unless a field of the form shows it.
+    pub fn error_view(self) -> AnyView {
+        (move || {
+            let failure = self.failure.get()?;
+            let shown = failure.problem.field.as_deref().is_some_and(|field| {
+                let selector =
+                    format!("[name=\"{}\"]", field.rsplit(['.', '/']).next().unwrap_or(field));
+                document().query_selector(&selector).is_ok_and(|found| found.is_some())
+            });
+            (!shown).then(|| error_view(&failure, None))
+        })
+        .into_any()
+    }
+}
+
+/// A snapshot of a form's input.
+pub struct FormValues(FormData);
+
+impl FormValues {
+    /// Reads the form that is handling the event.
+    pub fn from_event(event: &web_sys::Event) -> Self {
+        let form = event.current_target().and_then(|form| form.dyn_into::<HtmlFormElement>().ok());
+        let values = form.and_then(|form| FormData::new_with_form(&form).ok());
+        Self(values.unwrap_or_else(|| FormData::new().expect("every browser has forms")))
+    }
+
+    /// A field's trimmed text; `""` if it is empty.
+    pub fn text(&self, name: &str) -> String {
+        self.0.get(name).as_string().unwrap_or_default().trim().to_owned()
+    }
+
+    /// A field's untrimmed text, for example a password.
+    pub fn raw(&self, name: &str) -> String {
+        self.0.get(name).as_string().unwrap_or_default()
+    }
+
+    /// A field's trimmed text, or `None` if it is empty.
+    pub fn optional(&self, name: &str) -> Option<String> {
+        Some(self.text(name)).filter(|text| !text.is_empty())
+    }
+
+    /// A field's number, or `None` if it does not parse.
+    pub fn number<N: std::str::FromStr>(&self, name: &str) -> Option<N> {
+        self.text(name).parse().ok()
+    }
+
+    pub fn is_checked(&self, name: &str) -> bool {
+        self.0.has(name)
+    }
+
+    /// A field's file, or `None` if it is missing or empty.
+    pub fn file(&self, name: &str) -> Option<web_sys::File> {
+        self.0.get(name).dyn_into::<web_sys::File>().ok().filter(|file| file.size() > 0.0)
+    }
+}
+
+/// A form with a submit button. Its fields must be built with the same `mutation`.
+pub fn form(
+    mutation: Mutation,
+    fields: AnyView,
+    button: &'static str,
+    send: impl Fn(FormValues) + 'static,
+) -> AnyView {
+    view! {
+        <form class="form" on:submit=move |event| {
+            event.prevent_default();
+            send(FormValues::from_event(&event));
+        }>
+            {fields}
+            {mutation.error_view()}
+            <footer><button type="submit" class="main" disabled=move || mutation.is_busy() aria-busy=move || mutation.is_busy().to_string()>{button}</button></footer>
+        </form>
+    }
+    .into_any()
+}
+
+/// A button that runs an action and shows its failure as a toast. `icon_name` may be `""`.
+pub fn button(
+    icon_name: &'static str,
+    text: &'static str,
+    on_click: impl Fn(Mutation) + 'static,
+) -> AnyView {
+    let mutation = Mutation::new();
+    Effect::new(move |_| {
+        if let Some(failure) = mutation.failure() {
+            toast::error(&failure.message());
+        }
+    });
+    view! { <button type="button" disabled=move || mutation.is_busy() on:click=move |_| on_click(mutation)>{icon(icon_name)}{text}</button> }
+        .into_any()
+}
+
+/// Saves bytes as a browser download.
+pub fn save_file(name: &str, bytes: &[u8], content_type: &str) {
+    let url = object_url(bytes, content_type);
+    if let Ok(link) = document()
+        .create_element("a")
+        .map(|link| link.unchecked_into::<web_sys::HtmlAnchorElement>())
+    {
+        link.set_href(&url);
+        link.set_download(name);
+        link.click();
+    }
+    // The browser reads the URL asynchronously, so revoke it later.
+    let revoke = move || drop(web_sys::Url::revoke_object_url(&url));
+    set_timeout(revoke, std::time::Duration::from_secs(60));
+}
+
+/// Creates an object URL, which is valid until it is revoked.
+pub fn object_url(bytes: &[u8], content_type: &str) -> String {
+    let parts = js_sys::Array::of1(&js_sys::Uint8Array::from(bytes));
+    let options = web_sys::BlobPropertyBag::new();
+    options.set_type(content_type);
+    web_sys::Blob::new_with_u8_array_sequence_and_options(&parts, &options)
+        .and_then(|blob| web_sys::Url::create_object_url_with_blob(&blob))
+        .unwrap_or_default()
+}
+
+/// A button that fetches a file with the user's credential and saves it.
+pub fn download(
+    name: impl Into<String>,
+    text: &'static str,
+    content_type: &'static str,
+    make_request: impl Fn() -> Request<Raw> + 'static,
+) -> AnyView {
+    let name = name.into();
+    button("export", text, move |mutation| {
+        let (name, request) = (name.clone(), make_request());
+        mutation.run(async move { request.bytes().await }, move |bytes| {
+            save_file(&name, &bytes, content_type)
+        });
+    })
+}

@@ -1,0 +1,94 @@
+//! Pagination and filters. Both are stored in the URL's query, so that links and the back button
+//! restore a list.
+
+use leptos::prelude::*;
+
+use super::{Field, FormValues, icon};
+use crate::lang::t;
+use crate::router;
+use crate::theme;
+
+/// The query parameter that holds the cursor of each page visited so far.
+const PAGE_PARAM: &str = "page";
+const SEPARATOR: char = '~';
+
+/// The cursor of the current page, tracked; `""` for the first.
+pub fn cursor() -> String {
+    router::query_param(PAGE_PARAM).rsplit(SEPARATOR).next().unwrap_or_default().to_owned()
+}
+
+/// The previous and next buttons.
+pub fn pager(next: Option<String>) -> AnyView {
+    // Untracked: otherwise the old rows would be re-rendered with the next page's number, and a
+    // quick second click would skip a page.
+    let cursors = untrack(|| router::query_param(PAGE_PARAM));
+    let number = if cursors.is_empty() { 1 } else { cursors.split(SEPARATOR).count() + 1 };
+    if number == 1 && next.is_none() {
+        return ().into_any();
+    }
+    let previous =
+        cursors.rsplit_once(SEPARATOR).map_or(String::new(), |(previous, _)| previous.to_owned());
+    let following = next.as_ref().map(|next| {
+        if cursors.is_empty() { next.clone() } else { format!("{cursors}{SEPARATOR}{next}") }
+    });
+    let at_end = following.is_none();
+    view! {
+        <nav class="pager" aria-label=t("翻页", "Pages")>
+            <button type="button" disabled=number == 1 on:click=move |_| router::set_query(&[(PAGE_PARAM, &previous)])>
+                {icon("left")}{t("上一页", "Previous")}
+            </button>
+            <span class="num" aria-live="polite">{t("第 ", "Page ")}{number}{t(" 页", "")}</span>
+            <button type="button" disabled=at_end on:click=move |_| router::set_query(&[(PAGE_PARAM, following.as_deref().unwrap_or_default())])>
+                {t("下一页", "Next")}{icon("right")}
+            </button>
+        </nav>
+    }
+    .into_any()
+}
+
+/// A row of filters, each bound to the query parameter of the same name.
+pub fn filters(fields: Vec<Field>) -> AnyView {
+    let names = StoredValue::new(fields.iter().map(|field| field.name).collect::<Vec<_>>());
+    let change = move |value_of: &dyn Fn(&str) -> String| {
+        let names = names.get_value();
+        let values: Vec<String> = names.iter().map(|name| value_of(name)).collect();
+        let mut changes = vec![(PAGE_PARAM, "")];
+        changes.extend(names.iter().copied().zip(values.iter().map(String::as_str)));
+        router::set_query(&changes);
+    };
+    let apply = move |event: &web_sys::Event| {
+        let values = FormValues::from_event(event);
+        change(&|name| values.text(name));
+    };
+    let any_set =
+        move || names.get_value().into_iter().any(|name| !router::query_param(name).is_empty());
+    let clear = move || {
+        any_set().then(|| {
+            view! {
+                <button type="button" class="quiet" on:click=move |_| change(&|_| String::new())>
+                    {icon("cross")}{t("清除", "Clear")}
+                </button>
+            }
+        })
+    };
+    let form = view! {
+        <form class="filters" role="search"
+            on:change=move |event| apply(&event)
+            on:submit=move |event| {
+                event.prevent_default();
+                apply(&event);
+            }
+        >
+            {fields.into_iter().map(|field| field.bound_to_query().view(None)).collect_view()}
+            {clear}
+            <button type="submit" class="unseen" tabindex="-1">{t("筛选", "Filter")}</button>
+        </form>
+    };
+    if !theme::is_narrow() {
+        return form.into_any();
+    }
+    // Untracked: otherwise setting a filter would re-render the whole page.
+    let is_open = untrack(any_set);
+    view! { <details class="filters-of" open=is_open><summary class="button">{icon("search")}{t("筛选", "Filter")}</summary>{form}</details> }
+        .into_any()
+}

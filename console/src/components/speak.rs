@@ -1,0 +1,86 @@
+//! Plays a text as callees hear it, with sample values for its variables.
+
+use std::collections::BTreeMap;
+
+use leptos::prelude::*;
+use serde_json::json;
+use yunling_console_pure::lists;
+
+use super::{Mutation, error_view, icon, nothing, object_url};
+use crate::api::{Raw, Request};
+use crate::lang::t;
+use crate::session;
+
+/// A text, its language and the sample values.
+#[derive(Clone, Copy)]
+pub struct Speech {
+    text: Signal<String>,
+    lang: Signal<String>,
+    samples: RwSignal<BTreeMap<String, String>>,
+}
+
+impl Speech {
+    pub fn new(text: Signal<String>, lang: Signal<String>) -> Self {
+        Self { text, lang, samples: RwSignal::default() }
+    }
+
+    /// The request for its WAV file.
+    pub fn request(self) -> Request<Raw> {
+        let mut variables = self.samples.get_untracked();
+        variables.retain(|_, value| !value.is_empty());
+        let (text, lang) = (self.text.get_untracked(), self.lang.get_untracked());
+        Request::query(
+            "/api/v1/speech",
+            &json!({ "text": text, "lang": lang, "variables": variables }),
+        )
+    }
+
+    /// A field for each variable, a button and the player.
+    pub fn view(self) -> AnyView {
+        if !session::has_scope("media:write") {
+            return nothing();
+        }
+        let (mutation, audio_url) = (Mutation::new(), RwSignal::new(None::<String>));
+        let revoke_audio = move || {
+            if let Some(Some(address)) = audio_url.try_update(Option::take) {
+                let _ = web_sys::Url::revoke_object_url(&address);
+            }
+        };
+        on_cleanup(revoke_audio);
+        // The player must not offer audio of an earlier text.
+        let spoken = Memo::new(move |_| (self.text.get(), self.lang.get(), self.samples.get()));
+        Effect::new(move |_| {
+            spoken.track();
+            revoke_audio();
+        });
+        let names = Memo::new(move |_| lists::columns(std::iter::once(self.text.get().as_str())));
+        let sample = move |name: String| {
+            let label = format!("{}{name}", t("示例值：", "Sample value: "));
+            let value = self.samples.read_untracked().get(&name).cloned().unwrap_or_default();
+            let on_input = move |event| {
+                let value = event_target_value(&event).trim().to_owned();
+                self.samples.update(|samples| drop(samples.insert(name.clone(), value)));
+            };
+            view! { <input type="text" aria-label=label.clone() placeholder=label autocomplete="off" prop:value=value on:input=on_input/> }
+        };
+        let listen = move |_| {
+            let requested = spoken.get_untracked();
+            revoke_audio();
+            mutation.run(self.request().bytes(), move |bytes| {
+                if spoken.try_get_untracked() == Some(requested) {
+                    audio_url.set(Some(object_url(&bytes, "audio/wav")));
+                }
+            });
+        };
+        let is_disabled = move || mutation.is_busy() || self.text.read().trim().is_empty();
+        view! {
+            <div class="speak">
+                {move || names.get().into_iter().map(sample).collect_view()}
+                <button type="button" disabled=is_disabled aria-busy=move || mutation.is_busy().to_string() on:click=listen>{icon("try")}{t("试听", "Listen")}</button>
+                {move || audio_url.get().map(|address| view! { <audio controls autoplay src=address></audio> })}
+            </div>
+            {move || mutation.failure().map(|failure| error_view(&failure, None))}
+        }
+        .into_any()
+    }
+}

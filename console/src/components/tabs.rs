@@ -1,0 +1,34 @@
+//! Tabs whose selection is stored in the URL.
+
+use leptos::prelude::*;
+
+use crate::router;
+
+const PARAMETER: &str = "tab";
+
+/// Renders a tab for each key and label, and `show` for the selected key. The first tab is the
+/// default.
+pub fn tabs(
+    tabs: Vec<(&'static str, &'static str)>,
+    show: impl Fn(&str) -> AnyView + Send + Sync + 'static,
+) -> AnyView {
+    let first = tabs.first().map_or("", |(key, _)| *key);
+    let chosen = Memo::new(move |_| {
+        let requested = router::query_param(PARAMETER);
+        if requested.is_empty() { first.to_owned() } else { requested }
+    });
+    let buttons = tabs.into_iter().map(|(key, label)| {
+        let is_chosen = move || (*chosen.read() == key).to_string();
+        let choose = move |_| {
+            if *chosen.read_untracked() != key && router::confirm_leave() {
+                router::set_query(&[(PARAMETER, if key == first { "" } else { key })]);
+            }
+        };
+        view! { <button type="button" role="tab" aria-selected=is_chosen on:click=choose>{label}</button> }.into_any()
+    });
+    view! {
+        <div class="tabs" role="tablist">{buttons.collect_view()}</div>
+        <div role="tabpanel">{move || show(&chosen.read())}</div>
+    }
+    .into_any()
+}

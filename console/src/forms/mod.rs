@@ -1,0 +1,220 @@
+//! Forms generated from OpenAPI schemas, with fields, lists, maps and nested objects. Labels come
+//! from specs/; a field without one is shown under its API name, so new fields always appear.
+
+mod audio;
+mod control;
+mod group;
+mod specs;
+mod speech;
+mod summary;
+
+use std::sync::{Arc, OnceLock};
+
+use leptos::prelude::*;
+use serde::Deserialize;
+use serde_json::{Map, Value};
+use yunling_console_pure as pure;
+
+use crate::api::Request;
+use crate::components::{Load, Mutation, load};
+
+pub use specs::{content_label, default, labels, value_label};
+
+/// The schemas of the OpenAPI description.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+pub struct ApiDescription {
+    components: Components,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+struct Components {
+    schemas: Map<String, Value>,
+}
+
+static DESCRIPTION: OnceLock<Arc<ApiDescription>> = OnceLock::new();
+
+/// Renders `show` with the OpenAPI description, which is fetched once. The server validates against
+/// the same description.
+pub fn with_description(
+    show: impl Fn(Arc<ApiDescription>) -> AnyView + Send + Sync + 'static,
+) -> AnyView {
+    if let Some(cached) = DESCRIPTION.get() {
+        return show(cached.clone());
+    }
+    let description = load(|| Request::<ApiDescription>::to("GET", "/openapi.json"));
+    description
+        .show(move |description| show(DESCRIPTION.get_or_init(|| Arc::new(description)).clone()))
+}
+
+impl ApiDescription {
+    /// Follows a schema's `$ref` and returns its name and target. An inline schema has an empty
+    /// name.
+    fn resolve<'a>(&'a self, schema: &'a Value) -> (&'a str, &'a Value) {
+        let named = schema["$ref"].as_str().or_else(|| schema["allOf"][0]["$ref"].as_str());
+        match named.and_then(|reference| reference.rsplit('/').next()) {
+            Some(name) => (name, self.components.schemas.get(name).unwrap_or(&Value::Null)),
+            None => ("", schema),
+        }
+    }
+}
+
+/// The resources that a reference field can choose from.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+struct ReferenceList {
+    resources: Vec<ReferenceItem>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+struct ReferenceItem {
+    key: String,
+    document: Map<String, Value>,
+}
+
+/// A form and the document that it edits.
+#[derive(Clone, Copy)]
+pub struct SchemaForm {
+    document: RwSignal<Value>,
+    /// Incremented to re-render the form when something is added or removed.
+    revision: RwSignal<u32>,
+    description: StoredValue<Arc<ApiDescription>>,
+    reference_lists: StoredValue<Vec<(&'static str, Load<ReferenceList>)>>,
+    owner: StoredValue<Owner>,
+    mutation: Mutation,
+    /// Results of live validation: field and message.
+    problems: RwSignal<Vec<(String, String)>>,
+    /// Space-separated names of the fields to omit, such as the document's name.
+    hidden: &'static str,
+    /// Whether the document is being created. Some fields apply only then.
+    is_new: bool,
+    /// Whether the advanced settings are open. A redraw would close them otherwise.
+    shows_advanced: StoredValue<bool>,
+}
+
+impl SchemaForm {
+    /// Creates a form for a document. API errors of `mutation` appear beside their fields. `hidden`
+    /// lists the fields to omit, separated by spaces.
+    pub fn new(
+        mutation: Mutation,
+        description: Arc<ApiDescription>,
+        document: Value,
+        hidden: &'static str,
+        is_new: bool,
+    ) -> Self {
+        Self {
+            document: RwSignal::new(document),
+            revision: RwSignal::new(0),
+            description: StoredValue::new(description),
+            reference_lists: StoredValue::new(Vec::new()),
+            owner: StoredValue::new(Owner::current().unwrap_or_default()),
+            mutation,
+            problems: RwSignal::default(),
+            hidden,
+            is_new,
+            shows_advanced: StoredValue::new(false),
+        }
+    }
+
+    /// Renders the fields of a schema.
+    pub fn view(self, schema: &'static str) -> AnyView {
+        self.view_at(serde_json::json!({ "$ref": schema }), String::new())
+    }
+
+    /// Renders only the given space-separated fields of a schema.
+    pub fn view_fields(self, name: &'static str, fields: &'static str) -> AnyView {
+        let description = self.description.get_value();
+        let mut schema = description.components.schemas.get(name).cloned().unwrap_or_default();
+        if let Some(Value::Object(properties)) = schema.get_mut("properties") {
+            properties.retain(|field, _| fields.split(' ').any(|wanted| wanted == field));
+        }
+        let fields = move || {
+            self.revision.track();
+            group::fields(self, name, &schema, "")
+        };
+        view! { <div class="sheet">{fields}</div> }.into_any()
+    }
+
+    /// The fields of one property of a schema, whose value is at `at` in the document.
+    pub fn view_property(self, schema: &str, property: &str, at: String) -> AnyView {
+        let description = self.description.get_value();
+        let schema = description.components.schemas.get(schema).unwrap_or(&Value::Null);
+        self.view_at(schema["properties"][property].clone(), at)
+    }
+
+    fn view_at(self, schema: Value, at: String) -> AnyView {
+        let fields = move || {
+            self.revision.track();
+            let description = self.description.get_value();
+            let (name, found) = description.resolve(&schema);
+            group::fields(self, name, found, &at)
+        };
+        view! { <div class="sheet">{fields}</div> }.into_any()
+    }
+
+    /// The current document, untracked.
+    pub fn document(self) -> Value {
+        let mut document = self.document.get_untracked();
+        pure::tidy(&mut document);
+        document
+    }
+
+    /// The document, tracked.
+    pub fn watch(self) -> Value {
+        self.document.track();
+        self.document()
+    }
+
+    /// The fields of maps that have duplicate names, tracked.
+    pub fn duplicates(self) -> Vec<String> {
+        pure::duplicate_rows(&self.document.read(), "")
+            .iter()
+            .map(|at| pure::field_path(at))
+            .collect()
+    }
+
+    /// Shows each message beside its field.
+    pub fn set_problems(self, problems: Vec<(String, String)>) {
+        self.problems.set(problems);
+    }
+
+    fn hides(self, field: &str) -> bool {
+        self.hidden.split(' ').any(|hidden| hidden == field)
+    }
+
+    fn read(self, at: &str) -> Option<Value> {
+        self.document.with_untracked(|document| document.pointer(at).cloned())
+    }
+
+    fn put(self, at: &str, value: Option<Value>) {
+        self.document.update(|document| pure::set_input(document, at, value));
+    }
+
+    /// Changes the document and re-renders the form.
+    pub fn reshape(self, change: impl FnOnce(&mut Value)) {
+        self.document.update(change);
+        self.revision.update(|count| *count += 1);
+    }
+
+    /// The validation or API error for the field at a pointer, tracked.
+    fn field_error(self, at: &str) -> Option<String> {
+        let field = pure::field_path(at);
+        if let Some((_, message)) = self.problems.read().iter().find(|(at, _)| *at == field) {
+            return Some(message.clone());
+        }
+        let failure = self.mutation.failure()?;
+        (failure.problem.field.as_deref() == Some(&field)).then(|| failure.message())
+    }
+
+    /// The resources of a collection, loaded once per form.
+    fn reference_list(self, collection: &'static str) -> Load<ReferenceList> {
+        let cached = self.reference_lists.with_value(|lists| {
+            lists.iter().find(|(name, _)| *name == collection).map(|(_, list)| *list)
+        });
+        cached.unwrap_or_else(|| {
+            let make_request =
+                move || Request::to("GET", &format!("/api/v1/{collection}")).param("limit", "500");
+            let list = self.owner.get_value().with(|| load(make_request));
+            self.reference_lists.update_value(|lists| lists.push((collection, list)));
+            list
+        })
+    }
+}

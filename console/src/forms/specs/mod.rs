@@ -1,0 +1,194 @@
+//! The label, hint and widget of each document field, in display order.
+
+mod account;
+mod campaign;
+mod centre;
+mod defaults;
+mod flow;
+mod platform;
+
+use crate::lang::t;
+
+pub use defaults::default;
+
+/// The presentation of one field.
+pub struct FieldSpec {
+    /// The field's name in the document.
+    pub field: &'static str,
+    pub zh: &'static str,
+    pub en: &'static str,
+    pub hint: (&'static str, &'static str),
+    pub widget: Widget,
+    /// Whether the field is under "Advanced settings".
+    pub is_advanced: bool,
+    /// Whether the field applies only when the document is created.
+    pub is_create_only: bool,
+    /// Whether the console requires it although the API does not.
+    pub is_required: bool,
+}
+
+/// The input for a field, where its schema is not specific enough.
+#[derive(Debug, Clone, Copy)]
+pub enum Widget {
+    Auto,
+    TextArea,
+    /// A text field with this placeholder.
+    Example(&'static str),
+    /// `HH:MM`
+    Time,
+    Date,
+    /// An IANA time zone.
+    TimeZone,
+    DateTime,
+    /// Days of the week.
+    Days,
+    /// The name of a resource of this collection.
+    Reference(&'static str),
+    /// The name of a step of the same document.
+    StepName,
+    /// A file in the media library of the document's application.
+    Audio,
+    /// Like `Audio`, but shown only in an item of type `text`.
+    Fallback,
+    /// A text for text to speech.
+    Speech,
+    /// One of these values, each with its Chinese and English label.
+    Choice(&'static [(&'static str, &'static str, &'static str)]),
+}
+
+const fn field(field: &'static str, zh: &'static str, en: &'static str) -> FieldSpec {
+    FieldSpec {
+        field,
+        zh,
+        en,
+        hint: ("", ""),
+        widget: Widget::Auto,
+        is_advanced: false,
+        is_create_only: false,
+        is_required: false,
+    }
+}
+
+impl FieldSpec {
+    const fn hint(self, zh: &'static str, en: &'static str) -> Self {
+        Self { hint: (zh, en), ..self }
+    }
+
+    const fn widget(self, widget: Widget) -> Self {
+        Self { widget, ..self }
+    }
+
+    const fn advanced(self) -> Self {
+        Self { is_advanced: true, ..self }
+    }
+
+    const fn required(self) -> Self {
+        Self { is_required: true, ..self }
+    }
+
+    const fn create_only(self) -> Self {
+        Self { is_create_only: true, ..self }
+    }
+}
+
+pub fn for_schema(schema: &str) -> &'static [FieldSpec] {
+    let tables =
+        [campaign::fields, account::fields, centre::fields, flow::fields, platform::fields];
+    tables.iter().map(|table| table(schema)).find(|table| !table.is_empty()).unwrap_or_default()
+}
+
+/// A schema's fields with their labels.
+pub fn labels(schema: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    for_schema(schema).iter().map(|spec| (spec.field, t(spec.zh, spec.en)))
+}
+
+/// Whether a document holds exactly one of a schema's fields.
+pub fn is_one_of(schema: &str) -> bool {
+    matches!(schema, "DestinationDocument" | "StepDocument")
+}
+
+/// The widgets for a map's keys and values.
+pub fn map_widgets(at: &str) -> (Widget, Widget) {
+    match at.rsplit('/').next().unwrap_or_default() {
+        "queues" => (Widget::Reference("queues"), Widget::Auto),
+        "keys" | "cases" => (Widget::Auto, Widget::StepName),
+        _ => (Widget::Auto, Widget::Auto),
+    }
+}
+
+/// The days of the week with their labels.
+pub fn days() -> Vec<(String, String)> {
+    let days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+    days.map(|day| (day.to_owned(), value_label(day).to_owned())).to_vec()
+}
+
+/// The types of a message item.
+const CONTENT_TYPES: Widget = Widget::Choice(&[
+    ("voice", "语音文件", "Audio file"),
+    ("text", "文本（语音合成）", "Text to speech"),
+    ("money", "金额", "Amount"),
+    ("number", "数值", "Number"),
+    ("digits", "逐位播报", "Digits"),
+    ("time", "日期或时间", "Date or time"),
+]);
+
+/// The label of a message item's type.
+pub fn content_label(kind: &str) -> &str {
+    choice_label(CONTENT_TYPES, kind)
+}
+
+pub fn choice_label(choices: Widget, value: &str) -> &str {
+    let Widget::Choice(choices) = choices else { return value };
+    choices.iter().find(|(name, ..)| *name == value).map_or(value, |(_, zh, en)| t(zh, en))
+}
+
+const LANGUAGES: Widget = Widget::Choice(&[("zh", "中文", "Chinese"), ("en", "英文", "English")]);
+
+/// The label of an enum value.
+pub fn value_label(value: &str) -> &str {
+    match value {
+        "mon" => t("周一", "Mon"),
+        "tue" => t("周二", "Tue"),
+        "wed" => t("周三", "Wed"),
+        "thu" => t("周四", "Thu"),
+        "fri" => t("周五", "Fri"),
+        "sat" => t("周六", "Sat"),
+        "sun" => t("周日", "Sun"),
+        "zh" => t("中文", "Chinese"),
+        "en" => t("英文", "English"),
+        "active" => t("正常", "Active"),
+        "suspended" => t("已停用", "Suspended"),
+        "busy" => t("占线", "Busy"),
+        "no_answer" => t("无人接听", "No answer"),
+        "failed" => t("接续失败", "Connection failed"),
+        "unconfirmed" => t("接听但未按键确认", "Answered, not confirmed"),
+        "browser" => t("浏览器", "Browser"),
+        "sip" => t("SIP 话机", "SIP phone"),
+        "pstn" => t("普通电话", "PSTN phone"),
+        "longest_idle" => t("最长空闲优先", "Longest idle"),
+        "round_robin" => t("轮询", "Round robin"),
+        "fewest_calls" => t("今日接听最少优先", "Fewest calls today"),
+        "best_skilled" => t("技能最高优先", "Highest skill"),
+        "ring_all" => t("同时振铃", "Ring all"),
+        "mobile" => t("手机", "Mobile"),
+        "landline" => t("固话", "Landline"),
+        "toll_free400" => t("400 号码", "400 numbers"),
+        "toll_free800" => t("800 号码", "800 numbers"),
+        "short" => t("短号", "Short codes"),
+        "foreign" => t("国际号码", "International"),
+        "national" => t("国内格式", "National"),
+        "e164" => t("E.164（+86…）", "E.164 (+86…)"),
+        "off" => t("关闭", "Off"),
+        "optional" => t("优先使用", "If available"),
+        "supported" => t("对端要求时使用", "On request"),
+        "required" => t("必须使用", "Required"),
+        "none" => t("仅 From", "From only"),
+        "p_asserted_identity" => "P-Asserted-Identity",
+        "remote_party_id" => "Remote-Party-ID",
+        "pcma" => "PCMA",
+        "pcmu" => "PCMU",
+        "us" => t("本端", "This server"),
+        "peer" => t("对端", "The peer"),
+        other => choice_label(account::ROLES, other),
+    }
+}

@@ -1,0 +1,100 @@
+//! Field specs for trunks and routes.
+
+use super::{FieldSpec, Widget, field};
+
+pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
+    match schema {
+        "TrunkDocument" => {
+            const {
+                &[
+                    field("name", "标识", "Name"),
+                    field("uri", "地址", "Address")
+                        .widget(Widget::Example("sip:198.51.100.7:5060;transport=udp")),
+                    field("enabled", "启用", "Enabled"),
+                    field("max_calls", "最大并发数", "Max concurrent calls"),
+                    field("max_cps", "每秒呼叫上限（CPS）", "CPS limit"),
+                    field("number_format", "号码格式", "Number format"),
+                    field("caller_format", "主叫号码格式", "Caller ID format").advanced(),
+                    field("home_area", "本地区号", "Local area code")
+                        .hint(
+                            "呼叫外地手机时加拨 0。",
+                            "Adds a leading 0 to out-of-area mobile numbers.",
+                        )
+                        .widget(Widget::Example("010"))
+                        .advanced(),
+                    field("username", "用户名", "Username"),
+                    field("password", "密码", "Password"),
+                    field("register", "SIP 注册", "SIP registration"),
+                    field("register_user", "注册用户名", "Registration user").advanced(),
+                    field(
+                        "register_expires_s",
+                        "注册有效期（秒）",
+                        "Registration expiry (seconds)",
+                    )
+                    .advanced(),
+                    field("probe_s", "OPTIONS 探测间隔（秒）", "OPTIONS interval (seconds)")
+                        .advanced(),
+                    field("accept_from", "呼入来源白名单", "Accept inbound calls from")
+                        .hint(
+                            "线路地址以外的 IP 或 CIDR 网段。",
+                            "IP addresses or CIDR ranges besides the trunk's address.",
+                        )
+                        .widget(Widget::Example("198.51.100.0/24"))
+                        .advanced(),
+                    field("codecs", "编解码", "Codecs").advanced(),
+                    field("identity", "主叫号码头域", "Caller ID header").advanced(),
+                    field("domain", "SIP 域", "SIP domain")
+                        .hint(
+                            "IMS 线路的域名，不做 DNS 解析。",
+                            "The domain of an IMS line. It is never resolved.",
+                        )
+                        .widget(Widget::Example("ims.carrier.example"))
+                        .advanced(),
+                    field("from_domain", "From 域名", "From domain").advanced(),
+                    field("from_user", "From 用户名", "From user").advanced(),
+                    field("user_phone", "添加 user=phone", "Add user=phone").advanced(),
+                    field("media_from", "媒体来源白名单", "Accept media from")
+                        .widget(Widget::Example("198.51.100.0/24"))
+                        .advanced(),
+                    field("relatch", "跟随媒体源地址变化", "Follow a changed media source")
+                        .advanced(),
+                    field("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").advanced(),
+                    field("session_timer", "会话定时器", "Session timer").advanced(),
+                    field("reliable", "可靠临时响应", "Reliable provisional responses").advanced(),
+                    field("tls", "受信任的证书", "Trusted certificates").advanced(),
+                ]
+            }
+        }
+        "DialPrefix" => {
+            const { &[field("prefix", "拨号前缀", "Dial prefix").widget(Widget::Example("9"))] }
+        }
+        "SessionIntervalsDocument" => {
+            const {
+                &[
+                    field("interval_s", "会话间隔（秒）", "Session interval (seconds)"),
+                    field("min_s", "最小会话间隔（秒）", "Min interval (seconds)"),
+                    field("refresher", "刷新方", "Refresher"),
+                ]
+            }
+        }
+        "TlsDocument" => {
+            const {
+                &[
+                    field("ca", "CA 证书（PEM）", "CA certificates (PEM)").widget(Widget::TextArea),
+                    field("fingerprint", "证书指纹（SHA-256）", "Fingerprint (SHA-256)"),
+                ]
+            }
+        }
+        "RouteDocument" => {
+            const {
+                &[
+                    field("prefix", "号码前缀", "Prefix").widget(Widget::Example("+86139")),
+                    field("trunks", "线路", "Trunks")
+                        .hint("按顺序尝试。", "Tried in this order.")
+                        .widget(Widget::Reference("trunk-documents")),
+                ]
+            }
+        }
+        _ => &[],
+    }
+}

@@ -1,0 +1,149 @@
+//! Labels for API values that several pages show.
+
+use leptos::prelude::AnyView;
+
+use crate::api::types::Role;
+use crate::components::{Tone, badge};
+use crate::lang::t;
+
+pub fn call_type(kind: &str) -> &'static str {
+    match kind {
+        "notice" => t("语音通知", "Voice notification"),
+        "captcha" => t("语音验证码", "Voice verification code"),
+        "batch" => t("批量通知", "Batch"),
+        "click" => t("点击呼叫", "Click-to-call"),
+        "campaign" => t("外呼任务", "Campaign"),
+        "inbound" => t("呼入", "Inbound"),
+        "agent" => t("坐席外呼", "Agent call"),
+        "queue" => t("队列外呼", "Queue call"),
+        "flow" => t("流程外呼", "Flow call"),
+        _ => t("其他", "Other"),
+    }
+}
+
+/// A party to a conversation.
+pub fn party(party: &str) -> &'static str {
+    match party {
+        "caller" => t("主叫", "Caller"),
+        "agent" => t("坐席", "Agent"),
+        "customer" => t("客户", "Customer"),
+        "supervisor" => t("班长", "Supervisor"),
+        "third_party" => t("第三方", "Third party"),
+        _ => t("被叫", "Callee"),
+    }
+}
+
+pub fn role(role: Role) -> &'static str {
+    match role {
+        Role::Operator => t("平台运营", "Operator"),
+        Role::Owner => t("所有者", "Owner"),
+        Role::Admin => t("管理员", "Admin"),
+        Role::Analyst => t("分析员", "Analyst"),
+        Role::Supervisor => t("班长", "Supervisor"),
+        Role::Agent => t("坐席", "Agent"),
+    }
+}
+
+/// Describes what a scope allows.
+pub fn scope(scope: &str) -> &str {
+    match scope {
+        "notices:send" => t("发送通知和验证码", "Send voice notifications and verification codes"),
+        "calls:dial" => t("点击呼叫", "Click-to-call"),
+        "calls:read" => t("查看通话和话单", "View calls and call records"),
+        "numbers:read" => t("查看完整号码", "View full phone numbers"),
+        "recordings:read" => t("播放录音", "Play recordings"),
+        "deliveries:read" => t("查看回调", "View callbacks"),
+        "deliveries:resend" => t("重发回调", "Resend callbacks"),
+        "media:read" => t("查看语音文件", "View audio files"),
+        "media:write" => t("管理语音文件", "Manage audio files"),
+        "keys:manage" => t("管理密钥", "Manage keys"),
+        "settings:read" => t("查看设置", "View settings"),
+        "settings:write" => t("修改设置", "Edit settings"),
+        "users:manage" => t("管理用户", "Manage users"),
+        "audit:read" => t("查看审计和请求日志", "View audit and request logs"),
+        "accounts:manage" => t("管理和进入子账号", "Manage and access sub-accounts"),
+        other => other,
+    }
+}
+
+/// A policy or campaign rule that delays or blocks a call.
+pub fn call_rule(name: &str) -> &str {
+    match name {
+        "emergency" => t("紧急号码", "Emergency number"),
+        "caller_id_owned" => t("显示号码不属于本账号", "Caller ID not in this account"),
+        "caller_id_for_application" => t("应用无权使用显示号码", "Caller ID not allowed"),
+        "caller_id_default" => t("没有可用的显示号码", "No available caller ID"),
+        "destination_class" => t("号码类型未开通", "Destination not enabled"),
+        "do_not_call" => t("在免打扰名单中", "On the do-not-call list"),
+        "callee_cap" => t("已达被叫频次上限", "Callee limit reached"),
+        "trunk_configured" => t("显示号码未配置线路", "Caller ID has no trunk"),
+        "route_trunks" => t("路由中没有可用线路", "No trunk on the route"),
+        "trunks_down" => t("线路均已中断", "All trunks down"),
+        "passed" => t("规则校验通过", "Policy check passed"),
+        "schedule_over" => t("任务已到结束时间", "Campaign ended"),
+        "not_started" => t("任务尚未开始", "Campaign not started"),
+        "retry_pause" => t("等待重呼", "Waiting to retry"),
+        "day_cap" => t("已达每日上限", "Daily limit reached"),
+        "week_cap" => t("已达每周上限", "Weekly limit reached"),
+        "calling_window" => t("不在呼叫时段内", "Outside calling hours"),
+        "caller_ids_rest" => t("显示号码均在冷却中", "All caller IDs cooling down"),
+        "queue_max_wait" => t("等待线路超时", "Timed out waiting for a line"),
+        "campaign_paused" => t("任务已暂停", "Campaign paused"),
+        "campaign_cancelled" => t("任务已取消", "Campaign cancelled"),
+        other => other,
+    }
+}
+
+/// A policy limit or default.
+pub fn policy_rule(name: &str) -> &str {
+    match name {
+        "zone" => t("时区", "Time zone"),
+        "max_calls" => t("最大并发数", "Max concurrent calls"),
+        "max_cps" => t("每秒呼叫上限（CPS）", "CPS limit"),
+        "speech_chars_per_min" => t("每分钟合成字数", "Speech characters per minute"),
+        "queue_max_len" => t("最大排队数", "Max queued calls"),
+        "calls_per_callee_a_day" => t("单个被叫每日上限", "Daily limit per callee"),
+        "calls_per_callee_a_week" => t("单个被叫每周上限", "Weekly limit per callee"),
+        "cdr_keep_days" => t("话单保留天数", "Call record retention (days)"),
+        "ring_ms" => t("振铃超时（毫秒）", "Ring timeout (ms)"),
+        "max_duration_ms" => t("最大通话时长（毫秒）", "Max call duration (ms)"),
+        "max_plays" => t("最大播放次数", "Max play count"),
+        "captcha_times" => t("验证码播放次数", "Verification code play count"),
+        "queue_max_wait.notices_s" => {
+            t("通知最长排队（秒）", "Max queue time for notifications (seconds)")
+        }
+        "queue_max_wait.captchas_s" => {
+            t("验证码最长排队（秒）", "Max queue time for verification codes (seconds)")
+        }
+        "live_share_percent" => t(
+            "为验证码和点击呼叫预留的并发（%）",
+            "Capacity reserved for verification codes and click-to-call (%)",
+        ),
+        "batch_max_numbers" => t("每批号码上限", "Max numbers per batch"),
+        "batch_max_waiting" => t("批量通知待呼号码上限", "Max pending batch numbers"),
+        "campaign_hours" => t("允许外呼的时段", "Campaign calling hours"),
+        "batch_hours" => t("批量外呼的时段", "Batch calling hours"),
+        _ => "",
+    }
+}
+
+pub fn activity_badge(activity: &str, pause_cause: Option<&str>) -> AnyView {
+    let cause = match pause_cause.unwrap_or_default() {
+        "break" => t("小休", "break"),
+        "meal" => t("用餐", "meal"),
+        "meeting" => t("会议", "meeting"),
+        "training" => t("培训", "training"),
+        "missed" => t("漏接", "missed calls"),
+        "unreachable" => t("掉线", "unreachable"),
+        other => other,
+    };
+    match activity {
+        "ready" => badge(Tone::Good, t("就绪", "Ready")),
+        "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
+        "talking" => badge(Tone::Busy, t("通话中", "Talking")),
+        "wrap_up" => badge(Tone::Warn, t("话后整理", "Wrap-up")),
+        "paused" if cause.is_empty() => badge(Tone::Warn, t("暂停", "Paused")),
+        "paused" => badge(Tone::Warn, &format!("{}{cause}", t("暂停：", "Paused: "))),
+        _ => badge(Tone::Neutral, t("未签入", "Signed out")),
+    }
+}

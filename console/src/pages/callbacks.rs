@@ -1,0 +1,169 @@
+//! The account's callbacks and their delivery status.
+
+use leptos::prelude::*;
+
+use super::conversation::callbacks;
+use crate::api::operations::{
+    get_callback_delivery, list_callback_deliveries, resend_callback_deliveries,
+};
+use crate::api::types::{CallbackDelivery, DeliveryPage, DeliveryState, ResendRequest};
+use crate::components::{
+    Column, FormValues, Load, Mutation, choice, column, cursor, datetime, dialog, empty_state,
+    filters, form, icon, link, listing, load, nothing, page_header, text, toast,
+};
+use crate::lang::t;
+use crate::router::query_param;
+use crate::{session, time};
+
+pub fn page() -> AnyView {
+    let found = load(|| {
+        let request = list_callback_deliveries().param("limit", "50").param("cursor", &cursor());
+        let choice = query_param("state");
+        let (state, failing) = state_filter(&choice);
+        let request =
+            request.param("state", state).param("failing", if failing { "true" } else { "" });
+        request.router_params(&["conversationId"]).router_time_params(&["since", "until"])
+    });
+    let open = RwSignal::new(false);
+    let actions = session::has_scope("deliveries:resend").then(|| {
+        view! {
+            {super::test_event::button(None)}
+            <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Bulk resend")}</button>
+            {dialog(open, t("批量重发", "Bulk resend"), move || bulk_resend_form(open, found))}
+        }
+    });
+    let fields = vec![
+        choice("state", t("状态", "Status"), &states()),
+        datetime("since", t("开始时间", "From")),
+        datetime("until", t("结束时间", "To")),
+        text("conversationId", t("通话 ID", "Conversation ID")),
+    ];
+    let empty_view = || {
+        if query_param("state").is_empty() {
+            return empty_state(
+                t("暂无回调", "No callbacks"),
+                t(
+                    "在应用中设置回调地址，即可接收通话结果。",
+                    "Set an application's callback URLs to receive call results.",
+                ),
+                link("/applications", "app", t("应用", "Applications")),
+            );
+        }
+        empty_state(t("没有该状态的回调", "No callbacks with this status"), "", nothing())
+    };
+    view! {
+        {page_header(t("回调", "Callbacks"), t("推送给业务系统的事件。", "Events sent to your callback URLs."), actions.into_any())}
+        {undelivered_section()}
+        {filters(fields)}
+        {listing(found, |page| (page.deliveries, page.next_cursor), columns, Some(|delivery| format!("/callbacks/{}", delivery.id)), empty_view)}
+    }
+    .into_any()
+}
+
+/// Undelivered callbacks, shown above the first page of the unfiltered list.
+fn undelivered_section() -> AnyView {
+    let undelivered =
+        load(|| list_callback_deliveries().param("failing", "true").param("limit", "10"));
+    (move || {
+        if !query_param("state").is_empty() || !cursor().is_empty() {
+            return nothing();
+        }
+        let undelivered = undelivered.get().map(|page| page.deliveries).unwrap_or_default();
+        if undelivered.is_empty() {
+            return nothing();
+        }
+        let table = crate::components::table(&undelivered, &columns(), Some(|delivery| format!("/callbacks/{}", delivery.id)));
+        view! {
+            <section class="part first"><header class="between"><h2>{t("未送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("查看全部未送达", "View all failing"))}</header>{table}</section>
+            <h2 class="above">{t("全部回调", "All callbacks")}</h2>
+        }
+        .into_any()
+    })
+    .into_any()
+}
+
+/// The API's `state` and `failing` for one of [`states`].
+fn state_filter(choice: &str) -> (&str, bool) {
+    match choice {
+        "failing" => ("", true),
+        "retrying" => ("pending", true),
+        state => (state, matches!(state, "failed" | "disabled")),
+    }
+}
+
+fn states() -> [(&'static str, &'static str); 7] {
+    [
+        ("", t("全部", "All")),
+        ("failing", t("全部未送达", "All failing")),
+        ("retrying", t("等待重试", "Retrying")),
+        ("failed", t("失败", "Failed")),
+        ("disabled", t("地址已停用", "URL disabled")),
+        ("pending", t("待发送", "Pending")),
+        ("delivered", t("已送达", "Delivered")),
+    ]
+}
+
+fn columns() -> Vec<Column<CallbackDelivery>> {
+    vec![
+        column(t("创建时间", "Created"), "num", |delivery: &CallbackDelivery| {
+            time::timestamp(&delivery.created_at)
+        }),
+        column(t("状态", "Status"), "", |delivery| callbacks::state(delivery.state, delivery.tries)),
+        column(t("类型", "Type"), "mono", |delivery| delivery.kind.clone().into_any()),
+        column(t("回调地址", "URL"), "wide", |delivery| {
+            view! { <code>{delivery.url.clone()}</code> }.into_any()
+        }),
+        column(t("尝试次数", "Attempts"), "num", |delivery| delivery.tries.into_any()),
+        column(t("下次", "Next"), "num", |delivery| {
+            time::timestamp_opt(delivery.next_at.as_ref())
+        }),
+    ]
+}
+
+fn bulk_resend_form(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
+    let mutation = Mutation::new();
+    let fields = view! {
+        <p class="soft">{t("业务系统可根据 webhook-id 去重。", "Receivers can detect duplicates by webhook-id.")}</p>
+        {choice("state", t("状态", "Status"), &states()[1..]).value("failing").required().view(Some(mutation))}
+        {datetime("since", t("开始时间", "From")).view(Some(mutation))}
+        {datetime("until", t("结束时间", "To")).view(Some(mutation))}
+    };
+    form(mutation, fields.into_any(), t("重新发送", "Resend"), move |values: FormValues| {
+        let choice = values.text("state");
+        let (state, failing) = state_filter(&choice);
+        let wanted = ResendRequest {
+            conversation_id: None,
+            failing: Some(failing),
+            // Failing callbacks of any age, as in the list. Other states need a start time.
+            since: time::from_input(&values.text("since"))
+                .or(failing.then(|| "1970-01-01T00:00:00Z".to_owned())),
+            state: DeliveryState::ALL
+                .iter()
+                .copied()
+                .find(|state_option| state_option.as_str() == state),
+            until: time::from_input(&values.text("until")),
+        };
+        mutation.run(resend_callback_deliveries(&wanted).send(), move |done| {
+            open.set(false);
+            toast(&format!(
+                "{}{}",
+                done.resent,
+                t(" 个回调正在重新发送", " callbacks queued for resending")
+            ));
+            found.reload();
+        });
+    })
+}
+
+/// One callback, with its attempts, its body and a resend button.
+pub fn detail_page(wanted: &str) -> AnyView {
+    let wanted = wanted.to_owned();
+    let delivery = load(move || get_callback_delivery(&wanted));
+    delivery.show(|delivery| {
+        let call = delivery.conversation_id.as_ref().map(|conversation| {
+            link(&format!("/conversations/{conversation}"), "phone", t("通话详情", "Call details"))
+        });
+        view! { {page_header(t("回调", "Callback"), "", call.into_any())}{callbacks::card(delivery)} }
+            .into_any()
+    })
+}

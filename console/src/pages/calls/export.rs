@@ -1,0 +1,157 @@
+//! Exports the call records that match the current filters, in the background, once or on a
+//! schedule.
+
+use leptos::prelude::*;
+
+use super::conditions;
+use super::exports::{action_button, format_size, is_in_progress, state};
+use crate::api::operations::{create_cdr_export, create_cdr_export_schedule, get_cdr_export};
+use crate::api::types::{
+    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage,
+    CdrExportOrder, CdrExportScheduleOrder, CdrFileFormat,
+};
+use crate::components::{
+    FormValues, Load, Mutation, checkbox, choice, dialog, form, icon, link, load, text,
+};
+use crate::lang::{is_english, t};
+use crate::router;
+use crate::time;
+
+/// The export button, with a dialog for the options and the progress.
+pub fn button(applications: Load<ApplicationResources>) -> AnyView {
+    let open = RwSignal::new(false);
+    let exporting = RwSignal::new(None::<CdrExport>);
+    let content = move || {
+        (move || exporting.get().map_or_else(|| export_form(exporting, applications), progress))
+            .into_any()
+    };
+    let open_dialog = move |_| {
+        exporting.set(None);
+        open.set(true);
+    };
+    view! {
+        <button type="button" on:click=open_dialog>{icon("export")}{t("导出", "Export")}</button>
+        {dialog(open, t("导出话单", "Export call records"), content)}
+    }
+    .into_any()
+}
+
+fn export_form(
+    exporting: RwSignal<Option<CdrExport>>,
+    applications: Load<ApplicationResources>,
+) -> AnyView {
+    let mutation = Mutation::new();
+    let is_recurring = RwSignal::new(false);
+    let files = [("xlsx", "Excel (XLSX)"), ("csv", "CSV"), ("jsonl", "JSON Lines")];
+    let push = ("push", t("推送到应用的话单回调地址", "Push to each application's CDR URL"));
+    let frequencies = [("", t("立即导出", "One-time")), ("again", t("定期导出", "Recurring"))];
+    let choose = move |event| is_recurring.set(event_target_value(&event) == "again");
+    // Preserves the selection when the field is re-rendered with different formats.
+    let chosen = RwSignal::new("xlsx".to_owned());
+    let save_format = move |event| chosen.set(event_target_value(&event));
+    let has_columns = Memo::new(move |_| is_table(&chosen.read()));
+    let raw = move || {
+        let hint = t(
+            "适合程序读取：列名和取值与 API 一致。",
+            "For programs: headers and values match the API.",
+        );
+        checkbox("raw", t("使用 API 字段名", "Use API field names")).hint(hint).view(Some(mutation))
+    };
+    let fields = view! {
+        <p class="soft">{t("导出符合当前筛选条件的全部话单，不限条数。", "Exports all call records that match the current filters, with no row limit.")}</p>
+        <div on:change=choose>{choice("when", t("导出方式", "Frequency"), &frequencies).required().view(Some(mutation))}</div>
+        <div on:change=save_format>{move || {
+            let formats: Vec<_> = files.into_iter().chain(is_recurring.get().then_some(push)).collect();
+            let format = choice("format", t("格式", "Format"), &formats).required();
+            format.value(&chosen.get_untracked()).view(Some(mutation))
+        }}</div>
+        {move || has_columns.get().then(raw)}
+        {move || is_recurring.get().then(|| schedule_fields(mutation))}
+        {move || notify_field(applications, mutation)}
+    };
+    form(mutation, fields.into_any(), t("导出", "Export"), move |values: FormValues| {
+        let chosen = values.text("format");
+        let date_cells = (chosen == "xlsx").then_some(true);
+        let language = if is_english() { CdrExportLanguage::En } else { CdrExportLanguage::Zh };
+        let language = (is_table(&chosen) && !values.is_checked("raw")).then_some(language);
+        let notify_application = values.optional("notifyApplication");
+        if values.text("when") == "again" {
+            // The schedule sets the period: each export covers the calls started since the previous
+            // one.
+            let conditions = CdrConditions { since: None, until: None, ..conditions::current() };
+            let body = CdrExportScheduleOrder {
+                conditions: Some(conditions),
+                cron: values.optional("cron"),
+                date_cells,
+                format: CdrExportFormat::ALL.iter().copied().find(|item| item.as_str() == chosen),
+                language,
+                notify_application,
+                zone: values.optional("zone"),
+            };
+            mutation.run(create_cdr_export_schedule(&body).send(), |_| {
+                router::navigate("/exports?tab=scheduled");
+            });
+        } else {
+            let format = CdrFileFormat::ALL.iter().copied().find(|item| item.as_str() == chosen);
+            let conditions = Some(conditions::current());
+            let body =
+                CdrExportOrder { conditions, date_cells, format, language, notify_application };
+            mutation
+                .run(create_cdr_export(&body).send(), move |export| exporting.set(Some(export)));
+        }
+    })
+}
+
+fn is_table(format: &str) -> bool {
+    matches!(format, "xlsx" | "csv")
+}
+
+/// Selects the application to notify when the file is ready, from those that have a CDR URL.
+fn notify_field(applications: Load<ApplicationResources>, mutation: Mutation) -> Option<AnyView> {
+    let found = applications.get().map(|found| found.resources).unwrap_or_default();
+    let eligible: Vec<_> =
+        found.into_iter().filter(|item| item.document.cdr_url.is_some()).collect();
+    let named = eligible.iter().map(|item| {
+        let name = item.document.name.as_deref().filter(|name| !name.is_empty());
+        (item.key.as_str(), name.unwrap_or(&item.key))
+    });
+    let options: Vec<_> =
+        std::iter::once(("", t("不通知", "Do not notify"))).chain(named).collect();
+    let hint = t(
+        "导出完成后，向该应用的话单回调地址发送带签名的回调。",
+        "Sends a signed callback to the application's CDR URL when the export completes.",
+    );
+    let field = choice("notifyApplication", t("完成后通知应用", "Notify on completion"), &options);
+    (!eligible.is_empty()).then(|| field.hint(hint).view(Some(mutation)))
+}
+
+fn schedule_fields(mutation: Mutation) -> AnyView {
+    let hint = t(
+        "分 时 日 月 周，例如 0 2 * * * 表示每天 02:00。每次导出上次导出之后开始的通话。",
+        "Minute, hour, day, month, weekday: 0 2 * * * is 02:00 daily. Each export covers the calls started since the previous one.",
+    );
+    view! {
+        {text("cron", t("执行周期（cron）", "Schedule (cron)")).value("0 2 * * *").hint(hint).required().view(Some(mutation))}
+        {text("zone", t("时区", "Time zone")).placeholder("Asia/Shanghai").hint(t("默认使用账号时区。", "Default: the account's time zone.")).view(Some(mutation))}
+    }
+    .into_any()
+}
+
+fn progress(export: CdrExport) -> AnyView {
+    let wanted = export.id;
+    let polled = load(move || get_cdr_export(&wanted)).poll_while(1, is_in_progress);
+    polled.show(move |export| {
+        let records = view! { <p class="num"><strong>{export.records}</strong>{t(" 条话单，", " records, ")}{format_size(export.octets)}</p> };
+        let at = export.reached_at.clone().filter(|_| is_in_progress(&export));
+        view! {
+            <div class="progress">
+                {state(&export)}{records}
+                {at.map(|at| view! { <p class="soft">{t("已导出至 ", "Exported back to ")}{time::timestamp(&at)}</p> })}
+                {is_in_progress(&export).then(|| view! { <progress></progress> })}
+                {export.failure.clone()}
+                <footer>{action_button(&export, move || polled.reload())}{link("/exports", "", t("所有导出", "All exports"))}</footer>
+            </div>
+        }
+        .into_any()
+    })
+}

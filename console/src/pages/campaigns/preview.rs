@@ -1,0 +1,94 @@
+//! Previews a draft's message, in the browser or with a test call.
+
+use leptos::prelude::*;
+use serde_json::{Map, Value, json};
+use yunling_console_pure::lists;
+
+use crate::api::types::{Campaign, Envelope};
+use crate::api::{Failure, Raw, Request};
+use crate::components::{FormValues, Load, Mutation, form, icon, nothing, object_url, text};
+use crate::lang::t;
+use crate::pages::conversation::timeline_view;
+use crate::router::part;
+use crate::session;
+
+/// Sample values by column.
+type Sample = RwSignal<Map<String, Value>>;
+
+pub fn view(campaign: Load<Campaign>) -> AnyView {
+    let Some(current) = campaign.get_untracked() else { return nothing() };
+    let columns = super::list_columns(&current);
+    let sample: Sample =
+        RwSignal::new(columns.iter().map(|name| (name.clone(), json!(""))).collect());
+    let (mutation, audio_url, call) =
+        (Mutation::new(), RwSignal::new(None::<String>), RwSignal::new(None::<String>));
+    let revoke_audio = move || {
+        if let Some(Some(address)) = audio_url.try_update(Option::take) {
+            let _ = web_sys::Url::revoke_object_url(&address);
+        }
+    };
+    on_cleanup(revoke_audio);
+    let inputs = columns.into_iter().map(|name| {
+        let label = format!("{}{name}", t("示例值：", "Sample value: "));
+        let on_input = move |event| {
+            sample.update(|sample| sample[&name] = event_target_value(&event).trim().into());
+        };
+        view! { <div class="field"><label>{label}<input type="text" required autocomplete="off" on:input=on_input/></label></div> }
+    });
+    let address = format!("/api/v1/campaigns/{}/preview.wav", part(&current.progress.campaign_id));
+    let listen = move |_| {
+        let body = json!({ "variables": sample.get_untracked() });
+        revoke_audio();
+        mutation.run(Request::<Raw>::query(&address, &body).bytes(), move |bytes| {
+            if !audio_url.is_disposed() {
+                audio_url.set(Some(object_url(&bytes, "audio/wav")));
+            }
+        });
+    };
+    let hint = t(
+        "按语音通知真实呼叫一次，不计入本任务，也不转入队列。",
+        "Places one real voice notification. It is not counted in this campaign or sent to a queue.",
+    );
+    let fields = view! {
+        <div class="pair">{inputs.collect_view()}</div>
+        <div class="recorder">
+            <button type="button" disabled=move || mutation.is_busy() on:click=listen>{icon("try")}{t("试听", "Listen")}</button>
+            {move || audio_url.get().map(|address| view! { <audio controls autoplay src=address></audio> })}
+        </div>
+        {text("to", t("测试号码", "Test number")).placeholder("138…").hint(hint).required().view(Some(mutation))}
+    };
+    let send = move |values: FormValues| {
+        let Some(campaign) = campaign.get_untracked() else { return };
+        let body = notice(&campaign, &sample.get_untracked(), &values.text("to"));
+        let address = format!("/Accounts/{}/VoiceNotices", session::account().unwrap_or_default());
+        let request = Request::<Envelope>::to("POST", &address).json(&body);
+        let sent = async move { Failure::check_envelope(request.send().await?) };
+        mutation.run(sent, move |response| call.set(response.requestid));
+    };
+    view! {
+        <div class="try rehearsal">
+            {form(mutation, fields.into_any(), t("测试呼叫", "Test call"), send)}
+            <div>{move || call.get().map(|id| timeline_view(&id))}</div>
+        </div>
+    }
+    .into_any()
+}
+
+/// The voice notification that one row of the list would get.
+fn notice(campaign: &Campaign, sample: &Map<String, Value>, to: &str) -> Value {
+    let definition = serde_json::to_value(&campaign.definition).unwrap_or_default();
+    let caller_ids = &definition["callerIds"];
+    let mut notice = json!({ "to": to, "from": caller_ids["numbers"][0] });
+    for field in ["appid", "contents", "lang", "times", "finishkey", "repeatkey", "finishvoice"] {
+        notice[field] = definition[field].clone();
+    }
+    let value =
+        |name: &str| sample.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    for item in notice["contents"].as_array_mut().into_iter().flatten() {
+        item["content"] = lists::fill(item["content"].as_str().unwrap_or_default(), value).into();
+    }
+    if let Some(fields) = notice.as_object_mut() {
+        fields.retain(|_, value| !value.is_null());
+    }
+    notice
+}

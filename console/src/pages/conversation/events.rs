@@ -1,0 +1,62 @@
+//! A conversation's timeline: one line per event, which expands to its details.
+
+use leptos::prelude::*;
+
+use super::localised;
+use crate::api::types::ConversationTimelineEvent as Event;
+use crate::components::{icon, json};
+use crate::time;
+
+/// `names` holds the party names, indexed by leg number.
+pub fn view(events: Signal<Vec<Event>>, names: Vec<&'static str>) -> AnyView {
+    let has_several_legs = names.len() > 1;
+    let line = move |event: Event| {
+        let (tone, icon_name) = class_and_icon(&event.kind);
+        let name =
+            event.leg.filter(|_| has_several_legs).and_then(|leg| names.get(leg as usize).copied());
+        let has_detail = event.detail.as_object().is_some_and(|detail| !detail.is_empty());
+        let head = view! {
+            <time class="num" datetime=event.at.clone() title=time::format_datetime(time::parse_ms(&event.at))>{offset(event.offset_ms)}</time>
+            <span class="sign">{icon(icon_name)}</span>
+            <span class="who">{name}</span>
+            <span class="what">{localised(&event.title)}</span>
+        };
+        if has_detail {
+            view! { <li class=tone><details><summary>{head}</summary>{json(&event.detail)}</details></li> }.into_any()
+        } else {
+            view! { <li class=tone><div class="line">{head}</div></li> }.into_any()
+        }
+    };
+    view! { <ol class="story" class:several=has_several_legs><For each=move || events.get() key=|event| event.seq children=line/></ol> }
+        .into_any()
+}
+
+/// Formats the time since the first event in seconds: `+0.532`.
+fn offset(ms: i64) -> String {
+    format!("+{}.{:03}", ms / 1_000, ms % 1_000)
+}
+
+fn class_and_icon(kind: &str) -> (&'static str, &'static str) {
+    match kind {
+        "accepted" => ("", "request"),
+        "gate_decided" => ("", "gate"),
+        "flow_step" => ("", "flow"),
+        "queue_entered" | "queue_left" => ("", "queue"),
+        "routed" => ("busy", "agent"),
+        "agent_action" => ("", "agent"),
+        "ask_failed" | "routing_stopped" | "stream_message_skipped" => ("bad", "warn"),
+        "stream_started" | "stream_ended" => ("", "live"),
+        "queued" => ("", "clock"),
+        "received" | "dialling" | "trying" | "third_party_added" => ("", "phone"),
+        "ringing" | "early_audio" => ("busy", "live"),
+        "answered" | "connected" => ("good", "check"),
+        "play_started" | "play_finished" | "voice_started" | "media_measured" => ("", "media"),
+        "key_pressed" | "key_ignored" | "menu_key" => ("", "number"),
+        "recording_started" | "recording_ended" => ("", "record"),
+        "callback_delivered" => ("good", "callback"),
+        "callback_failed" => ("bad", "callback"),
+        "trunk_failed" | "voice_missing" | "media_lost" | "not_recorded" => ("bad", "warn"),
+        "finished" | "talk_finished" => ("last", "dot"),
+        _ => ("", "dot"),
+    }
+}

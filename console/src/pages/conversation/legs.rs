@@ -1,0 +1,97 @@
+//! The table of a conversation's legs: routing, timing and media quality.
+
+use leptos::prelude::*;
+use yunling_console_pure::national;
+
+use super::{localised, state};
+use crate::api::types::TimelineLeg;
+use crate::components::{Tone, badge, column, table};
+use crate::lang::t;
+use crate::{labels, time};
+
+/// The party names, indexed by leg number.
+pub fn names(legs: &[TimelineLeg]) -> Vec<&'static str> {
+    legs.iter().map(name).collect()
+}
+
+/// The caller IDs shown to the parties of a click-to-call, or to an agent's customer.
+pub fn caller_ids(kind: &str, legs: &[TimelineLeg]) -> Option<String> {
+    let dialled =
+        legs.iter().filter(|leg| kind == "click" || leg.role.as_deref() == Some("customer"));
+    let mut lines: Vec<String> =
+        dialled.filter_map(|leg| leg.line.as_deref().map(national)).collect();
+    lines.dedup();
+    (!lines.is_empty()).then(|| lines.join(", "))
+}
+
+fn name(leg: &TimelineLeg) -> &'static str {
+    labels::party(match leg.role.as_deref() {
+        Some(role @ ("customer" | "supervisor")) => role,
+        _ if leg.agent_no.is_some() => "agent",
+        _ => &leg.party,
+    })
+}
+
+pub fn view(legs: &[TimelineLeg]) -> AnyView {
+    let columns = vec![
+        column(t("通话方", "Party"), "", |leg: &TimelineLeg| {
+            (name(leg), leg.agent_no.as_ref().map(|agent| format!(" {agent}"))).into_any()
+        }),
+        column(t("号码", "Number"), "num", |leg| {
+            // An inbound caller's `number` is the one they dialled.
+            let is_inbound = leg.party == "caller" && leg.role.as_deref() == Some("customer");
+            if is_inbound {
+                leg.line.as_deref().map(national).into_any()
+            } else {
+                national(&leg.number).into_any()
+            }
+        }),
+        column(t("线路", "Trunk"), "", |leg| {
+            leg.trunk.clone().unwrap_or_else(|| "—".to_owned()).into_any()
+        }),
+        column(t("状态", "Status"), "", |leg| {
+            let result = leg
+                .outcome
+                .as_deref()
+                .map(|outcome| if outcome == "completed" { "answered" } else { "failed" });
+            let reason = leg.reason.as_ref().map(localised);
+            view! { <span class="stack">{state(&leg.state, result)}{reason.map(|reason| view! { <span class="soft">{reason}</span> })}</span> }.into_any()
+        }),
+        column(t("振铃时长", "Ring time"), "num", |leg| {
+            between(leg.ring_at.as_ref(), leg.answered_at.as_ref().or(leg.ended_at.as_ref()))
+        }),
+        column(t("通话时长", "Talk time"), "num", |leg| {
+            between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
+        }),
+        column(t("音质（MOS）", "Audio quality (MOS)"), "num", score),
+        column(t("丢包率", "Packet loss"), "num", |leg| {
+            quality(leg, |quality| format!("{} %", quality.lost_percent))
+        }),
+        column(t("抖动", "Jitter"), "num", |leg| {
+            quality(leg, |quality| format!("{} ms", quality.jitter_ms))
+        }),
+    ];
+    table(legs, &columns, None)
+}
+
+fn between(from: Option<&String>, to: Option<&String>) -> AnyView {
+    match (from, to) {
+        (Some(from), Some(to)) => {
+            time::format_duration((time::parse_ms(to) - time::parse_ms(from)) / 1_000.0).into_any()
+        }
+        _ => "—".into_any(),
+    }
+}
+
+fn score(leg: &TimelineLeg) -> AnyView {
+    let Some(mos) = leg.mos else { return "—".into_any() };
+    let (tone, label) = match leg.is_poor_quality {
+        Some(true) => (Tone::Warn, t("较差", "Poor")),
+        _ => (Tone::Good, t("良好", "Good")),
+    };
+    badge(tone, &format!("{label} {mos:.2}"))
+}
+
+fn quality(leg: &TimelineLeg, show: fn(&crate::api::types::MediaQuality) -> String) -> AnyView {
+    leg.quality.as_ref().map_or_else(|| "—".to_owned(), show).into_any()
+}

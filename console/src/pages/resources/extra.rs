@@ -1,0 +1,101 @@
+//! Features of particular resource kinds: rotating secrets and switching to accounts.
+
+use leptos::prelude::*;
+use serde_json::{Map, Value};
+
+use super::Resource;
+use super::kinds::ResourceKind;
+use crate::api::operations::{get_policy, retire_webhook_secret, rotate_webhook_secret};
+use crate::components::{button, confirm, link, load, nothing, section, toast};
+use crate::lang::t;
+use crate::pages::keys::one_time_secret;
+use crate::router;
+use crate::session;
+
+/// The header actions that are specific to a kind.
+pub fn actions(path: &str, resource: &Resource) -> AnyView {
+    let key = &resource.key;
+    match path {
+        "accounts" | "sub-accounts" => switch_button(resource),
+        "applications" => {
+            let media =
+                link(&format!("/media?application={key}"), "media", t("语音文件", "Audio files"));
+            view! { {crate::pages::test_event::button(Some(key))}{media} }.into_any()
+        }
+        "flows" => crate::pages::try_it::inbound_link(),
+        "trunk-documents" => link(&format!("/trunks/{key}"), "live", t("实时状态", "Status")),
+        _ => nothing(),
+    }
+}
+
+/// A button that switches to the account.
+pub fn switch_button(resource: &Resource) -> AnyView {
+    let name = resource.document["name"].as_str().unwrap_or_default();
+    switch_to(t("进入", "Switch to account"), &resource.key, name, "/".to_owned())
+}
+
+/// A button that switches to an account and opens one of its pages.
+pub fn switch_to(text: &'static str, account: &str, name: &str, page: String) -> AnyView {
+    let (account, name) = (account.to_owned(), name.to_owned());
+    button("right", text, move |mutation| {
+        let (account, name, page) = (account.clone(), name.clone(), page.clone());
+        // Read the zone from the policy: an account without one uses the node's, which its document
+        // does not show.
+        mutation.run(get_policy().in_account(&account).send(), move |policy| {
+            let zone = policy.rules.iter().find(|rule| rule.name == "zone");
+            let zone = zone.and_then(|rule| rule.value.as_ref()?.as_str());
+            session::switch_account(&account, &name, zone.unwrap_or_default());
+            router::navigate(&page);
+        });
+    })
+}
+
+/// An application's signing secrets, with buttons to rotate and retire them.
+pub fn secrets(kind: ResourceKind, key: &str, secrets: &Map<String, Value>) -> AnyView {
+    if kind.path != "applications" {
+        return nothing();
+    }
+    // Loaded separately: reloading the whole resource would hide the new secret.
+    let (wanted, initial) = (key.to_owned(), secrets.clone());
+    let current = load(move || kind.item_request::<Resource>("GET", &wanted, ""));
+    let fingerprints = move || {
+        let secrets = current.get().map_or_else(|| initial.clone(), |resource| resource.secrets);
+        let lines = secrets.into_iter().map(|(name, info)| {
+            let fingerprint = info["fingerprint"].as_str().unwrap_or_default().to_owned();
+            view! { <p><code>{name}</code>" "<span class="soft">{t("指纹 ", "fingerprint ")}<code>{fingerprint}</code></span></p> }.into_any()
+        });
+        lines.collect::<Vec<AnyView>>()
+    };
+    let new_secret = RwSignal::new(None::<String>);
+    let (rotate_key, retire_key) = (key.to_owned(), key.to_owned());
+    let message = t(
+        "将生成新密钥。停用旧密钥前，回调会同时使用新旧密钥签名。",
+        "This generates a new secret. Callbacks are signed with both until you retire the old one.",
+    );
+    let rotate = confirm(t("轮换密钥", "Rotate secret"), message, move |mutation, open| {
+        mutation.run(rotate_webhook_secret(&rotate_key).send(), move |rotated| {
+            open.set(false);
+            new_secret.set(Some(rotated.secret));
+            current.reload();
+        });
+    });
+    let message = t(
+        "请先确认业务系统已改用新密钥。",
+        "Make sure that your system already uses the new secret.",
+    );
+    let retire =
+        confirm(t("停用旧密钥", "Retire old secret"), message, move |mutation, open| {
+            mutation.run(retire_webhook_secret(&retire_key).send(), move |()| {
+                open.set(false);
+                current.reload();
+                toast(t("旧密钥已停用", "Old secret retired"));
+            });
+        });
+    let buttons = kind.can_edit().then(|| view! { <p class="stack">{rotate}{retire}</p> });
+    let content = view! {
+        <div class="panel">{fingerprints}
+        <p class="soft">{t("用于回调签名。轮换后新旧密钥同时有效，直到停用旧密钥。", "Signs callbacks. After a rotation, both secrets are valid until you retire the old one.")}</p>
+        {move || new_secret.get().map(|secret| one_time_secret(&secret))}{buttons}</div>
+    };
+    section(t("签名密钥", "Signing secret"), content.into_any())
+}

@@ -1,0 +1,83 @@
+//! Labels for steps, links and simulator events.
+
+use serde_json::Value;
+use yunling_console_pure::flow::{self, Link};
+
+use crate::forms;
+use crate::lang::t;
+
+pub fn kind(kind: &str) -> &'static str {
+    forms::labels("StepDocument").find(|(name, _)| *name == kind).map_or("", |(_, label)| label)
+}
+
+pub fn icon_name(kind: &str) -> &'static str {
+    match kind {
+        "play" => "media",
+        "menu" => "app",
+        "collect" => "number",
+        "hours" => "clock",
+        "choose" => "flow",
+        "ask" => "request",
+        "stream" => "live",
+        "queue" => "agent",
+        "transfer" => "phone",
+        "voicemail" => "voicemail",
+        _ => "cross",
+    }
+}
+
+/// A step's kind and its main setting.
+pub fn summary(step: &Value) -> String {
+    let (name, settings) = flow::kind(step);
+    let setting = match name {
+        "play" => &settings["say"][0]["content"],
+        "collect" => &settings["keep_as"],
+        "choose" => &settings["by"],
+        "queue" => &settings["queue"],
+        "transfer" => flow::kind(&settings["to"]).1,
+        _ => &Value::Null,
+    };
+    [kind(name)].into_iter().chain(setting.as_str()).collect::<Vec<_>>().join(" · ")
+}
+
+pub fn link<'a>(kind: &str, link: &Link<'a>) -> &'a str {
+    link.key.unwrap_or(match (kind, link.field) {
+        (_, "open") => t("营业", "open"),
+        (_, "closed") => t("非营业", "closed"),
+        (_, "holiday") => t("节假日", "holiday"),
+        ("collect" | "ask", "next") => t("成功", "success"),
+        (_, "next") => t("下一步", "next"),
+        ("collect" | "ask" | "stream", _) => t("失败", "failure"),
+        ("queue" | "transfer", _) => t("未接通", "no answer"),
+        _ => t("否则", "otherwise"),
+    })
+}
+
+pub fn event(name: &str) -> &str {
+    match name {
+        "say" => t("播放", "Play"),
+        "key" => t("按键", "Key"),
+        "invalid_key" => t("无效按键", "Invalid key"),
+        "timeout" => t("超时", "Timeout"),
+        "ask_failed" => t("请求失败", "Request failed"),
+        "stream_failed" => t("媒体流失败", "Stream failed"),
+        "queue_left" => t("离开队列", "Left the queue"),
+        "transfer_failed" => t("转接失败", "Transfer failed"),
+        "warning" => t("警告", "Warning"),
+        "ask" | "stream" | "queue" | "transfer" | "voicemail" | "hang_up" => kind(name),
+        other => other,
+    }
+}
+
+/// Why a request, transfer or queue visit failed.
+pub fn cause(cause: &str) -> &str {
+    match cause {
+        "error" => t("请求失败", "Request fails"),
+        "no_answer" => t("无人接听", "No answer"),
+        "full" => t("队列已满", "Queue full"),
+        "late" => t("排队超时", "Queue timeout"),
+        "nobody" => t("无人值班", "No agents"),
+        "closed" => t("非工作时间", "Closed"),
+        other => other,
+    }
+}

@@ -1,0 +1,136 @@
+//! The account's calls and billable minutes in one month.
+
+use leptos::prelude::*;
+
+use crate::api::operations::get_usage;
+use crate::api::types::{MonthlyUsage, UsageCounts};
+use crate::components::{
+    Bar, bar_chart, button, choice, column, empty_state, facts, filters, load, nothing,
+    page_header, save_file, section, table,
+};
+use crate::lang::t;
+use crate::router::query_param;
+use crate::{labels, time};
+
+/// The server keeps usage for 400 days.
+const MONTHS: u32 = 13;
+
+/// A label with its usage counts.
+type Row = (String, UsageCounts);
+
+pub fn page() -> AnyView {
+    let all = load(|| get_usage().router_params(&["month"]));
+    let usage = load(|| get_usage().router_params(&["month", "application"]));
+    // The applications that had calls, deleted ones included. A memo keeps the filters in place.
+    let applications = Memo::new(move |_| {
+        let found = all.get().map(|month| month.applications).unwrap_or_default();
+        let mut named: Vec<(String, String)> = found
+            .into_iter()
+            .filter(|item| !item.application.is_empty())
+            .map(|item| (item.application.clone(), item.name.unwrap_or(item.application)))
+            .collect();
+        let chosen = query_param("application");
+        if !chosen.is_empty() && named.iter().all(|(id, _)| *id != chosen) {
+            named.push((chosen.clone(), chosen));
+        }
+        named
+    });
+    let fields = move || {
+        let options = |first: &str, others: Vec<(String, String)>, name, label| {
+            let others =
+                others.iter().map(|(value, option_label)| (value.as_str(), option_label.as_str()));
+            choice(name, label, &std::iter::once(("", first)).chain(others).collect::<Vec<_>>())
+        };
+        let earlier = earlier_months().into_iter().map(|month| (month.clone(), month)).collect();
+        filters(vec![
+            options(t("本月", "This month"), earlier, "month", t("月份", "Month")),
+            options(t("全部", "All"), applications.get(), "application", t("应用", "Application")),
+        ])
+    };
+    let subtitle = t(
+        "计费分钟数：每路通话的时长向上取整到分钟。",
+        "Billable minutes round each call leg up to a whole minute.",
+    );
+    view! { {page_header(t("用量", "Usage"), subtitle, nothing())}{fields}{usage.show(render)} }
+        .into_any()
+}
+
+/// The months before this one, newest first.
+fn earlier_months() -> Vec<String> {
+    let today = time::format_datetime(time::now());
+    let number = |from, to| today.get(from..to).and_then(|digits: &str| digits.parse().ok());
+    let current: u32 = number(0, 4).unwrap_or(2000) * 12 + number(5, 7).unwrap_or(1) - 1;
+    let months = (1..MONTHS).map(|back| current - back);
+    months.map(|month| format!("{}-{:02}", month / 12, month % 12 + 1)).collect()
+}
+
+fn render(month: MonthlyUsage) -> AnyView {
+    let total = &month.total;
+    if total.calls == 0 {
+        let next = t("请选择其他月份或应用。", "Select another month or application.");
+        return empty_state(t("该月没有通话", "No calls in this month"), next, nothing());
+    }
+    let stat_value = |value: String| view! { <strong class="num">{value}</strong> }.into_any();
+    let entries = vec![
+        (t("呼叫", "Calls"), stat_value(total.calls.to_string())),
+        (t("接听", "Answered"), stat_value(total.answered.to_string())),
+        (t("通话时长", "Talk time"), stat_value(time::format_duration(total.talk_s as f64))),
+        (t("计费分钟数", "Billable minutes"), stat_value(total.billable_minutes.to_string())),
+    ];
+    let caption = format!("{}{}", total.calls, t(" 通呼叫，按天统计", " calls, by day"));
+    let data = month.days.iter().enumerate().map(|(at, day)| Bar {
+        label: day.date.get(5..).filter(|_| at % 5 == 2).unwrap_or_default().to_owned(),
+        tooltip: format!("{}  {} / {}", day.date, day.usage.answered, day.usage.calls),
+        total: day.usage.calls as f64,
+        filled: day.usage.answered as f64,
+    });
+    let chart = bar_chart(&caption, data.collect());
+    let applications = month.applications.into_iter().map(|item| {
+        let id = if item.application.is_empty() { t("其他", "Other") } else { &item.application };
+        (item.name.unwrap_or_else(|| id.to_owned()), item.usage)
+    });
+    let kinds = month.call_types.into_iter();
+    let kinds = kinds.map(|item| (labels::call_type(&item.call_type).to_owned(), item.usage));
+    let days: Vec<Row> = month.days.into_iter().map(|day| (day.date, day.usage)).collect();
+    let (name, file) = (format!("{}_{}.csv", t("用量", "usage"), month.month), csv(&days));
+    let download_button = button("export", t("下载 CSV", "Download CSV"), move |_| {
+        save_file(&name, file.as_bytes(), "text/csv");
+    });
+    let days = days.into_iter().rev().filter(|(_, usage)| *usage != UsageCounts::default());
+    view! {
+        <div class="panel summary">{facts(entries)}{chart}</div>
+        {section(t("按应用", "By application"), rows(t("应用", "Application"), applications.collect()))}
+        {section(t("按通话类型", "By call type"), rows(t("类型", "Type"), kinds.collect()))}
+        <section class="part"><header class="between"><h2>{t("每日用量", "Daily usage")}</h2>{download_button}</header>
+        {rows(t("日期", "Date"), days.collect())}</section>
+    }
+    .into_any()
+}
+
+fn rows(title: &'static str, rows: Vec<Row>) -> AnyView {
+    let columns = vec![
+        column(title, "", |(label, _): &Row| label.clone().into_any()),
+        column(t("呼叫", "Calls"), "num", |(_, usage)| usage.calls.into_any()),
+        column(t("接听", "Answered"), "num", |(_, usage)| usage.answered.into_any()),
+        column(t("通话时长", "Talk time"), "num", |(_, usage)| {
+            time::format_duration(usage.talk_s as f64).into_any()
+        }),
+        column(t("计费分钟数", "Billable minutes"), "num", |(_, usage)| {
+            usage.billable_minutes.into_any()
+        }),
+    ];
+    view! { <div class="usage">{table(&rows, &columns, None)}</div> }.into_any()
+}
+
+/// The byte order mark makes Excel read it as UTF-8.
+fn csv(days: &[Row]) -> String {
+    let header = t(
+        "\u{feff}日期,呼叫,接听,通话时长（秒）,计费分钟数\r\n",
+        "\u{feff}Date,Calls,Answered,Talk time (s),Billable minutes\r\n",
+    );
+    let lines = days.iter().map(|(date, usage)| {
+        let UsageCounts { answered, billable_minutes, calls, talk_s } = usage;
+        format!("{date},{calls},{answered},{talk_s},{billable_minutes}\r\n")
+    });
+    std::iter::once(header.to_owned()).chain(lines).collect()
+}

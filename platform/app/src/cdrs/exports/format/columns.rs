@@ -1,0 +1,132 @@
+use super::localised;
+use chrono::NaiveDateTime;
+use yunling_domain::Lang;
+use yunling_domain::cdr::CdrObject;
+
+const COLUMN_COUNT: usize = 27;
+
+/// The API's columns. There is one row per leg, and each repeats its conversation's fields.
+pub(super) const NAMES: [&str; COLUMN_COUNT] = [
+    "conversationSid",
+    "callSid",
+    "callSeq",
+    "callType",
+    "appSid",
+    "requestId",
+    "from",
+    "to",
+    "startTime",
+    "ringTime",
+    "answerTime",
+    "stopTime",
+    "duration",
+    "cause",
+    "legHangupReason",
+    "sipCode",
+    "result",
+    "reason",
+    "inputKey",
+    "byeType",
+    "endedBy",
+    "hangupReason",
+    "userData",
+    "recordingUrl",
+    "recordingDuration",
+    "agentNo",
+    "queue",
+];
+
+/// Only localised tables have these, because programs depend on the API's columns.
+const EXTRA: [&str; 2] = ["mos", "disposition"];
+
+/// The columns of one file: the API's, or a selection with localised headers and values.
+pub(super) struct Layout {
+    pub(super) headers: Vec<&'static str>,
+    /// Each column's name, and its position in [`NAMES`] followed by [`EXTRA`].
+    sources: Vec<(usize, &'static str)>,
+    language: Option<Lang>,
+}
+
+impl Layout {
+    pub(super) fn new(language: Option<Lang>) -> Self {
+        let (sources, headers) = match language {
+            None => NAMES.into_iter().enumerate().zip(NAMES).unzip(),
+            Some(language) => localised::headers(language)
+                .map(|(name, header)| {
+                    let source = NAMES.iter().chain(&EXTRA).position(|known| *known == name);
+                    ((source.expect("localised columns are known"), name), header)
+                })
+                .unzip(),
+        };
+        Self { headers, sources, language }
+    }
+
+    fn name(&self, column: usize) -> &'static str {
+        self.sources.get(column).map_or("", |(_, name)| name)
+    }
+
+    /// Whether the column is numeric, so that a spreadsheet can sum it.
+    pub(super) fn is_number(&self, column: usize) -> bool {
+        matches!(self.name(column), "callSeq" | "duration" | "recordingDuration" | "mos")
+    }
+
+    /// Whether the column holds 14-digit times.
+    pub(super) fn is_time(&self, column: usize) -> bool {
+        matches!(self.name(column), "startTime" | "ringTime" | "answerTime" | "stopTime")
+    }
+
+    /// Returns one row per leg, newest first.
+    pub(super) fn rows<'a>(&'a self, record: &'a CdrObject) -> impl Iterator<Item = Vec<&'a str>> {
+        rows(record).zip(&record.cdrs).map(move |(row, leg)| {
+            let extra =
+                [&leg.mos, &leg.disposition].map(|cell| cell.as_deref().unwrap_or_default());
+            let cell = |&(source, name): &(usize, &str)| {
+                let value =
+                    row.get(source).copied().unwrap_or_else(|| extra[source - COLUMN_COUNT]);
+                self.language
+                    .map_or(value, |language| localised::value(record, name, value, language))
+            };
+            self.sources.iter().map(cell).collect()
+        })
+    }
+}
+
+/// Parses a 14-digit local time.
+pub(super) fn parse_time(stamp: &str) -> Option<NaiveDateTime> {
+    NaiveDateTime::parse_from_str(stamp, "%Y%m%d%H%M%S").ok()
+}
+
+/// Returns one row per leg, newest first.
+pub(super) fn rows(record: &CdrObject) -> impl Iterator<Item = [&str; COLUMN_COUNT]> {
+    record.cdrs.iter().map(move |leg| {
+        [
+            record.conversation_sid.as_str(),
+            &leg.call_sid,
+            &leg.call_seq,
+            &record.call_type,
+            &record.app_sid,
+            &record.request_id,
+            &leg.from,
+            &leg.to,
+            &leg.start_time,
+            &leg.ring_time,
+            &leg.answer_time,
+            &leg.stop_time,
+            &leg.duration,
+            &leg.cause,
+            &leg.hangup_reason,
+            &leg.sip_code,
+            &record.result,
+            &record.reason,
+            &record.input_key,
+            &record.bye_type,
+            &record.ended_by,
+            &record.hangup_reason,
+            &record.user_data,
+            &record.recording_url,
+            &record.recording_duration,
+            &leg.agent_no,
+            &leg.queue,
+        ]
+    })
+}

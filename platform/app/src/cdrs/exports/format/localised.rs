@@ -1,0 +1,95 @@
+//! The headers and values of localised tables, in the console's terms.
+
+use yunling_domain::Lang;
+use yunling_domain::call_outcome::CallOutcome;
+use yunling_domain::cdr::CdrObject;
+
+/// The API's name of each column, and its Chinese and English header.
+const HEADERS: [(&str, &str, &str); 25] = [
+    ("startTime", "开始时间", "Start time"),
+    ("callType", "类型", "Type"),
+    ("from", "主叫号码", "Caller ID"),
+    ("to", "被叫", "Callee"),
+    ("result", "结果", "Result"),
+    ("duration", "通话时长（秒）", "Talk time (s)"),
+    ("inputKey", "按键", "Key"),
+    ("userData", "用户数据", "User data"),
+    ("ringTime", "振铃时间", "Ring time"),
+    ("answerTime", "接听时间", "Answer time"),
+    ("stopTime", "结束时间", "End time"),
+    ("callSeq", "呼叫序号", "Leg"),
+    ("cause", "原因", "Cause"),
+    ("sipCode", "SIP 状态码", "SIP status"),
+    ("byeType", "挂机类型", "Hang-up reason"),
+    ("agentNo", "坐席工号", "Agent number"),
+    ("queue", "队列", "Queue"),
+    ("recordingDuration", "录音时长（秒）", "Recording duration (s)"),
+    ("recordingUrl", "录音地址", "Recording URL"),
+    ("appSid", "应用 ID", "Application ID"),
+    ("conversationSid", "通话 ID", "Conversation ID"),
+    ("callSid", "呼叫 ID", "Call ID"),
+    ("requestId", "请求 ID", "Request ID"),
+    ("mos", "音质（MOS）", "Audio quality (MOS)"),
+    ("disposition", "通话小结", "Disposition"),
+];
+
+/// Returns each column's API name and header.
+pub(super) fn headers(language: Lang) -> impl Iterator<Item = (&'static str, &'static str)> {
+    HEADERS.into_iter().map(move |(name, zh, en)| (name, pick((zh, en), language)))
+}
+
+/// Returns a cell's text. Only codes are translated.
+pub(super) fn value<'a>(
+    record: &CdrObject,
+    column: &str,
+    value: &'a str,
+    language: Lang,
+) -> &'a str {
+    let labels = match (column, value) {
+        ("result", _) => match record.outcome {
+            Some(known) => outcome_labels(known),
+            None => return value,
+        },
+        ("callType", "notice") => ("语音通知", "Voice notification"),
+        ("callType", "captcha") => ("语音验证码", "Voice verification code"),
+        ("callType", "batch") => ("批量通知", "Batch"),
+        ("callType", "click") => ("点击呼叫", "Click-to-call"),
+        ("callType", "campaign") => ("外呼任务", "Campaign"),
+        ("callType", "inbound") => ("呼入", "Inbound"),
+        ("callType", "agent") => ("坐席外呼", "Agent call"),
+        ("callType", "queue") => ("队列外呼", "Queue call"),
+        ("callType", "flow") => ("流程外呼", "Flow call"),
+        ("cause", "completed") => ("接听后结束", "Completed"),
+        ("cause", "no-answer") => ("无人接听", "No answer"),
+        ("cause", "time-out") => ("振铃超时", "Ring timeout"),
+        ("cause", "failed") => ("接续失败", "Connection failed"),
+        ("byeType", "0") => ("主叫未接通", "Caller not reached"),
+        ("byeType", "1") => ("主叫提前挂断", "Caller abandoned"),
+        ("byeType", "2") => ("被叫未接通", "Callee not reached"),
+        ("byeType", "3") => ("主叫挂断", "Caller hung up"),
+        ("byeType", "4") => ("被叫挂断", "Callee hung up"),
+        ("byeType", "5") => ("达到最大时长", "Max duration reached"),
+        _ => return value,
+    };
+    pick(labels, language)
+}
+
+const fn outcome_labels(outcome: CallOutcome) -> (&'static str, &'static str) {
+    match outcome {
+        CallOutcome::Answered => ("已接听", "Answered"),
+        CallOutcome::NoAnswer => ("无人接听", "No answer"),
+        CallOutcome::Busy => ("占线", "Busy"),
+        CallOutcome::Declined => ("拒接", "Declined"),
+        CallOutcome::NoSuchNumber => ("空号", "Unallocated number"),
+        CallOutcome::Failed => ("失败", "Failed"),
+        CallOutcome::NotDialled => ("未拨出", "Not dialled"),
+        CallOutcome::NotConnected => ("未接通对方", "Not connected"),
+    }
+}
+
+const fn pick((zh, en): (&'static str, &'static str), language: Lang) -> &'static str {
+    match language {
+        Lang::Zh => zh,
+        Lang::En => en,
+    }
+}

@@ -1,0 +1,135 @@
+//! Export file formats, written to an append-only file. A writer's state is small and is stored
+//! with each checkpoint, so a file can be resumed from there regardless of what was written after
+//! it.
+
+mod columns;
+mod localised;
+mod output_file;
+mod workbook;
+mod zip;
+
+pub(super) use output_file::OutputFile;
+
+use columns::Layout;
+use serde::{Deserialize, Serialize};
+use std::io;
+use workbook::{TimeFormat, Workbook};
+use yunling_domain::cdr::CdrObject;
+use yunling_domain::{Lang, csv};
+use yunling_store::exports::{BaseFormat, ExportFormat};
+
+/// Makes spreadsheets read the file as UTF-8. Without it, Excel decodes Chinese with the wrong
+/// encoding.
+const BYTE_ORDER_MARK: &str = "\u{feff}";
+
+/// Large enough for most records, so that a page's buffer is not reallocated.
+const CSV_RECORD_BYTES: usize = 512;
+
+/// The state of an export file that is being written.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum FormatWriter {
+    /// CSV with one row per leg (RFC 4180).
+    Csv,
+    /// CSV with localised headers and values.
+    LocalisedCsv(Lang),
+    /// One JSON object per line.
+    Lines,
+    /// An Excel workbook with one row per leg.
+    Workbook(Workbook),
+}
+
+impl FormatWriter {
+    /// Starts a file. Returns `None` for a format that has no file.
+    ///
+    /// # Errors
+    /// The disk write fails.
+    pub(super) fn begin(format: ExportFormat, out: &mut OutputFile) -> io::Result<Option<Self>> {
+        let language = format.language();
+        Ok(match format.base_format() {
+            BaseFormat::Csv => {
+                let mut header = BYTE_ORDER_MARK.to_owned();
+                csv::push_record(&mut header, Layout::new(language).headers);
+                out.append(header.as_bytes())?;
+                Some(language.map_or(Self::Csv, Self::LocalisedCsv))
+            }
+            BaseFormat::Lines => Some(Self::Lines),
+            BaseFormat::Workbook => {
+                let time_format =
+                    if format.has_date_cells() { TimeFormat::Dates } else { TimeFormat::Text };
+                Some(Self::Workbook(Workbook::begin(out, time_format, language)?))
+            }
+            BaseFormat::Push => None,
+        })
+    }
+
+    /// Appends records.
+    ///
+    /// # Errors
+    /// The disk write fails.
+    pub(super) fn write(&mut self, out: &mut OutputFile, records: &[CdrObject]) -> io::Result<()> {
+        match self {
+            Self::Csv => {
+                let mut text = String::with_capacity(records.len() * CSV_RECORD_BYTES);
+                for record in records {
+                    for row in columns::rows(record) {
+                        csv::push_record(&mut text, row);
+                    }
+                }
+                out.append(text.as_bytes())
+            }
+            Self::LocalisedCsv(language) => {
+                let (mut text, layout) = (String::new(), Layout::new(Some(*language)));
+                for row in records.iter().flat_map(|record| layout.rows(record)) {
+                    let cells = row.iter().enumerate().map(|(column, cell)| {
+                        let time =
+                            layout.is_time(column).then(|| columns::parse_time(cell)).flatten();
+                        time.map_or_else(|| (*cell).to_owned(), |time| time.to_string())
+                    });
+                    let cells: Vec<String> = cells.collect();
+                    csv::push_record(&mut text, cells.iter().map(String::as_str));
+                }
+                out.append(text.as_bytes())
+            }
+            Self::Lines => {
+                let mut text = String::new();
+                for record in records {
+                    text.push_str(&record.to_json());
+                    text.push('\n');
+                }
+                out.append(text.as_bytes())
+            }
+            Self::Workbook(workbook) => workbook.write(out, records),
+        }
+    }
+
+    /// Completes the file.
+    ///
+    /// # Errors
+    /// The disk write fails.
+    pub(super) fn finish(&mut self, out: &mut OutputFile) -> io::Result<()> {
+        match self {
+            Self::Csv | Self::LocalisedCsv(_) | Self::Lines => Ok(()),
+            Self::Workbook(workbook) => workbook.finish(out),
+        }
+    }
+}
+
+pub(super) const fn extension(format: ExportFormat) -> &'static str {
+    match format.base_format() {
+        BaseFormat::Csv | BaseFormat::Lines | BaseFormat::Workbook => format.public_name(),
+        BaseFormat::Push => "none",
+    }
+}
+
+pub(super) const fn media_type(format: ExportFormat) -> &'static str {
+    match format.base_format() {
+        BaseFormat::Csv => "text/csv; charset=utf-8; header=present",
+        BaseFormat::Lines => "application/jsonl; charset=utf-8",
+        BaseFormat::Workbook => "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+        BaseFormat::Push => "application/octet-stream",
+    }
+}
+
+#[cfg(test)]
+mod tests;

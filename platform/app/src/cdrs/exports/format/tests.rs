@@ -1,0 +1,224 @@
+#![expect(clippy::unwrap_used, reason = "tests")]
+use super::*;
+use std::io::Read as _;
+use std::path::Path;
+use yunling_domain::Micros;
+use yunling_domain::cdr::{CdrFacts, CdrLegFacts};
+
+const FORMATS: [ExportFormat; 6] = [
+    ExportFormat::Csv,
+    ExportFormat::CsvEn,
+    ExportFormat::Lines,
+    ExportFormat::Workbook,
+    ExportFormat::DatedWorkbook,
+    ExportFormat::WorkbookZh,
+];
+
+fn record(n: u32) -> CdrObject {
+    let (conversation, call) = (format!("CV{n}"), format!("CA{n}"));
+    let at = Micros(1_795_500_000_000_000).plus_ms(i64::from(n) * 1_000);
+    CdrObject::new(&CdrFacts {
+        account: "acc",
+        application: "app",
+        conversation: &conversation,
+        request: "RQ1",
+        kind: "notice",
+        recording_url: None,
+        recording_duration_s: None,
+        user_data: Some("=\"订单\", <b>"),
+        ending: None,
+        result: 0,
+        reason: None,
+        input_key: Some("1"),
+        legs: vec![CdrLegFacts {
+            seq: 0,
+            call: &call,
+            from: "01080001001",
+            to: "13800138000",
+            started_at: at,
+            ring_at: None,
+            answered_at: Some(at),
+            ended_at: at.plus_ms(9_000),
+            cause: "completed",
+            hangup_reason: "",
+            sip_code: Some(200),
+            agent: None,
+            queue: None,
+            no_media: false,
+            mos: Some(yunling_domain::call_quality::Mos(438)),
+            disposition: None,
+        }],
+        zone: chrono_tz::Asia::Shanghai,
+    })
+}
+
+fn open(path: &Path, size: u64) -> OutputFile {
+    OutputFile::open(path, size).unwrap().unwrap()
+}
+
+/// Writes ten records in chunks of two. After `crash_after` chunks, simulates a crash: writes past
+/// the checkpoint, then resumes from the stored state.
+fn write_file(format: ExportFormat, crash_after: Option<usize>) -> Vec<u8> {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("export");
+    let records: Vec<CdrObject> = (0..10).map(record).collect();
+    let mut out = open(&path, 0);
+    let mut writer = FormatWriter::begin(format, &mut out).unwrap().unwrap();
+    for (n, chunk) in records.chunks(2).enumerate() {
+        if Some(n) == crash_after {
+            let (stored, size) = (serde_json::to_value(&writer).unwrap(), out.size());
+            writer.write(&mut out, &records).unwrap();
+            writer.finish(&mut out).unwrap();
+            drop(out);
+            out = open(&path, size);
+            writer = serde_json::from_value(stored).unwrap();
+        }
+        writer.write(&mut out, chunk).unwrap();
+    }
+    writer.finish(&mut out).unwrap();
+    assert_eq!(out.size(), std::fs::metadata(&path).unwrap().len());
+    std::fs::read(&path).unwrap()
+}
+
+#[test]
+fn resuming_after_a_crash_produces_the_same_file() {
+    for format in FORMATS {
+        let uninterrupted = write_file(format, None);
+        for crash_after in 0..5 {
+            assert_eq!(
+                write_file(format, Some(crash_after)),
+                uninterrupted,
+                "{format:?} {crash_after}"
+            );
+        }
+    }
+}
+
+#[test]
+fn file_shorter_than_its_checkpoint_is_not_resumed() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("export");
+    std::fs::write(&path, "0123456789").unwrap();
+    assert!(OutputFile::open(&path, 11).unwrap().is_none());
+    assert_eq!(OutputFile::open(&path, 4).unwrap().unwrap().size(), 4);
+    assert_eq!(std::fs::read(&path).unwrap(), b"0123");
+}
+
+#[test]
+fn previous_owner_cannot_write_to_a_restarted_file() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("export");
+    let mut old = open(&path, 0);
+    old.append(b"before").unwrap();
+    let mut new = open(&path, 0);
+    new.append(b"anew").unwrap();
+    old.append(b" and behind").unwrap();
+    assert_eq!(std::fs::read(&path).unwrap(), b"anew");
+}
+
+#[test]
+fn csv_round_trips() {
+    let text = String::from_utf8(write_file(ExportFormat::Csv, None)).unwrap();
+    assert!(text.starts_with("\u{feff}conversationSid,"), "spreadsheets take it for UTF-8");
+    let rows: Vec<csv::Record> = csv::Records::new(&text).map(Result::unwrap).collect();
+    assert_eq!(rows.len(), 11);
+    assert_eq!(rows[0].fields, columns::NAMES);
+    assert_eq!(rows[1].fields[..3], ["CV0", "CA0", "0"]);
+    // A value that looks like a formula is marked as text.
+    assert_eq!(rows[1].fields[22], "'=\"订单\", <b>");
+}
+
+#[test]
+fn json_lines_hold_the_published_cdr_object() {
+    let text = String::from_utf8(write_file(ExportFormat::Lines, None)).unwrap();
+    let lines: Vec<&str> = text.lines().collect();
+    assert_eq!(lines.len(), 10);
+    assert_eq!(lines[3], record(3).to_json());
+}
+
+/// Returns the name and contents of each entry in the archive's central directory.
+fn entries(archive: &[u8]) -> Vec<(String, String)> {
+    let u16_at = |at: usize| usize::from(u16::from_le_bytes([archive[at], archive[at + 1]]));
+    let u32_at = |at: usize| {
+        u32::from_le_bytes([archive[at], archive[at + 1], archive[at + 2], archive[at + 3]])
+            as usize
+    };
+    let end = archive.len() - 22;
+    assert_eq!(&archive[end..end + 4], b"PK\x05\x06");
+    let (count, mut at) = (u16_at(end + 10), u32_at(end + 16));
+    let mut found = Vec::new();
+    for _ in 0..count {
+        assert_eq!(&archive[at..at + 4], b"PK\x01\x02");
+        let (crc, compressed_size, uncompressed_size, name) =
+            (u32_at(at + 16), u32_at(at + 20), u32_at(at + 24), u16_at(at + 28));
+        let local = u32_at(at + 42);
+        // The local header must match the central directory.
+        assert_eq!(&archive[local..local + 4], b"PK\x03\x04");
+        assert_eq!(archive[local + 14..local + 26], archive[at + 16..at + 28]);
+        let data = local + 30 + u16_at(local + 26) + u16_at(local + 28);
+        let mut text = String::new();
+        let mut decoder = flate2::read::DeflateDecoder::new(&archive[data..data + compressed_size]);
+        decoder.read_to_string(&mut text).unwrap();
+        assert_eq!(
+            (text.len(), crc32fast::hash(text.as_bytes()) as usize),
+            (uncompressed_size, crc)
+        );
+        found.push((String::from_utf8(archive[at + 46..at + 46 + name].to_vec()).unwrap(), text));
+        at += 46 + name + u16_at(at + 30) + u16_at(at + 32);
+    }
+    assert_eq!(at, end);
+    found
+}
+
+#[test]
+fn a_workbook_is_an_archive_of_its_parts() {
+    let parts = entries(&write_file(ExportFormat::Workbook, Some(2)));
+    let names: Vec<&str> = parts.iter().map(|(name, _)| name.as_str()).collect();
+    assert_eq!(
+        names,
+        [
+            "xl/worksheets/sheet1.xml",
+            "xl/workbook.xml",
+            "xl/_rels/workbook.xml.rels",
+            "_rels/.rels",
+            "[Content_Types].xml"
+        ]
+    );
+    let sheet = &parts[0].1;
+    assert_eq!(sheet.matches("<row>").count(), 11);
+    assert!(sheet.ends_with("</row></sheetData></worksheet>"));
+    assert!(sheet.contains(">=\"订单\", &lt;b&gt;</t>"), "a text, and no formula");
+    assert_eq!(sheet.matches("<c><v>9</v></c>").count(), 10, "durations are numbers");
+}
+
+#[test]
+fn times_are_date_cells_only_on_request() {
+    use calamine::{Data, Reader, Xlsx};
+
+    let start_time = |format| {
+        let mut workbook = Xlsx::new(std::io::Cursor::new(write_file(format, Some(2)))).unwrap();
+        workbook.worksheet_range("CDR 1").unwrap().get_value((1, 8)).unwrap().clone()
+    };
+    assert_eq!(start_time(ExportFormat::Workbook), Data::String("20261124140000".to_owned()));
+    let Data::DateTime(date) = start_time(ExportFormat::DatedWorkbook) else {
+        panic!("expected a date cell");
+    };
+    assert!((date.as_f64() - (46_350.0 + 14.0 / 24.0)).abs() < 1e-6, "{date:?}");
+}
+
+#[test]
+fn a_localised_workbook_has_headers_dates_and_names() {
+    use calamine::{Data, Reader, Xlsx};
+
+    let file = std::io::Cursor::new(write_file(ExportFormat::WorkbookZh, Some(2)));
+    let sheet = Xlsx::new(file).unwrap().worksheet_range("CDR 1").unwrap();
+    let cell = |row, column| sheet.get_value((row, column)).unwrap().clone();
+    assert!(matches!(cell(10, 0), Data::DateTime(_)), "{:?}", cell(10, 0));
+    assert_eq!(cell(10, 5), Data::Float(9.0));
+    assert_eq!(cell(10, 23), Data::Float(4.38));
+    for (row, column, text) in
+        [(0, 0, "开始时间"), (10, 1, "语音通知"), (10, 2, "01080001001"), (10, 7, "=\"订单\", <b>")]
+    {
+        assert_eq!(cell(row, column), Data::String(text.to_owned()));
+    }
+}

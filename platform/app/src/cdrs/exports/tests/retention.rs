@@ -1,0 +1,60 @@
+//! Retention of export files and orders.
+
+use super::*;
+use crate::system;
+
+#[tokio::test]
+async fn export_does_not_outlive_the_accounts_cdr_retention() {
+    let world = world().await;
+    let caller = world.caller::<ReadCalls>();
+    let two_days = TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
+    for (document, file_days, order_days) in [(two_days.as_str(), 2, 2), (TENANT, 7, 90)] {
+        world.apply(document).await.unwrap();
+        let export = order_export(&world, ExportFormat::Csv).await;
+        write_due(&world.app, &ExportPace::default()).await.unwrap();
+        let path = file::path(&world.app, &export);
+        world.clock.advance_ms(file_days * DAY_MS - 1);
+        assert_eq!(expire(&world.app).await.unwrap(), 0, "{file_days}");
+        assert!(path.exists());
+        world.clock.advance_ms(1);
+        assert_eq!(expire(&world.app).await.unwrap(), 1, "{file_days}");
+        assert!(!path.exists());
+        assert_eq!(reload(&world, &export).await.state, ExportState::Expired);
+        // The order expires too, because its filter holds phone numbers.
+        world.clock.advance_ms((order_days - file_days) * DAY_MS + 1);
+        assert_eq!(expire(&world.app).await.unwrap(), 0);
+        let error = get(&world.app, &caller, &export.request.id).await.unwrap_err();
+        assert_eq!(error.code, NOT_FOUND, "{order_days}");
+    }
+}
+
+/// Inserts more exports than one iteration handles.
+const INSERT_MANY_EXPORTS: &str = "INSERT INTO cdr_export (id, account, who, format, state, filter, sees_numbers, \
+    sees_recordings, created_at, due_at, records, octets, finished_at, expires_at) \
+    WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 250) \
+    SELECT 'EX' || n, 'a', 'somebody', 'push', 'ready', '{}', 0, 0, 0, 0, 0, 0, 1795500000000000, \
+    1795500000000000 FROM numbers";
+
+#[tokio::test]
+async fn one_run_expires_all_due_exports() {
+    let world = world().await;
+    world.execute(INSERT_MANY_EXPORTS).await;
+    assert_eq!(expire(&world.app).await.unwrap(), 250);
+    assert_eq!(expire(&world.app).await.unwrap(), 0);
+}
+
+#[tokio::test]
+async fn deleted_account_has_its_schedules_cancelled() {
+    let world = world().await;
+    let daily = ExportScheduleRequest {
+        cron: "0 2 * * *".to_owned(),
+        zone: None,
+        export: ExportRequest::new(ExportFormat::Csv, CdrFilter::default()),
+    };
+    add_schedule(&world.app, &world.caller::<ReadCalls>(), daily, None).await.unwrap();
+    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 0, "its account is there");
+    world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
+    assert_eq!(system::cancel_orphans(&world.app).await.unwrap(), 1);
+    world.clock.advance_ms(DAY_MS);
+    assert_eq!(fire_due(&world.app).await.unwrap(), 0);
+}

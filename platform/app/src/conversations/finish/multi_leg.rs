@@ -1,0 +1,96 @@
+//! The end of a multi-leg conversation: its `byeType`, agents, masking and CDR callback.
+
+use super::{ConversationFacts, LegRecord, Records, RequestResult, base_cdr};
+use crate::App;
+use crate::callbacks::urls;
+use crate::cdrs::compose::leg_facts;
+use crate::compliance::number_privacy::national;
+use yunling_domain::conversation::{CdrCallback, CdrFacts, Ending, Role};
+use yunling_domain::numbers::masked;
+use yunling_store::calls::Cdr;
+use yunling_store::conversation_ends::ConversationEnd;
+use yunling_store::deliveries::{NewDelivery, UrlSource};
+use yunling_store::requests::NewRequest;
+
+pub(super) fn records(
+    app: &App,
+    facts: &ConversationFacts,
+    request: &NewRequest,
+    ending: Ending,
+    hangup_reason: &'static str,
+) -> Records {
+    let (row, recording, directory) =
+        (&facts.attempt.queued, facts.recording.as_ref(), app.directory());
+    let account = directory.account(&row.account);
+    let is_leg_masked = |leg: &LegRecord| facts.is_masked && leg.role != Role::Caller;
+    let call = |leg: &LegRecord| {
+        // Naming the agent would reveal a masked number.
+        let phones = account.filter(|_| !is_leg_masked(leg)).map(|account| &account.agent_phones);
+        let call = base_cdr(row, leg, request.kind);
+        Cdr {
+            bye_type: Some(ending.bye_type),
+            hangup_reason: Some(leg.hangup_reason.to_owned()),
+            agent: call.agent.clone().or_else(|| Some(phones?.agent_at(&leg.number)?.to_string())),
+            ..call
+        }
+    };
+    let calls: Vec<Cdr> = facts.legs.iter().map(call).collect();
+
+    let shown =
+        |leg: &LegRecord| if is_leg_masked(leg) { masked(&leg.shown) } else { leg.shown.clone() };
+    let from = |call: &Cdr| match facts.is_masked && call.is_inbound() {
+        true => masked(&national(&call.from_number)),
+        false => national(&call.from_number),
+    };
+    let numbers: Vec<_> = calls.iter().map(from).zip(facts.legs.iter().map(shown)).collect();
+    let legs = calls
+        .iter()
+        .zip(&numbers)
+        .map(|(call, (from, to))| leg_facts(call, from, to, Some(&facts.dispositions)));
+    let body = CdrFacts {
+        account: row.account.as_str(),
+        application: row.application.as_str(),
+        conversation: row.conversation_id.as_str(),
+        recording_url: recording.and_then(|recording| recording.url.as_deref()),
+        recording_duration_s: recording.and_then(|recording| recording.duration_s),
+        user_data: request.userdata.as_deref(),
+        ending,
+        hangup_reason,
+        legs: legs.collect(),
+        zone: account.map_or(app.settings().zone.0, |account| account.zone),
+    };
+    let body = match request.kind {
+        yunling_store::RequestKind::Click => CdrCallback::new(&body).to_json(),
+        kind => body.into_record(request.id.as_str(), kind.as_str()).to_json(),
+    };
+    let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
+    let target = urls::resolve(&request.urls, UrlSource::Cdr, application);
+    let callback = target.map(|(url, url_source)| NewDelivery {
+        id: format!("msg_{}", row.conversation_id),
+        application: row.application.clone(),
+        conversation_id: Some(row.conversation_id.clone()),
+        seq: facts.seq,
+        kind: format!("{}.cdr", request.kind.as_str()),
+        url,
+        url_source,
+        body,
+        created_at: facts.ended_at(),
+    });
+    let conversation_end = Some(ConversationEnd {
+        conversation: row.conversation_id.clone(),
+        application: row.application.clone(),
+        request: row.request_id.clone(),
+        bye_type: ending.bye_type,
+        ended_by: ending.by.as_str().to_owned(),
+        hangup_reason: hangup_reason.to_owned(),
+        bridged_at: facts.bridged_at,
+        recording: recording.map(|recording| recording.id.clone()),
+        ended_at: facts.ended_at(),
+    });
+    Records {
+        calls,
+        callbacks: callback.into_iter().collect(),
+        conversation_end,
+        result: RequestResult::Single,
+    }
+}

@@ -1,0 +1,51 @@
+//! Synthesises the fixed texts of flows and queues before a caller needs them.
+
+use super::{Urgency, synthesis, to_script};
+use crate::App;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+use yunling_domain::campaign::Variables;
+use yunling_domain::error_code::TEXT_REJECTED;
+
+const RETRY_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Synthesises new fixed texts after each configuration change, for as long as the node runs.
+pub async fn prefetch_prompts(app: App) {
+    let (mut changes, mut done) = (app.watch_directory(), HashSet::new());
+    loop {
+        let is_complete = synthesise_new(&app, &mut done).await;
+        tokio::select! {
+            changed = changes.changed() => if changed.is_err() { return },
+            () = tokio::time::sleep(RETRY_INTERVAL), if !is_complete => {}
+        }
+    }
+}
+
+/// Synthesises each text only once, so prompts that exceed the cache do not keep the provider busy.
+/// Returns false if any needs a retry.
+async fn synthesise_new(app: &App, done: &mut HashSet<Arc<str>>) -> bool {
+    let (directory, previous) = (app.directory(), std::mem::take(done));
+    let mut fixed = Vec::new();
+    for account in directory.accounts().filter(|account| !account.suspended) {
+        let texts = account.routing.prompt_items().filter(|item| item.kind == "text");
+        let texts = texts.filter_map(|item| item.fill(0, &Variables::new()).ok());
+        fixed.extend(texts.map(|(content, lang)| (account, content, lang)));
+    }
+    let mut is_complete = true;
+    for (account, content, lang) in fixed {
+        let key =
+            synthesis::cache_key(account, &to_script(app, account, content.text(), lang), lang);
+        if !previous.contains(&key) {
+            let result =
+                synthesis::get_or_synthesise(app, account, content.text(), lang, Urgency::Prefetch)
+                    .await;
+            if result.is_err_and(|error| error.code != TEXT_REJECTED) {
+                is_complete = false;
+                continue;
+            }
+        }
+        done.insert(key);
+    }
+    is_complete
+}

@@ -1,0 +1,107 @@
+//! The settings in an account's documents that only the operator may change: those that cost money
+//! or assign a number. docs/reference/resources.md has the table.
+
+use super::{ResourceEditor, ResourceView, sub_accounts};
+use crate::config::documents::ResourceKind;
+use crate::provisioning::apply::{Action, FieldChange, Step, Write};
+use crate::{App, AppError};
+use serde_json::Value;
+use yunling_domain::error_code::OPERATORS_SETTING;
+use yunling_domain::policy::voice_destinations;
+
+/// Fields that only the operator may change. Any editor may send them back unchanged.
+const fn operator_only_fields(kind: ResourceKind) -> &'static [&'static str] {
+    match kind {
+        ResourceKind::CallerId | ResourceKind::InboundNumber => &["trunks"],
+        ResourceKind::Trunk
+        | ResourceKind::Account
+        | ResourceKind::Route
+        | ResourceKind::User
+        | ResourceKind::Application
+        | ResourceKind::CallerIdPool
+        | ResourceKind::Pronunciation
+        | ResourceKind::MessageTemplate
+        | ResourceKind::Schedule
+        | ResourceKind::Queue
+        | ResourceKind::Agent
+        | ResourceKind::Flow
+        | ResourceKind::Media => &[],
+    }
+}
+
+/// Whether only the operator may create and delete this kind, which applies to phone numbers.
+const fn is_operator_assigned(kind: ResourceKind) -> bool {
+    matches!(kind, ResourceKind::CallerId | ResourceKind::InboundNumber)
+}
+
+/// # Errors
+/// `OPERATORS_SETTING` with the field.
+pub(super) fn check_change(
+    app: &App,
+    editor: &ResourceEditor,
+    step: &Step,
+    stored: Option<&ResourceView>,
+) -> Result<(), AppError> {
+    if editor.is_operator {
+        return Ok(());
+    }
+    if step.action == Action::Create && is_operator_assigned(step.kind) {
+        return Err(number_assignment_error());
+    }
+    if step.kind == ResourceKind::Account
+        && let Some(Write::Put(put)) = &step.write
+    {
+        return sub_accounts::check_change(app, editor, step, &put.row.fields);
+    }
+    for change in &step.changes {
+        let top_field = change.field.split('.').next().unwrap_or_default();
+        if operator_only_fields(step.kind).contains(&top_field) {
+            let detail = format!("only the platform operator can change {top_field}");
+            return Err(AppError::field(OPERATORS_SETTING, &change.field, detail));
+        }
+        if step.kind == ResourceKind::Application && top_field == "destinations" {
+            check_destinations(change, stored)?;
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the editor may delete a resource, or detach it from its file set.
+///
+/// # Errors
+/// `OPERATORS_SETTING`.
+pub(super) fn check_removal(editor: &ResourceEditor, kind: ResourceKind) -> Result<(), AppError> {
+    if editor.is_operator || !is_operator_assigned(kind) {
+        Ok(())
+    } else {
+        Err(number_assignment_error())
+    }
+}
+
+fn number_assignment_error() -> AppError {
+    AppError::new(OPERATORS_SETTING)
+        .with_detail("only the platform operator can assign or remove numbers")
+}
+
+/// Any editor may disable a destination class or re-enable a default one. The others need the
+/// operator, because a stolen key could run up high charges on them.
+fn check_destinations(change: &FieldChange, stored: Option<&ResourceView>) -> Result<(), AppError> {
+    let classes = |value: Option<&Value>| -> Vec<String> {
+        let items = value.and_then(Value::as_array).into_iter().flatten();
+        items.filter_map(|item| item.as_str().map(str::to_owned)).collect()
+    };
+    let before = classes(stored.and_then(|stored| stored.document.get("destinations")));
+    let defaults = voice_destinations();
+    let opened = classes(change.new.as_ref()).into_iter().find(|class| {
+        !before.contains(class)
+            && !defaults.iter().any(|defaults| defaults.name() == class.as_str())
+    });
+    match opened {
+        Some(class) => Err(AppError::field(
+            OPERATORS_SETTING,
+            "destinations",
+            format!("only the platform operator can enable calls to {class}"),
+        )),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,286 @@
+//! Chooses a campaign call's caller ID: the one last used for the callee, a local one, or the least
+//! used. Resting (cooling down) caller IDs are skipped.
+
+use serde::{Deserialize, Serialize};
+
+use super::caps::PastCall;
+use crate::{Micros, Number, NumberClass};
+
+/// How a campaign chooses among its caller IDs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallerIdRules {
+    /// The caller IDs in stored form, in order. If empty, the application's first is used.
+    #[serde(default)]
+    pub numbers: Vec<String>,
+    /// Use all caller IDs equally often, instead of the first available one.
+    #[serde(default)]
+    pub rotate: bool,
+    /// Reuse the caller ID that last called the callee.
+    #[serde(default)]
+    pub sticky: bool,
+    /// Prefer a caller ID from the callee's area.
+    #[serde(default)]
+    pub local_presence: bool,
+    /// When to rest a caller ID.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rest: Option<RestRule>,
+}
+
+/// Rests a caller ID whose answer rate is low, a sign that callees or carriers treat it as spam.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RestRule {
+    /// The answer rate below which the caller ID rests, 1 to 100.
+    pub below_percent: u8,
+    /// The number of recent calls to measure, at least 1. With fewer calls, the rule does not
+    /// apply.
+    pub over_calls: u32,
+    /// The rest period in minutes, at least 1. Measurement then restarts.
+    pub rest_min: u32,
+}
+
+/// A finished call, counted in its caller ID's answer rate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CallerIdCall {
+    pub at: Micros,
+    pub answered: bool,
+}
+
+impl RestRule {
+    /// Returns the end of the rest period if the recent calls trigger one. Calls before the last
+    /// rest do not count.
+    pub fn rests_until(&self, newest_first: &[CallerIdCall]) -> Option<Micros> {
+        let rest_ms = i64::from(self.rest_min) * 60_000;
+        let newest = newest_first.first()?;
+        let pause =
+            newest_first.windows(2).position(|pair| pair[0].at.ms_since(pair[1].at) >= rest_ms);
+        let since_rest = &newest_first[..pause.map_or(newest_first.len(), |index| index + 1)];
+        let sample_size = usize::try_from(self.over_calls.max(1)).unwrap_or(usize::MAX);
+        let sample = since_rest.get(..sample_size)?;
+        let answered = sample.iter().filter(|call| call.answered).count();
+        (answered * 100 < usize::from(self.below_percent) * sample_size)
+            .then(|| newest.at.plus_ms(rest_ms))
+    }
+}
+
+/// The current state of one of a campaign's caller IDs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PoolCallerId {
+    /// In stored form.
+    pub number: String,
+    /// The campaign's calls with this caller ID.
+    pub calls: u64,
+    pub rests_until: Option<Micros>,
+}
+
+impl PoolCallerId {
+    fn is_available(&self, at: Micros) -> bool {
+        self.rests_until.is_none_or(|until| until <= at)
+    }
+}
+
+/// The result of choosing a caller ID.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CallerIdChoice<'a> {
+    /// `None` means the application's first caller ID.
+    Use(Option<&'a str>),
+    /// All caller IDs are resting. Holds the time when the first becomes available.
+    AllResting(Micros),
+}
+
+impl CallerIdRules {
+    /// Chooses a caller ID from `pool` for a call at `at`. Skips `avoid` if there is an
+    /// alternative.
+    pub fn choose<'a>(
+        &self,
+        pool: &'a [PoolCallerId],
+        to: &Number,
+        area: Option<&str>,
+        past: &[PastCall],
+        avoid: Option<&str>,
+        at: Micros,
+    ) -> CallerIdChoice<'a> {
+        if pool.is_empty() {
+            return CallerIdChoice::Use(None);
+        }
+        let available: Vec<&PoolCallerId> =
+            pool.iter().filter(|line| line.is_available(at)).collect();
+        if available.is_empty() {
+            let soonest = pool.iter().filter_map(|line| line.rests_until).min();
+            // Every caller ID is resting, so `soonest` is set.
+            return CallerIdChoice::AllResting(soonest.unwrap_or(at));
+        }
+        let others = prefer(available, |line| Some(line.number.as_str()) != avoid);
+        if self.sticky {
+            let last = past.iter().filter(|call| call.from.is_some()).max_by_key(|call| call.at);
+            let last = last.and_then(|call| call.from.as_deref());
+            if let Some(same) = others.iter().find(|line| Some(line.number.as_str()) == last) {
+                return CallerIdChoice::Use(Some(&same.number));
+            }
+        }
+        let candidates = match area.or_else(|| area_of(to)).filter(|_| self.local_presence) {
+            Some(area) => prefer(others, |line| has_area(line, area)),
+            None => others,
+        };
+        let chosen = if self.rotate {
+            candidates.into_iter().min_by_key(|line| line.calls)
+        } else {
+            candidates.into_iter().next()
+        };
+        CallerIdChoice::Use(chosen.map(|line| line.number.as_str()))
+    }
+}
+
+/// Returns the preferred caller IDs, or all if none is preferred.
+fn prefer(
+    lines: Vec<&PoolCallerId>,
+    is_preferred: impl Fn(&PoolCallerId) -> bool,
+) -> Vec<&PoolCallerId> {
+    if lines.iter().any(|line| is_preferred(line)) {
+        lines.into_iter().filter(|line| is_preferred(line)).collect()
+    } else {
+        lines
+    }
+}
+
+fn has_area(line: &PoolCallerId, area: &str) -> bool {
+    Number::parse_dialable(&line.number).is_ok_and(|number| area_of(&number) == Some(area))
+}
+
+/// Returns a mainland landline's area code: 010, 02x or four digits. A mobile number has none.
+fn area_of(number: &Number) -> Option<&str> {
+    if number.class() != NumberClass::Landline {
+        return None;
+    }
+    let national = number.national();
+    let digits = if national.starts_with("01") || national.starts_with("02") { 3 } else { 4 };
+    national.get(..digits)
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+    use super::*;
+
+    const BEIJING: &str = "+861080001001";
+    const SHANGHAI: &str = "+862180001001";
+    const HANGZHOU: &str = "+8657180001001";
+
+    fn minutes(n: i64) -> Micros {
+        Micros(n * 60_000_000)
+    }
+
+    fn line(number: &str, calls: u64) -> PoolCallerId {
+        PoolCallerId { number: number.to_owned(), calls, rests_until: None }
+    }
+
+    fn lines() -> CallerIdRules {
+        CallerIdRules {
+            numbers: Vec::new(),
+            rotate: true,
+            sticky: true,
+            local_presence: true,
+            rest: None,
+        }
+    }
+
+    /// Returns the chosen caller ID, or the minute when the first becomes available.
+    fn choose_caller_id(
+        lines: &CallerIdRules,
+        pool: &[PoolCallerId],
+        to: &str,
+        area: Option<&str>,
+        last: Option<&str>,
+        avoid: Option<&str>,
+    ) -> Result<Option<String>, i64> {
+        let to = Number::parse_dialable(to).unwrap();
+        let past: Vec<PastCall> = last
+            .map(|from| PastCall { at: minutes(1), from: Some(from.to_owned()) })
+            .into_iter()
+            .collect();
+        match lines.choose(pool, &to, area, &past, avoid, minutes(100)) {
+            CallerIdChoice::Use(number) => Ok(number.map(str::to_owned)),
+            CallerIdChoice::AllResting(at) => Err(at.0 / 60_000_000),
+        }
+    }
+
+    #[test]
+    fn the_caller_id_that_fits_best_is_shown() {
+        let pool = [line(BEIJING, 5), line(SHANGHAI, 3), line(HANGZHOU, 4)];
+        let mobile = "13800100001";
+        let off = CallerIdRules { rotate: false, sticky: false, local_presence: false, ..lines() };
+        // (name, rules, callee, area, last caller ID, avoid, expected)
+        let cases = [
+            ("in order", &off, mobile, None, None, None, BEIJING),
+            ("not the one before", &off, mobile, None, None, Some(BEIJING), SHANGHAI),
+            ("in turns", &lines(), mobile, None, None, None, SHANGHAI),
+            ("the same as before", &lines(), mobile, None, Some(BEIJING), None, BEIJING),
+            ("not the same", &lines(), mobile, None, Some(BEIJING), Some(BEIJING), SHANGHAI),
+            ("one that it has no more", &lines(), mobile, None, Some("+8620"), None, SHANGHAI),
+            ("of the callee's area", &lines(), "057112345678", None, None, None, HANGZHOU),
+            ("of the area in the list", &lines(), mobile, Some("010"), None, None, BEIJING),
+            ("of no area that it has", &lines(), "02012345678", None, None, None, SHANGHAI),
+            ("another one first", &lines(), "02112345678", None, None, Some(SHANGHAI), HANGZHOU),
+        ];
+        for (name, rules, to, area, last, avoid, expected) in cases {
+            let found = choose_caller_id(rules, &pool, to, area, last, avoid);
+            assert_eq!(found, Ok(Some(expected.to_owned())), "{name}");
+        }
+        assert_eq!(choose_caller_id(&lines(), &[], mobile, None, None, None), Ok(None));
+        let alone = [line(BEIJING, 0)];
+        let found = choose_caller_id(&lines(), &alone, mobile, None, None, Some(BEIJING));
+        assert_eq!(found, Ok(Some(BEIJING.to_owned())), "there is no other");
+    }
+
+    #[test]
+    fn resting_caller_id_is_not_used() {
+        let rests = |number: &str, until| PoolCallerId {
+            rests_until: Some(minutes(until)),
+            ..line(number, 0)
+        };
+        let pool = [rests(BEIJING, 130), line(SHANGHAI, 9)];
+        let found = choose_caller_id(&lines(), &pool, "13800100001", None, Some(BEIJING), None);
+        assert_eq!(found, Ok(Some(SHANGHAI.to_owned())));
+        let pool = [rests(BEIJING, 130), rests(SHANGHAI, 120)];
+        assert_eq!(choose_caller_id(&lines(), &pool, "13800100001", None, None, None), Err(120));
+        let pool = [rests(BEIJING, 100)];
+        let found = choose_caller_id(&lines(), &pool, "13800100001", None, None, None);
+        assert_eq!(found, Ok(Some(BEIJING.to_owned())), "its rest is over");
+    }
+
+    #[test]
+    fn caller_id_rests_when_its_answer_rate_drops() {
+        let rule = RestRule { below_percent: 20, over_calls: 5, rest_min: 60 };
+        // Each call's minute and whether it was answered, newest first.
+        let cases: [(&str, &[(i64, bool)], Option<i64>); 6] = [
+            ("too few to judge", &[(4, false), (3, false), (2, false), (1, false)], None),
+            (
+                "nobody answers",
+                &[(5, false), (4, false), (3, false), (2, false), (1, false)],
+                Some(65),
+            ),
+            (
+                "one of five does",
+                &[(5, false), (4, true), (3, false), (2, false), (1, false)],
+                None,
+            ),
+            (
+                "older answers are forgotten",
+                &[(6, false), (5, false), (4, false), (3, false), (2, false), (1, true)],
+                Some(66),
+            ),
+            (
+                "after its rest it is judged anew",
+                &[(66, false), (5, false), (4, false), (3, false), (2, false), (1, false)],
+                None,
+            ),
+            ("no call", &[], None),
+        ];
+        for (name, calls, expected) in cases {
+            let calls: Vec<CallerIdCall> = calls
+                .iter()
+                .map(|(at, answered)| CallerIdCall { at: minutes(*at), answered: *answered })
+                .collect();
+            assert_eq!(rule.rests_until(&calls), expected.map(minutes), "{name}");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Timeline text for queue and agent events.
+
+use super::LocalisedText;
+use crate::centre::Strategy;
+use crate::centre::acd::{Decision, Exit, Reason};
+
+pub(super) fn describe_decision(decision: &Decision) -> LocalisedText {
+    let Decision { tier, members, free, qualified, .. } = decision;
+    let (zh, en) = match (decision.reason, decision.strategy) {
+        (Reason::LastCall, _) => ("上次通话的坐席", "last agent"),
+        (Reason::Reserved, _) => ("外呼前已预留", "reserved before dialling"),
+        (_, Strategy::LongestIdle) => ("空闲最久", "longest idle"),
+        (_, Strategy::RoundRobin) => ("轮询", "round robin"),
+        (_, Strategy::FewestCalls) => ("接听最少", "fewest calls"),
+        (_, Strategy::BestSkilled) => ("技能最高", "best skilled"),
+        (_, Strategy::RingAll) => ("同振", "ring all"),
+    };
+    let (waived_zh, waived_en) = if decision.skills_waived {
+        ("，已放宽技能要求", ", skills waived")
+    } else {
+        ("", "")
+    };
+    let agents = decision.agents.join(", ");
+    LocalisedText::new(
+        format!(
+            "分配给坐席 {agents}：{zh}，第 {tier} 梯队（共 {members} 人，{free} 人空闲，{qualified} 人符合条件{waived_zh}）"
+        ),
+        format!(
+            "offered to agent {agents}: {en}, tier {tier} ({free} of {members} free, {qualified} qualified{waived_en})"
+        ),
+    )
+}
+
+pub(super) fn describe_exit(queue: &str, exit: Exit, wait_ms: i64) -> LocalisedText {
+    let (zh, en) = match exit {
+        Exit::Answered => ("坐席接听", "answered"),
+        Exit::Abandoned => ("客户放弃", "abandoned"),
+        Exit::CallBack => ("已预约回呼", "call-back requested"),
+        Exit::Full => ("队列已满", "queue full"),
+        Exit::Late => ("等待超时", "maximum wait reached"),
+        Exit::Nobody => ("无坐席在岗", "no agent on duty"),
+        Exit::Closed => ("非工作时间", "closed"),
+    };
+    let seconds = wait_ms / 1_000;
+    LocalisedText::new(
+        format!("等待 {seconds} 秒后离开队列 {queue}：{zh}"),
+        format!("left queue {queue} after {seconds} s: {en}"),
+    )
+}
+
+pub(super) fn describe_action(agent: &str, action: &str) -> LocalisedText {
+    let zh = match action {
+        "hangup" => "挂机",
+        "bridge" => "桥接",
+        "holdCall" => "保持",
+        "retrieveCall" => "取回",
+        "mute" => "静音",
+        "unmute" => "取消静音",
+        "transfer" => "转接",
+        "consult" => "咨询",
+        "consultCancel" => "取消咨询",
+        "consultComplete" => "咨询后转接",
+        "conference" => "三方通话",
+        "sendDtmf" => "发送按键",
+        "monitor" => "监听",
+        "whisper" => "耳语",
+        "barge" => "强插",
+        other => other,
+    };
+    LocalisedText::new(format!("坐席 {agent}：{zh}"), format!("agent {agent}: {action}"))
+}

@@ -1,0 +1,33 @@
+//! Groups the rows that meet the same limits.
+
+use yunling_app::Directory;
+use yunling_domain::numbers::Prefix;
+use yunling_domain::{AccountId, ApplicationId, Number};
+use yunling_store::attempts::{Attempt, AttemptLane};
+
+/// The properties that determine which limits apply to a row.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct LimitGroup {
+    /// Batches may use less of a limit than other lanes.
+    lane: AttemptLane,
+    account: AccountId,
+    application: ApplicationId,
+    from_number: Option<String>,
+    /// The route, if any, determines the trunks.
+    route: Option<Prefix>,
+}
+
+impl LimitGroup {
+    pub(super) fn new(attempt: &Attempt, directory: &Directory) -> Self {
+        let queued = &attempt.queued;
+        let routes = directory.routes();
+        let to = (!routes.is_empty()).then(|| Number::parse_dialable(&queued.to_number).ok());
+        Self {
+            route: to.flatten().and_then(|to| routes.find(&to).map(|(prefix, _)| prefix.clone())),
+            lane: queued.lane,
+            account: queued.account.clone(),
+            application: queued.application.clone(),
+            from_number: queued.from_number.clone(),
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! Sends the engine its trunk list at start-up and after each configuration change.
+
+use std::sync::Arc;
+
+use yunling_app::App;
+use yunling_app::config::directory::Directory;
+use yunling_domain::trunk_health::TrunkState;
+use yunling_switch_contract::{Engine, TrunkPlan};
+
+use super::set_up_gauge;
+use super::trunk;
+
+/// Follows the configuration until the future is dropped.
+pub(in super::super) async fn sync_trunks(app: App, engine: Arc<dyn Engine>) {
+    let mut changes = app.watch_directory();
+    let mut last_sent: Option<Vec<TrunkPlan>> = None;
+    loop {
+        changes.borrow_and_update();
+        let directory = app.directory();
+        let plans = plans(&directory);
+        if last_sent.as_ref() != Some(&plans) {
+            engine.set_trunks(plans.clone());
+            last_sent = Some(plans);
+        }
+        update_gauges(&app, &directory);
+        // The change may unblock waiting calls.
+        app.wake().dispatcher();
+        if changes.changed().await.is_err() {
+            return;
+        }
+    }
+}
+
+/// Includes draining trunks, because their calls continue and they may be resumed.
+fn plans(directory: &Directory) -> Vec<TrunkPlan> {
+    directory
+        .trunks()
+        .filter(|trunk| trunk.enabled)
+        .map(|trunk_config| trunk::plan(trunk_config))
+        .collect()
+}
+
+/// Sets the gauges of every trunk, so that alerts have a series from the start.
+fn update_gauges(app: &App, directory: &Directory) {
+    let now = app.clock().now();
+    for trunk in directory.trunks() {
+        let observed = app.trunks().snapshot(&trunk.name, now);
+        // A disabled trunk is not monitored.
+        let state = observed.map_or(TrunkState::Down, |observed| observed.status.state);
+        set_up_gauge(&trunk.name, state);
+        let draining = directory.draining().contains_key(&trunk.name);
+        metrics::gauge!("yunling_trunk_draining", "trunk" => trunk.name.to_string())
+            .set(if draining { 1.0 } else { 0.0 });
+    }
+}

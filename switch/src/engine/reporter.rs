@@ -1,0 +1,92 @@
+//! Guarantees exactly one last event per leg, even if its task is dropped.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use yunling_switch_contract::{
+    Event, EventKind, LegId, MediaStats, Owner, ReapOutcome, Termination, TerminationKind,
+};
+
+use super::{Core, stats};
+
+/// Delivers a leg's events. If dropped before [`LegReporter::ended`], it reports an engine fault.
+pub(super) struct LegReporter {
+    core: Arc<Core>,
+    pub leg: LegId,
+    pub owner: Owner,
+    ended: bool,
+}
+
+impl LegReporter {
+    /// The leg must already be registered.
+    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: Owner) -> Self {
+        stats::leg_started();
+        Self { core, leg, owner, ended: false }
+    }
+
+    /// Delivers any event but the last.
+    pub(super) fn deliver(&self, kind: EventKind) {
+        deliver(&self.core, &self.leg, self.owner, kind);
+    }
+
+    /// Stops accepting commands, before the last event.
+    pub(super) fn close_commands(&self) {
+        self.core.registry.close_commands(&self.leg);
+    }
+
+    /// Whether the last event was delivered.
+    pub(super) fn is_ended(&self) -> bool {
+        self.ended
+    }
+
+    /// Delivers the last event. The leg's ID is free again when the sink receives it.
+    pub(super) fn ended(&mut self, termination: Termination, stats: MediaStats) {
+        if std::mem::replace(&mut self.ended, true) {
+            return;
+        }
+        self.close_commands();
+        tracing::debug!(%termination, "the leg has ended");
+        stats::leg_ended(termination.kind);
+        self.deliver(EventKind::Ended { termination, stats });
+        self.core.registry.leg_ended();
+    }
+}
+
+impl Drop for LegReporter {
+    fn drop(&mut self) {
+        let mut termination = Termination::new(TerminationKind::EngineFault);
+        "the engine stopped before the leg ended".clone_into(&mut termination.text);
+        self.ended(termination, MediaStats::default());
+    }
+}
+
+/// Guarantees exactly one `Reaped` event for an orphan.
+pub(super) struct ReapReporter {
+    core: Arc<Core>,
+    leg: LegId,
+    owner: Owner,
+    done: bool,
+}
+
+impl ReapReporter {
+    pub(super) fn new(core: Arc<Core>, leg: LegId, owner: Owner) -> Self {
+        Self { core, leg, owner, done: false }
+    }
+
+    /// Delivers the `Reaped` event. Later calls do nothing.
+    pub(super) fn reaped(&mut self, outcome: ReapOutcome) {
+        if !std::mem::replace(&mut self.done, true) {
+            deliver(&self.core, &self.leg, self.owner, EventKind::Reaped { outcome });
+        }
+    }
+}
+
+impl Drop for ReapReporter {
+    fn drop(&mut self) {
+        self.reaped(ReapOutcome::Unknown(Termination::new(TerminationKind::EngineFault)));
+    }
+}
+
+pub(super) fn deliver(core: &Core, leg: &LegId, owner: Owner, kind: EventKind) {
+    core.sink.deliver(Event { owner, leg: leg.clone(), at: Instant::now(), kind });
+}

@@ -1,0 +1,282 @@
+//! Resolves a trunk's name and selects a reachable server (RFC 3263).
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use yunling_switch_contract::{Peer, Transport};
+
+use super::failed_targets::FailedTargets;
+use super::{LostToken, Stack, Target, Unreachable};
+use crate::sip::invite::LocalParty;
+
+/// The number of servers to try for one request. Each dead one costs several seconds.
+const MAX_SERVER_TRIES: usize = 4;
+
+/// A connection attempt that is abandoned after this long counts as a failure.
+const SLOW_CONNECT: Duration = Duration::from_millis(1_000);
+
+/// A trunk's server that is ready for sending.
+#[derive(Debug)]
+pub(crate) struct ConnectedServer {
+    pub target: Target,
+    /// Our address as presented to this server.
+    pub party: LocalParty,
+    pub lost: LostToken,
+    /// The addresses of all servers that the trunk's name resolves to.
+    pub servers: Arc<[IpAddr]>,
+}
+
+impl Stack {
+    /// Selects one of a trunk's servers, and connects if the transport needs it. A server that
+    /// cannot be reached is marked as failed, and the next is tried at once. `seed`
+    /// deterministically orders servers of equal priority.
+    pub(crate) async fn connect_trunk(
+        &self,
+        peer: &Peer,
+        seed: u64,
+    ) -> Result<ConnectedServer, Unreachable> {
+        let mut targets = self.targets(peer, seed).await?;
+        let servers = targets.iter().map(|target| target.address.ip().to_canonical()).collect();
+        targets.truncate(MAX_SERVER_TRIES);
+        let mut failure = Unreachable::Name(peer.host.clone());
+        let count = targets.len();
+        for (index, target) in targets.into_iter().enumerate() {
+            // While there is another server to try, one must not use up the call's whole timeout.
+            let max_wait =
+                if index + 1 < count { self.connect_timeout / 2 } else { self.connect_timeout };
+            match self.connect(target, max_wait).await {
+                Ok(server) => return Ok(ConnectedServer { servers, ..server }),
+                Err(error) => failure = error,
+            }
+        }
+        Err(failure)
+    }
+
+    /// Resolves a trunk's name. Returns an empty list on failure.
+    pub(crate) async fn locate(&self, peer: &Peer) -> Vec<(IpAddr, u16)> {
+        self.resolver.locate(&peer.host, peer.port, peer.transport, 0).await.unwrap_or_default()
+    }
+
+    /// Returns the result of [`Stack::locate`], if it needs no DNS query.
+    pub(crate) fn locate_cached(&self, peer: &Peer) -> Option<Vec<(IpAddr, u16)>> {
+        self.resolver.locate_cached(&peer.host, peer.port, peer.transport, 0)?.ok()
+    }
+
+    /// Returns a UDP address as a target, if we have a socket of its family.
+    pub(crate) fn udp_target(&self, address: SocketAddr) -> Option<Target> {
+        let listener = self.listener(Transport::Udp, address.ip())?;
+        Some(Target { transport: Transport::Udp, address, listener })
+    }
+
+    /// Returns where to connect if the connection of a trunk's INVITE closes (RFC 3261 §18.2.2).
+    pub(crate) fn fallback(
+        &self,
+        mut source: Target,
+        via_port: Option<u16>,
+        peer: &Peer,
+    ) -> Target {
+        if source.is_reliable() {
+            source.address.set_port(via_port.unwrap_or(source.transport.default_port()));
+        }
+        if source.transport == Transport::Tls {
+            source.listener = self.streams.tls().trunk_id(peer).unwrap_or(source.listener);
+        }
+        source
+    }
+
+    /// Returns our address for a peer that contacted us, based on the socket that it used.
+    pub(crate) fn party_for(&self, source: &Target) -> LocalParty {
+        let connection = self.streams.connection(*source).map(|connection| connection.local);
+        let party = self.party(source, connection.or(Some(self.listeners[0].advertised)));
+        match self.listeners.get(source.listener) {
+            Some(listener) => LocalParty { advertised: listener.advertised, ..party },
+            None => party,
+        }
+    }
+
+    /// Reconnects to a server whose connection was lost.
+    pub(crate) async fn reconnect(&self, target: Target) -> Result<ConnectedServer, Unreachable> {
+        self.connect(target, self.connect_timeout).await
+    }
+
+    async fn connect(
+        &self,
+        target: Target,
+        max_wait: Duration,
+    ) -> Result<ConnectedServer, Unreachable> {
+        let servers = [target.address.ip().to_canonical()].into();
+        if target.transport == Transport::Udp {
+            return Ok(ConnectedServer {
+                target,
+                party: self.party(&target, None),
+                lost: None,
+                servers,
+            });
+        }
+        let attempt = ConnectAttempt {
+            failed_targets: &self.failed_targets,
+            target,
+            started_at: Instant::now(),
+        };
+        match self.streams.connect(target, max_wait).await {
+            Ok(connection) => {
+                std::mem::forget(attempt);
+                let party = self.party(&target, Some(connection.local));
+                Ok(ConnectedServer { target, party, lost: Some(connection.lost), servers })
+            }
+            Err(error) => {
+                self.mark_failed(&target);
+                Err(error)
+            }
+        }
+    }
+
+    /// Marks a server that did not respond or is unavailable. The trunk's other servers are
+    /// preferred for a while.
+    pub(crate) fn mark_failed(&self, target: &Target) {
+        self.failed_targets.lock().mark(target.transport, target.address, Instant::now());
+    }
+
+    /// Marks a server that has reported how long it is unavailable.
+    pub(crate) fn mark_failed_for(&self, duration: Duration, target: &Target) {
+        let Target { transport, address, .. } = *target;
+        self.failed_targets.lock().mark_for(duration, transport, address, Instant::now());
+    }
+
+    /// Whether the next request to a trunk would go to a server without a recent failure.
+    pub(crate) async fn has_healthy_server(&self, peer: &Peer, seed: u64) -> bool {
+        let Ok(targets) = self.targets(peer, seed).await else { return false };
+        targets.first().is_some_and(|target| !self.has_failed(target))
+    }
+
+    fn has_failed(&self, target: &Target) -> bool {
+        self.failed_targets.lock().contains(target.transport, target.address, Instant::now())
+    }
+
+    /// Returns the trunk's servers for which we have a socket, in the order to try them.
+    async fn targets(&self, peer: &Peer, seed: u64) -> Result<Vec<Target>, Unreachable> {
+        let transport = peer.transport;
+        let tls_id = match transport {
+            Transport::Tls => Some(self.streams.tls().trunk_id(peer)?),
+            Transport::Udp | Transport::Tcp => None,
+        };
+        let located = self.resolver.locate(&peer.host, peer.port, transport, seed).await?;
+        let mut targets = self.to_targets(&located, transport, tls_id)?;
+        // The key is cached, because another task may mark a server while the sort runs.
+        targets.sort_by_cached_key(|target| self.has_failed(target));
+        Ok(targets)
+    }
+
+    /// Resolves an in-dialog URI for a transport. A TLS peer must prove that it is the trunk,
+    /// whatever host the URI names.
+    pub(crate) async fn resolve(
+        &self,
+        (host, port, transport): (&str, Option<u16>, Transport),
+        trunk: Target,
+    ) -> Result<Target, Unreachable> {
+        let located = self.resolver.locate(host, port, transport, 0).await;
+        self.select_target(located, transport, trunk)
+    }
+
+    /// Returns the result of [`Stack::resolve`], if it needs no DNS query.
+    pub(crate) fn resolve_cached(
+        &self,
+        (host, port, transport): (&str, Option<u16>, Transport),
+        trunk: Target,
+    ) -> Option<Result<Target, Unreachable>> {
+        let located = self.resolver.locate_cached(host, port, transport, 0)?;
+        Some(self.select_target(located, transport, trunk))
+    }
+
+    fn select_target(
+        &self,
+        located: Result<Vec<(IpAddr, u16)>, Unreachable>,
+        transport: Transport,
+        trunk: Target,
+    ) -> Result<Target, Unreachable> {
+        let tls_id = match (transport, trunk.transport) {
+            (Transport::Tls, Transport::Tls) => Some(trunk.listener),
+            (Transport::Tls, _) => {
+                return Err(Unreachable::Tls("a trunk without TLS cannot ask for it".to_owned()));
+            }
+            (Transport::Udp | Transport::Tcp, _) => None,
+        };
+        let targets = self.to_targets(&located?, transport, tls_id)?;
+        let healthy = targets.iter().find(|target| !self.has_failed(target));
+        Ok(*healthy.unwrap_or(&targets[0]))
+    }
+
+    /// Pairs the addresses with our sockets. A successful result is never empty.
+    fn to_targets(
+        &self,
+        located: &[(IpAddr, u16)],
+        transport: Transport,
+        tls_id: Option<usize>,
+    ) -> Result<Vec<Target>, Unreachable> {
+        let targets: Vec<Target> = located
+            .iter()
+            .filter_map(|(ip, port)| {
+                let listener = tls_id.or_else(|| self.listener(transport, *ip))?;
+                Some(Target { transport, address: SocketAddr::new(*ip, *port), listener })
+            })
+            .collect();
+        match (targets.is_empty(), located.first()) {
+            (false, _) => Ok(targets),
+            (true, Some((ip, _))) => Err(Unreachable::NoListener(transport, *ip)),
+            (true, None) => Err(Unreachable::Name(String::new())),
+        }
+    }
+
+    fn listener(&self, transport: Transport, ip: IpAddr) -> Option<usize> {
+        self.listeners.iter().position(|listener| {
+            listener.transport == transport && listener.local.is_ipv4() == ip.is_ipv4()
+        })
+    }
+
+    /// Returns our address as presented to a target. Without a matching listener, this is the
+    /// connection's own address, which the peer must then reuse.
+    fn party(&self, target: &Target, connection: Option<SocketAddr>) -> LocalParty {
+        let ip = target.address.ip();
+        let advertised = match (self.listener(target.transport, ip), connection) {
+            (Some(listener), _) => self.listeners[listener].advertised,
+            (None, Some(connection)) => {
+                SocketAddr::new(self.public_ip(ip).unwrap_or(connection.ip()), connection.port())
+            }
+            (None, None) => self.listeners[target.listener].advertised,
+        };
+        LocalParty {
+            advertised,
+            transport: target.transport,
+            user_agent: Arc::clone(&self.user_agent),
+            is_websocket: target.is_websocket(),
+        }
+    }
+
+    /// Returns our address outside the NAT, if one of this family is configured.
+    fn public_ip(&self, family: IpAddr) -> Option<IpAddr> {
+        self.listeners
+            .iter()
+            .filter(|listener| listener.advertised.is_ipv4() == family.is_ipv4())
+            .find(|listener| listener.advertised.ip() != listener.local.ip())
+            .map(|listener| listener.advertised.ip())
+    }
+}
+
+/// A guard for a connection attempt. If it is dropped unfinished after [`SLOW_CONNECT`], because
+/// the call gave up, the server is marked as failed.
+struct ConnectAttempt<'a> {
+    failed_targets: &'a Mutex<FailedTargets>,
+    target: Target,
+    started_at: Instant,
+}
+
+impl Drop for ConnectAttempt<'_> {
+    fn drop(&mut self) {
+        if self.started_at.elapsed() >= SLOW_CONNECT {
+            let Target { transport, address, .. } = self.target;
+            self.failed_targets.lock().mark(transport, address, Instant::now());
+        }
+    }
+}
