@@ -7,10 +7,9 @@ use crate::api::types::Me;
 use crate::components::{icon, nothing, skeleton, toast_list};
 use crate::lang::{self, t};
 use crate::pages::{self, NavEntry};
-use crate::router;
 use crate::session::{self, AuthState};
 use crate::theme::{self, Theme};
-use crate::{labels, phone};
+use crate::{labels, phone, router};
 
 /// The root view. It re-renders when the language or the user changes.
 pub fn view() -> AnyView {
@@ -22,14 +21,16 @@ pub fn view() -> AnyView {
         data.track();
         session::acting_account();
         if is_welcome.get() {
-            return view! { {preferences(data)}{pages::welcome()} }.into_any();
+            return view! { {preferences(data)}{pages::auth::welcome()} }.into_any();
         }
         match auth_state.get() {
             AuthState::Restoring => view! { <main class="door">{skeleton()}</main> }.into_any(),
             AuthState::SignedOut if is_forgot_password.get() => {
-                view! { {preferences(data)}{pages::forgot_password()} }.into_any()
+                view! { {preferences(data)}{pages::auth::forgot_password()} }.into_any()
             }
-            AuthState::SignedOut => view! { {preferences(data)}{pages::sign_in()} }.into_any(),
+            AuthState::SignedOut => {
+                view! { {preferences(data)}{pages::auth::sign_in()} }.into_any()
+            }
             AuthState::SignedIn(me) => signed_in_layout(&me, data),
         }
     };

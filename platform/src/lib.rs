@@ -1,9 +1,9 @@
 //! The Yunling platform: the REST API, the dispatcher, the conversation tasks that run the state
 //! machines of `yunling-domain`, and node start-up. See ARCHITECTURE.md for an overview.
 
+pub(crate) mod adapters;
 mod api;
 mod calls;
-mod certificates;
 pub mod cli;
 mod clock;
 mod cluster;
@@ -14,14 +14,10 @@ mod doctor;
 mod http;
 mod logging;
 mod node;
-mod object_store;
 mod offline;
-mod oidc_client;
 mod placeholders;
 mod ports;
 mod roles;
-mod smtp;
-mod speech_provider;
+mod server;
 mod start_resources;
-mod systemd;
 mod telemetry;

@@ -8,28 +8,29 @@ use metrics_exporter_prometheus::PrometheusHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use yunling_app::config::settings::{Settings, SipTransport};
+use yunling_app::outbound::{batches, campaigns};
 use yunling_app::ports::Clock as _;
-use yunling_app::recordings;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, AppParts, batches, campaigns, mail, request_log};
+use yunling_app::system::request_log;
+use yunling_app::{App, AppParts, mail, recordings};
 use yunling_assets::Packs;
 use yunling_domain::Lang;
-use yunling_store::ids::IdMint;
-use yunling_store::lease::NodeLease;
+use yunling_store::cluster::lease::NodeLease;
+use yunling_store::db::ids::IdMint;
 use yunling_store::{Store, StoreError};
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::Transport;
 use yunling_workers::Workers;
 
+use crate::adapters::object_store::S3;
+use crate::adapters::smtp::Smtp;
 use crate::calls::{Calls, EventRouter, settle_recordings};
 use crate::clock::{SystemClock, SystemRandom};
 use crate::cluster::{self, Cluster, Profile};
-use crate::object_store::S3;
 use crate::ports::{EventBroadcaster, IdSource, Wakers};
 use crate::roles::Roles;
-use crate::smtp::Smtp;
+use crate::start_resources;
 use crate::telemetry::prometheus;
-use crate::{certificates, http, start_resources};
 
 /// How long the lease on the node number lasts without renewal.
 const NODE_LEASE_MS: i64 = 30_000;
@@ -127,7 +128,7 @@ impl Node {
             app.set_mailer(Arc::new(Smtp::new(settings, app.settings())?));
         }
         if let Some(provider) =
-            crate::speech_provider::Provider::from_settings(&app.settings().speech)?
+            crate::adapters::speech_provider::Provider::from_settings(&app.settings().speech)?
         {
             app.synthesis().connect(Arc::new(provider));
         }
@@ -284,7 +285,7 @@ impl Node {
 
     /// Stops claiming work, drains calls, stops the HTTP server, finishes in-flight deliveries,
     /// flushes the writer and releases the leases.
-    pub(crate) async fn stop(self, server: Option<http::Server>) {
+    pub(crate) async fn stop(self, stop_server: impl Future<Output = ()>) {
         let drain_timeout = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
         self.draining.cancel();
         self.publish(|profile| profile.is_draining = true).await;
@@ -299,9 +300,7 @@ impl Node {
             // Other nodes forward to this one until they see that it has left.
             tokio::time::sleep(cluster::PROPAGATION_DELAY).await;
         }
-        if let Some(server) = server {
-            server.stop().await;
-        }
+        stop_server.await;
         if let Some(switch) = self.switch {
             switch.close().await;
         }
@@ -323,7 +322,7 @@ impl Node {
 }
 
 pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Result<SwitchConfig> {
-    let tls = settings.sip.tls.as_ref().map(certificates::sip_identity).transpose()?;
+    let tls = settings.sip.tls.as_ref().map(sip_identity).transpose()?;
     let listen = settings.sip.listen.iter().map(|listen| SipListen {
         transport: match listen.0.transport {
             SipTransport::Udp => Transport::Udp,
@@ -356,5 +355,19 @@ pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Re
             webrtc_address: settings.phones.webrtc_address,
         },
         command_queue: COMMAND_QUEUE_CAPACITY,
+    })
+}
+
+/// Reads the files of `sip.tls`.
+pub(crate) fn sip_identity(
+    files: &yunling_app::config::settings::SipTls,
+) -> anyhow::Result<yunling_switch::TlsIdentity> {
+    let read = |file: &std::path::Path, key: &str| {
+        std::fs::read(file)
+            .with_context(|| format!("sip.tls.{key}: cannot read {}", file.display()))
+    };
+    Ok(yunling_switch::TlsIdentity {
+        certificate: read(&files.certificate, "certificate")?,
+        key: read(&files.key, "key")?,
     })
 }

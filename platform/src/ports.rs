@@ -7,7 +7,7 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::ports::{Clock, Events, Ids, Wake};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
-use yunling_store::ids::IdMint;
+use yunling_store::db::ids::IdMint;
 use yunling_store::{NodeNotifier, Store, WakeTarget};
 
 use crate::clock::SystemClock;

@@ -7,7 +7,7 @@ use yunling_app::App;
 use yunling_app::auth::Operator;
 use yunling_app::config::documents::{self, DocumentFile};
 use yunling_app::provisioning::apply::{self, ApplyError, PlanOptions};
-use yunling_store::cluster_state::{ClusterState, SharedDocument};
+use yunling_store::cluster::cluster_state::{ClusterState, SharedDocument};
 
 /// The digests of the files that a node applied last.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]

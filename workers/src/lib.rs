@@ -7,17 +7,15 @@ pub mod signature;
 
 use std::sync::Arc;
 
-use tokio::sync::Notify;
-use yunling_app::App;
-use yunling_store::StoreError;
-
+use delivery::StoredWakeSender;
 pub use delivery::{
     Deliveries, DeliverySettings, WebhookClient, blocked_address, callback_refusal, send_test_event,
 };
-
-use delivery::StoredWakeSender;
 use jobs::{JobContext, Jobs};
 pub use jobs::{admin, prepare, run_feeds, tables};
+use tokio::sync::Notify;
+use yunling_app::App;
+use yunling_store::StoreError;
 
 /// The running `workers` role of a node.
 #[derive(Debug)]

@@ -1,12 +1,14 @@
 //! `cargo xtask cluster`: runs `deploy/cluster` on this machine. `xtask/python/cluster.py` starts
 //! the processes, as it does for the `cluster` test suite.
 
-use crate::workspace::Workspace;
-use crate::{console, phonekit, provision};
-use anyhow::{Context, Result};
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use crate::workspace::Workspace;
+use crate::{console, phonekit, provision};
 
 /// Options of `cluster`.
 #[derive(clap::Args)]

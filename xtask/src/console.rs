@@ -3,14 +3,16 @@
 //! Builds are cached in the target directory by the hash of their sources, so neither a second run
 //! nor a fresh clone of the same commit compiles again.
 
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use yunling_web_build::console::{self, EMBEDDED, Toolchain};
+use yunling_web_build::sources::{self, STAMP};
+
 use crate::openapi::DESCRIPTION;
 use crate::workspace::Workspace;
 use crate::{console_api, packages, provision};
-use anyhow::{Context, Result};
-use std::fs;
-use std::path::Path;
-use yunling_web_build::console::{self, EMBEDDED, Toolchain};
-use yunling_web_build::sources::{self, STAMP};
 
 /// Earlier builds are kept for switching between branches.
 const MAX_CACHED_BUILDS: usize = 8;

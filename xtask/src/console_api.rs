@@ -1,10 +1,11 @@
 //! Generates the console's API client from openapi.json: a type per schema and a function per
 //! operation. Changing or removing an operation then breaks the console's build.
 
-use anyhow::Result;
-use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+
+use anyhow::Result;
+use serde_json::{Map, Value};
 
 const FILE_HEADER: &str = "//! Long because `cargo xtask openapi` writes it from openapi/openapi.json: change the API, not this file.\n";
 
@@ -262,8 +263,9 @@ fn camel_case(name: &str) -> String {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     /// Normalises whitespace, because these tests ignore layout.
     fn collapse_whitespace(text: &str) -> String {

@@ -1,11 +1,13 @@
 //! A temporary `yunling dev` for one suite, with an empty database and its own port.
 
-use crate::{process_tree, scratch};
-use anyhow::{Context, Result, bail};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail};
+
+use crate::{process_tree, scratch};
 
 /// Allows for the first start, which creates the demo tenant.
 const START_TIMEOUT: Duration = Duration::from_secs(60);

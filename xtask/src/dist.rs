@@ -1,12 +1,12 @@
 //! `cargo xtask dist`: a release build, packed with what an operator needs.
 
-use crate::console;
-use crate::phonekit;
-use crate::provision;
-use crate::workspace::{Workspace, run};
-use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+use anyhow::{Context, Result, bail};
+
+use crate::workspace::{Workspace, run};
+use crate::{console, phonekit, provision};
 
 /// The paths packed with the binary, relative to the repository root.
 const PACKED_PATHS: &[&str] = &[

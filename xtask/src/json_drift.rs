@@ -1,7 +1,8 @@
 //! A readable diff of two JSON documents.
 
-use serde_json::Value;
 use std::fmt;
+
+use serde_json::Value;
 
 /// A difference between the committed document and the one generated from the code.
 #[derive(Debug, PartialEq, Eq)]
@@ -85,8 +86,9 @@ fn truncate(value: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn reports_each_kind_of_drift_with_its_path() {

@@ -1,11 +1,13 @@
 //! Runs Rust tests with cargo-nextest. `.config/nextest.toml` decides which run in parallel.
 
+use std::collections::BTreeSet;
+use std::process::{Command, Stdio};
+
+use anyhow::Result;
+
 use crate::packages;
 use crate::suite::Suite;
 use crate::workspace::{Workspace, run};
-use anyhow::Result;
-use std::collections::BTreeSet;
-use std::process::{Command, Stdio};
 
 /// The version to install when the machine has none that `.config/nextest.toml` accepts.
 const VERSION: &str = "0.9.143";

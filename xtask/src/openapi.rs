@@ -1,15 +1,14 @@
 //! `cargo xtask openapi`: keeps the committed OpenAPI description in sync with the code, and the
 //! console's and SDKs' generated code in sync with the description.
 
-use crate::console_api;
-use crate::json_drift;
-use crate::provision;
-use crate::sdk;
-use crate::workspace::Workspace;
-use anyhow::{Context, Result, bail};
-use serde_json::Value;
 use std::path::Path;
 use std::process::{Command, Stdio};
+
+use anyhow::{Context, Result, bail};
+use serde_json::Value;
+
+use crate::workspace::Workspace;
+use crate::{console_api, json_drift, provision, sdk};
 
 /// The path of the OpenAPI description.
 pub(crate) const DESCRIPTION: &str = "openapi/openapi.json";

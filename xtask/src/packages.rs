@@ -1,13 +1,14 @@
 //! Installs the npm and Python packages that scripts use, from their committed lock files.
 
-use crate::workspace::{Workspace, run};
-use anyhow::{Context, Result};
 use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result};
 pub(crate) use yunling_web_build::npm::install as npm;
+
+use crate::workspace::{Workspace, run};
 
 /// Records the lock file that a directory's packages were installed from.
 const STAMP: &str = ".installed-from";

@@ -1,11 +1,13 @@
 //! A temporary PostgreSQL server for one test run, with its own directory and port, and fsync off.
 
-use crate::provision;
-use anyhow::{Context, Result, bail};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail};
+
+use crate::provision;
 
 /// The environment variable that gives tests the server's URL (yunling-store's `test_database`).
 pub(crate) const URL_ENV_VAR: &str = "YUNLING_TEST_DATABASE";

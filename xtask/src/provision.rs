@@ -1,10 +1,12 @@
 //! The system tools needed besides cargo, and their installation.
 
-use crate::workspace::run;
-use anyhow::{Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+
+use anyhow::{Result, bail};
 use yunling_web_build::console;
+
+use crate::workspace::run;
 
 /// A program that a command needs.
 #[derive(Debug, PartialEq, Eq)]

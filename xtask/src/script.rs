@@ -15,16 +15,17 @@
 //! It prints `FAILED NAME` for each failed test and ends with `N passed, N failed`.
 //! `xtask/python/checks.py` does this for Python tests, and `xtask/node/reporter.mjs` for Node.js.
 
-use crate::dev_server::DevServer;
-use crate::packages;
-use crate::provision::{self, NODE, PYTHON, Tool};
-use crate::tally::Tally;
-use crate::test_runner;
-use crate::workspace::Workspace;
-use anyhow::{Context, Result};
 use std::ffi::OsString;
 use std::process::Command;
 use std::time::Duration;
+
+use anyhow::{Context, Result};
+
+use crate::dev_server::DevServer;
+use crate::provision::{self, NODE, PYTHON, Tool};
+use crate::tally::Tally;
+use crate::workspace::Workspace;
+use crate::{packages, test_runner};
 
 const JAVA: Tool = Tool {
     program: "javap",

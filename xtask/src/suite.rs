@@ -1,9 +1,10 @@
 //! The test suites, and which tests belong to each.
 
-use crate::script::{SCRIPTS, Script};
-use crate::tally::TestResult;
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
+
+use crate::script::{SCRIPTS, Script};
+use crate::tally::TestResult;
 
 /// Test binaries whose top-level modules are suites of their own.
 const SPLIT_BY_MODULE: &[&str] = &["e2e", "engine"];
@@ -170,8 +171,9 @@ pub(crate) fn select(all: Vec<Suite>, wanted: &[String]) -> Result<Vec<Suite>> {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn metadata() -> Value {
         let engine = concat!(env!("CARGO_MANIFEST_DIR"), "/../switch/tests/engine/main.rs");

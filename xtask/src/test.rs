@@ -1,12 +1,14 @@
 //! `cargo xtask test`: provisions, builds once, runs once per database and prints a summary.
 
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, bail};
+
 use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
 use crate::{console, nextest, packages, phonekit, provision, scratch, test_runner};
-use anyhow::{Result, bail};
-use std::time::{Duration, Instant};
 
 /// A run that takes longer is killed.
 const RUN_TIMEOUT: Duration = Duration::from_secs(30 * 60);

@@ -1,13 +1,13 @@
 //! `cargo xtask up`: builds and starts Yunling from a fresh clone.
 
-use crate::console;
-use crate::phonekit;
-use crate::provision;
-use crate::workspace::{Workspace, format_command, run};
-use anyhow::{Result, anyhow};
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
 use std::process::Command;
+
+use anyhow::{Result, anyhow};
+
+use crate::workspace::{Workspace, format_command, run};
+use crate::{console, phonekit, provision};
 
 /// Provision, build, start.
 #[derive(clap::Args)]

@@ -1,11 +1,11 @@
 //! The workspace's root, its target directory, and cargo commands.
 
-use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use yunling_web_build::{command, install};
 
+use anyhow::{Context, Result, bail};
 pub(crate) use yunling_web_build::command::{format_command, run};
+use yunling_web_build::{command, install};
 
 /// The file that names the clone that last used the target directory.
 const CLONE_STAMP: &str = ".yunling-clone";

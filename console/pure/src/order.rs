@@ -32,8 +32,9 @@ fn collect_strings<'a>(value: &'a Value, found: &mut Vec<&'a str>) {
 
 #[cfg(test)]
 mod tests {
-    use super::traversal_order;
     use serde_json::json;
+
+    use super::traversal_order;
 
     #[test]
     fn follows_references_and_stops_at_cycles() {

@@ -90,8 +90,9 @@ pub fn field_path(at: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn puts_a_value_at_its_pointer() {

@@ -51,8 +51,9 @@ pub fn duplicate_rows(value: &Value, at: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn rows_keep_their_position_and_are_saved_by_name() {

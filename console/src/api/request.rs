@@ -9,9 +9,8 @@ use wasm_bindgen::JsValue;
 
 use super::Failure;
 use crate::lang::t;
-use crate::session;
-
 pub use crate::router::part;
+use crate::session;
 
 /// The header that selects the account of a request.
 const ACCOUNT_HEADER: &str = "Yunling-Account";

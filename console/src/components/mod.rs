@@ -30,6 +30,7 @@ pub use copy::{copy, id_chip};
 pub use dialog::{confirm, dialog};
 pub use field::{Field, checkbox, choice, datetime, file, number, secret, text, textarea};
 pub use icon::icon;
+use leptos::prelude::*;
 pub use listen::{listen, listen_then};
 pub use listing::listing;
 pub use load::{Load, error_view, load, skeleton};
@@ -42,8 +43,6 @@ pub use table::{Column, column, column_with, facts, table};
 pub use tabs::tabs;
 pub use toast::{toast, toast_list, toast_warnings};
 pub use unsaved::unsaved;
-
-use leptos::prelude::*;
 
 use crate::lang::t;
 

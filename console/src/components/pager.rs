@@ -5,8 +5,7 @@ use leptos::prelude::*;
 
 use super::{Field, FormValues, icon};
 use crate::lang::t;
-use crate::router;
-use crate::theme;
+use crate::{router, theme};
 
 /// The query parameter that holds the cursor of each page visited so far.
 const PAGE_PARAM: &str = "page";

@@ -13,12 +13,11 @@ use std::sync::{Arc, OnceLock};
 use leptos::prelude::*;
 use serde::Deserialize;
 use serde_json::{Map, Value};
+pub use specs::{content_label, default, labels, value_label};
 use yunling_console_pure as pure;
 
 use crate::api::Request;
 use crate::components::{Load, Mutation, load};
-
-pub use specs::{content_label, default, labels, value_label};
 
 /// The schemas of the OpenAPI description.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]

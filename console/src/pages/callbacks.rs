@@ -108,7 +108,9 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
         column(t("创建时间", "Created"), "num", |delivery: &CallbackDelivery| {
             time::timestamp(&delivery.created_at)
         }),
-        column(t("状态", "Status"), "", |delivery| callbacks::state(delivery.state, delivery.tries)),
+        column(t("状态", "Status"), "", |delivery| {
+            callbacks::state(delivery.state, delivery.tries)
+        }),
         column(t("类型", "Type"), "mono", |delivery| delivery.kind.clone().into_any()),
         column(t("回调地址", "URL"), "wide", |delivery| {
             view! { <code>{delivery.url.clone()}</code> }.into_any()

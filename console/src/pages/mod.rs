@@ -1,50 +1,36 @@
 //! The navigation and the routing table. Each page is a function in its own file;
 //! docs/development/console.md shows how to add one.
 
-mod audit;
+pub(crate) mod account;
+pub(crate) mod auth;
 mod batches;
 mod callbacks;
 mod calls;
 mod campaigns;
+pub(crate) mod centre;
 mod conversation;
-mod credentials;
-mod desk;
 mod do_not_call;
 mod errors;
-mod forgot_password;
 mod import;
-mod jobs;
-mod keys;
-mod limits;
 mod live;
 mod media;
 mod overview;
-mod profile;
+pub(crate) mod platform;
 mod recordings;
 mod reports;
 mod resources;
-mod setup;
-mod sign_in;
-mod system;
 mod test_event;
-mod trunks;
 mod try_it;
-mod usage;
-mod users;
-mod voicemail;
-mod wallboard;
-mod welcome;
 
+pub use auth::forgot_password::forgot_password;
+pub use auth::sign_in::sign_in;
+pub use auth::welcome::welcome;
 use leptos::prelude::*;
 
 use crate::components::nothing;
 use crate::lang::t;
 use crate::router::{self, decode_component};
 use crate::session;
-
-pub use forgot_password::forgot_password;
-pub use sign_in::sign_in;
-pub use welcome::welcome;
 
 /// A pseudo-scope for a [`NavEntry`] that is for platform operators and needs no account.
 pub const OPERATOR: &str = "operator";
@@ -177,7 +163,7 @@ fn route(path: &str) -> AnyView {
         ["calls"] => calls::page(),
         ["exports"] => calls::exports(),
         ["conversations", id] => conversation::page(&decode_component(id)),
-        ["me"] => profile::page(),
+        ["me"] => account::profile::page(),
         ["campaigns"] => campaigns::page(),
         ["campaigns", "~new"] => campaigns::new(),
         ["campaigns", id] => campaigns::detail_page(&decode_component(id)),
@@ -187,25 +173,25 @@ fn route(path: &str) -> AnyView {
         ["do-not-call"] => do_not_call::page(),
         ["media"] => media::page(),
         ["recordings"] => recordings::page(),
-        ["desk"] => desk::page(),
-        ["wallboard"] => wallboard::page(),
+        ["desk"] => centre::desk::page(),
+        ["wallboard"] => centre::wallboard::page(),
         ["reports"] => reports::page(),
-        ["voicemail"] => voicemail::page(),
+        ["voicemail"] => centre::voicemail::page(),
         ["callbacks"] => callbacks::page(),
         ["callbacks", id] => callbacks::detail_page(&decode_component(id)),
-        ["keys"] => keys::page(),
-        ["requests"] => audit::request_log_page(),
-        ["users"] => users::page(),
-        ["usage"] => usage::page(),
-        ["limits"] => limits::page(),
-        ["defaults"] => limits::defaults_page(),
-        ["audit"] => audit::page(),
-        ["trunks"] => trunks::page(),
-        ["trunks", name] => trunks::detail_page(&decode_component(name)),
-        ["setup"] => setup::page(),
-        ["jobs"] => jobs::page(),
-        ["system"] => system::page(),
-        ["platform-audit"] => audit::platform_page(),
+        ["keys"] => account::keys::page(),
+        ["requests"] => account::audit::request_log_page(),
+        ["users"] => account::users::page(),
+        ["usage"] => account::usage::page(),
+        ["limits"] => account::limits::page(),
+        ["defaults"] => account::limits::defaults_page(),
+        ["audit"] => account::audit::page(),
+        ["trunks"] => platform::trunks::page(),
+        ["trunks", name] => platform::trunks::detail_page(&decode_component(name)),
+        ["setup"] => platform::setup::page(),
+        ["jobs"] => platform::jobs::page(),
+        ["system"] => platform::system::page(),
+        ["platform-audit"] => account::audit::platform_page(),
         [kind] => resources::page(kind).unwrap_or_else(errors::not_found),
         [kind, key] => {
             resources::detail_page(kind, &decode_component(key)).unwrap_or_else(errors::not_found)
@@ -249,7 +235,7 @@ pub fn render(path: &str) -> AnyView {
         None => route(path),
         Some(Denial::MissingScope) if first.is_empty() => redirect(landing_path()),
         Some(Denial::MissingScope) => errors::access_denied(),
-        Some(Denial::NoAccount) if first.is_empty() => setup::home(),
+        Some(Denial::NoAccount) if first.is_empty() => platform::setup::home(),
         Some(Denial::NoAccount) => errors::no_account(),
     }
 }

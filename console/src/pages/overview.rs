@@ -13,8 +13,7 @@ use crate::components::{
     stat_card, table,
 };
 use crate::lang::t;
-use crate::router;
-use crate::{labels, time};
+use crate::{labels, router, time};
 
 /// The spans that the chart can show, in hours.
 const SPANS: &[(&str, &str, &str)] = &[("", "24 小时", "24 hours"), ("168", "7 天", "7 days")];
@@ -25,7 +24,7 @@ pub fn page() -> AnyView {
     view! {
         {page_header(t("概览", "Overview"), "", try_it)}
         {overview.show(render)}
-        {super::credentials::card(None)}
+        {super::account::credentials::card(None)}
     }
     .into_any()
 }

@@ -5,6 +5,7 @@ mod kit;
 
 use std::sync::OnceLock;
 
+pub use kit::invoke;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use serde::Deserialize;
@@ -14,8 +15,6 @@ use crate::api::Failure;
 use crate::api::operations::mint_agent_token;
 use crate::lang::t;
 use crate::{router, session, time};
-
-pub use kit::invoke;
 
 /// Set while this tab uses the phone, so that a reload reconnects on any page.
 const IN_USE_KEY: &str = "yunling.phone";

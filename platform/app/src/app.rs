@@ -1,6 +1,16 @@
-use crate::AppError;
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
+
+use arc_swap::ArcSwap;
+use tokio::sync::watch;
+use yunling_assets::Packs;
+use yunling_domain::error_code::SHUTTING_DOWN;
+use yunling_store::{Store, StoreError};
+
 use crate::accounts::sign_in::SignInContext;
-use crate::batches::submit::BatchCapacity;
 use crate::cdrs::exports::ExportContext;
 use crate::compliance::caller_id_pools::Rotation;
 use crate::config::directory;
@@ -13,25 +23,17 @@ use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
 use crate::media::import::ImportLimiter;
 use crate::media::speech::Synthesis;
-use crate::ports::{Centre, Nodes};
-use crate::ports::{Clock, Conversations, Events, Ids, Mailer, ObjectStorage, Random, Wake};
+use crate::outbound::batches::submit::BatchCapacity;
+use crate::ports::{
+    Centre, Clock, Conversations, Events, Ids, Mailer, Nodes, ObjectStorage, Random, Wake,
+};
 use crate::recordings::RecordingContext;
-use crate::request_log::RequestLog;
 use crate::requests::cache::RequestCache;
 use crate::requests::capacity::QueueCapacity;
-use crate::secrets;
 use crate::secrets::Keyring;
+use crate::system::request_log::RequestLog;
 use crate::trunks::Trunks;
-use arc_swap::ArcSwap;
-use std::fmt;
-use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
-use std::time::Instant;
-use tokio::sync::watch;
-use yunling_assets::Packs;
-use yunling_domain::error_code::SHUTTING_DOWN;
-use yunling_store::{Store, StoreError};
+use crate::{AppError, secrets};
 
 /// The `Retry-After` of a draining node: roughly when it will be back.
 const DRAIN_RETRY_S: u32 = 5;

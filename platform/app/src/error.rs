@@ -1,11 +1,11 @@
 use std::fmt;
 use std::ops::Deref;
-use yunling_domain::ErrorCode;
-use yunling_domain::Fault;
+
 use yunling_domain::centre::operation::{BadParam, Refused};
 use yunling_domain::error_code::{
     CONFLICT, DATABASE_UNAVAILABLE, INTERNAL, NOT_FOUND, OVERLOADED, SHUTTING_DOWN,
 };
+use yunling_domain::{ErrorCode, Fault};
 use yunling_store::StoreError;
 
 /// The `Retry-After` when the platform is overloaded.

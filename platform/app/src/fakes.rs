@@ -1,5 +1,17 @@
 //! Fake ports and fixtures for tests.
 
+use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
+use std::sync::{Arc, LazyLock};
+
+use tempfile::TempDir;
+use yunling_assets::Packs;
+use yunling_domain::event::ConversationEvent;
+use yunling_domain::ids::format_id;
+use yunling_domain::trunk_health::TrunkObservation;
+use yunling_domain::{AccountId, ConversationId, IdKind, Micros};
+use yunling_store::db::test_database;
+use yunling_store::{OpenOptions, Store};
+
 use crate::auth::{Granted, Operator, ScopeKind};
 use crate::config::documents;
 use crate::config::documents::DocumentFile;
@@ -8,15 +20,6 @@ use crate::ports::{Clock, Events, Ids, Random, Wake};
 use crate::provisioning::apply::{ApplyError, ApplyReport, PlanOptions, apply};
 use crate::secrets::Keyring;
 use crate::{App, AppParts, AssembleError};
-use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
-use std::sync::{Arc, LazyLock};
-use tempfile::TempDir;
-use yunling_assets::Packs;
-use yunling_domain::event::ConversationEvent;
-use yunling_domain::ids::format_id;
-use yunling_domain::trunk_health::TrunkObservation;
-use yunling_domain::{AccountId, ConversationId, IdKind, Micros};
-use yunling_store::{OpenOptions, Store, test_database};
 
 /// Produces bytes that never repeat within a test.
 #[derive(Debug, Default)]

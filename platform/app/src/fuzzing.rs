@@ -10,7 +10,7 @@ use yunling_fuzz::{Limits, Target};
 
 use crate::config::documents;
 use crate::config::settings::Settings;
-use crate::notices::submit::NoticeRequest;
+use crate::outbound::notices::submit::NoticeRequest;
 
 /// A parsed value tree is many times larger than its text.
 const LIMITS: Limits = Limits { cpu_ms: 2_000, fixed_bytes: 8 << 20, bytes_per_byte: 1_024 };
@@ -159,7 +159,7 @@ fn any_flow_scenario_is_run_or_refused() {
         limits: LIMITS,
     };
     target.run(|input| {
-        match crate::ivr::scenarios::run_scenarios(
+        match crate::centre::ivr::scenarios::run_scenarios(
             "s.yaml",
             &String::from_utf8_lossy(input),
             &tenants,

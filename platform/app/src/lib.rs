@@ -6,41 +6,33 @@
 //! error table.
 
 pub mod accounts;
-pub mod agents;
 pub mod auth;
-pub mod batches;
 pub mod callbacks;
-pub mod campaigns;
 pub mod cdrs;
-pub mod click_to_call;
 pub mod compliance;
 pub mod config;
 pub mod conversations;
-pub mod ivr;
 pub mod jobs;
 pub mod mail;
 pub mod media;
-pub mod notices;
 pub mod ports;
 pub mod provisioning;
 pub mod recordings;
-pub mod reports;
-pub mod request_log;
 pub mod requests;
 pub mod secrets;
 pub mod system;
-pub mod trace_context;
 pub mod trunks;
-pub mod voicemail;
 
 mod app;
 mod background;
+pub mod centre;
 mod error;
 #[cfg(test)]
 mod fakes;
 mod forwarding;
 #[cfg(test)]
 mod fuzzing;
+pub mod outbound;
 
 pub use app::{App, AppParts, AssembleError};
 pub use auth::{Granted, Operator, Principal};

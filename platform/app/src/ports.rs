@@ -1,13 +1,11 @@
 //! The ports through which use cases reach the outside world: time, IDs, randomness, wake-ups and
 //! more. Tests supply fakes. Nothing else in this crate reads a clock or generates random numbers.
 
-use crate::AppError;
-use crate::requests::click_spec::{AddCallSpec, PartySpec};
-use crate::secrets::PlainSecret;
-use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::path::Path;
 use std::pin::Pin;
+
+use serde::{Deserialize, Serialize};
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
 use yunling_domain::centre::acd::{AgentView, QueueView};
@@ -22,6 +20,10 @@ use yunling_domain::{
 };
 use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
+
+use crate::AppError;
+use crate::requests::click_spec::{AddCallSpec, PartySpec};
+use crate::secrets::PlainSecret;
 
 /// The only source of time.
 pub trait Clock: Send + Sync + 'static {

@@ -129,9 +129,10 @@ fn pluck(sound: &mut [f32], from: usize, step: i32, level: f64, decay_s: f64) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use audio_codec::Decoder;
     use audio_codec::pcma::PcmaDecoder;
+
+    use super::*;
 
     fn decode(encoded: &EncodedAudio) -> Vec<i16> {
         PcmaDecoder::new().decode(&encoded.alaw)

@@ -3,10 +3,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::call_cause::CallCause;
 use crate::centre::Name;
 use crate::centre::acd::{Decision, Exit};
 use crate::conversation::{ByeType, EndedBy, HangUpReason, Party, Segment};
+use crate::records::call_cause::CallCause;
 use crate::{Fault, Micros, Number, Termination};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

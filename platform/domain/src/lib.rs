@@ -6,41 +6,31 @@
 
 pub mod admission;
 pub mod batch;
-pub mod calendar;
-pub mod call_cause;
-pub mod call_outcome;
-pub mod call_quality;
 pub mod callback;
 pub mod campaign;
-pub mod cdr;
 pub mod centre;
-pub mod click_parameter;
 pub mod contents;
 pub mod conversation;
-pub mod cron;
 pub mod csv;
 pub mod error_code;
 pub mod event;
 pub mod i18n;
 pub mod ids;
-pub mod lang;
 pub mod numbers;
-pub mod parameter;
 pub mod policy;
-pub mod redact;
-pub mod retry_after;
+pub mod records;
+pub mod requests;
 pub mod sip_trace;
 pub mod speech;
 pub mod stream;
-pub mod termination;
 pub mod time;
 pub mod trunk_health;
 
 pub use error_code::{ErrorCode, Fault};
+pub use i18n::lang::Lang;
 pub use ids::{
     AccountId, ApplicationId, CallId, ConversationId, IdKind, NodeNumber, RecordingId, RequestId,
 };
-pub use lang::Lang;
 pub use numbers::{Number, NumberClass, NumberFormat};
-pub use termination::{EndKind, Termination};
+pub use records::termination::{EndKind, Termination};
 pub use time::Micros;

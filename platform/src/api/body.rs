@@ -79,9 +79,11 @@ fn timed_out(timeout: Duration) -> AppError {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use std::io;
+
     use tokio::io::{AsyncWriteExt as _, duplex};
+
+    use super::*;
 
     #[tokio::test]
     async fn stalled_body_times_out() {

@@ -23,7 +23,7 @@ static GZIPPED: LazyLock<Option<Vec<u8>>> = LazyLock::new(|| {
     gzipped.finish().ok()
 });
 
-pub(super) fn script() -> impl Endpoint<Output = Response> {
+pub(crate) fn script() -> impl Endpoint<Output = Response> {
     make_sync(|request: Request| {
         let gzipped =
             GZIPPED.as_ref().filter(|_| accepts_encoding("gzip", request.header(ACCEPT_ENCODING)));
@@ -43,7 +43,6 @@ pub(super) fn script() -> impl Endpoint<Output = Response> {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
-
     use std::io::Read as _;
 
     use poem::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, VARY};

@@ -6,23 +6,18 @@ mod allowed_methods;
 mod body;
 mod ctc;
 mod dial_script;
-mod download;
-mod export_link;
 mod fallback;
-mod file_headers;
+pub(crate) mod files;
 mod fresh_config;
 mod guides;
 mod idempotency_key;
 mod language;
 mod operator;
 mod paging;
-mod recording_link;
-mod recording_response;
 mod request_log;
 mod response;
 mod route_names;
 mod scalar;
-mod signed_file;
 mod soft_version;
 mod spec;
 mod tags;
@@ -64,8 +59,8 @@ pub(crate) fn mount(
         .at("/docs/docs.js", spec::docs_script())
         .nest("/docs/guides", guides::routes())
         .at("/dial.js", dial_script::script())
-        .at("/record/:node/:day/:file", recording_link::endpoint())
-        .at("/export/:file", export_link::endpoint())
+        .at("/record/:node/:day/:file", files::recording_link::endpoint())
+        .at("/export/:file", files::export_link::endpoint())
         .nest_no_strip("/Accounts", Arc::clone(&operations))
         .nest_no_strip("/api/v1", operations)
         .with(fallback::RenderErrors)

@@ -112,9 +112,10 @@ fn ensure_private(_: &Path) -> anyhow::Result<()> {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use std::os::unix::fs::PermissionsExt as _;
+
     use super::*;
     use crate::clock::SystemRandom;
-    use std::os::unix::fs::PermissionsExt as _;
 
     #[test]
     fn token_is_generated_once_and_stored_privately() {

@@ -10,12 +10,11 @@ use poem::http::Method;
 use poem::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use poem::{Body, Endpoint, IntoResponse as _, Middleware, Request, Response, Result};
 use yunling_app::App;
-use yunling_app::request_log::Exchange;
 use yunling_app::secrets::PlainSecret;
+use yunling_app::system::request_log::Exchange;
 
 use super::soft_version::is_published;
-use crate::cluster::forward::Forwarded;
-use crate::http::{RequestId, client_address};
+use crate::http::{Forwarded, RequestId, client_address};
 
 /// Middleware that logs every API request and response.
 pub(super) struct LogRequests(pub(super) App);

@@ -129,8 +129,9 @@ impl<T: Type + ToJSON> ApiResponse for PublishedResponse<T> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use yunling_domain::error_code::BAD_NUMBER;
+
+    use super::*;
 
     #[test]
     fn the_detail_names_the_field_once() {

@@ -14,21 +14,20 @@ mod trunks;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::Notify;
-use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
-use yunling_app::App;
-use yunling_domain::NodeNumber;
-use yunling_switch_contract::Engine;
-
 pub(crate) use centre::Hub;
 pub(crate) use cluster::recovery::settle_recordings;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
 use dispatch::{admission, dispatcher, gate, halted};
 pub(crate) use engine::event_router::EventRouter;
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
 pub(crate) use trunks::TrunkMonitor;
 pub(crate) use trunks::trunk::plan as trunk_plan;
+use yunling_app::App;
+use yunling_domain::NodeNumber;
+use yunling_switch_contract::Engine;
 
 /// How long a claim lasts without renewal. A node that is silent for this long is dead.
 const LEASE_MS: i64 = 60_000;

@@ -14,7 +14,7 @@ use crate::dev::network::{self, FakeNetwork};
 use crate::dev::{banner, demo, event_log};
 use crate::node::Node;
 use crate::roles::Roles;
-use crate::{http, logging};
+use crate::{logging, server};
 
 /// Start a local demo with a sample account, a simulated carrier and a callback inbox.
 #[derive(Debug, Args)]
@@ -39,7 +39,7 @@ impl Dev {
 
     async fn serve(self) -> anyhow::Result<()> {
         // Bind first: a port in use is the likeliest failure, and nothing has started yet.
-        let listener = http::bind(self.http).await?;
+        let listener = server::bind(self.http).await?;
         let address = listener.address();
         // A wildcard address cannot be used in a URL.
         let url = match address.ip() {
@@ -64,7 +64,7 @@ impl Dev {
         tokio::spawn(event_log::print_events(node.watchers.clone(), lang, zone));
         stop.cancelled().await;
         println!();
-        node.stop(Some(server)).await;
+        node.stop(server.stop()).await;
         Ok(())
     }
 }

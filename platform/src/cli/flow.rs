@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
 use clap::Subcommand;
+use yunling_app::centre::ivr::scenarios;
 use yunling_app::config::documents;
-use yunling_app::ivr::scenarios;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Flow {

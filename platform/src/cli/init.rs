@@ -18,7 +18,7 @@ use yunling_app::ports::Clock as _;
 
 use super::operator;
 use crate::clock::SystemClock;
-use crate::http;
+use crate::server;
 
 #[derive(Debug, Args)]
 pub(super) struct Init {
@@ -90,7 +90,7 @@ impl Init {
     async fn create_operator(&self) -> anyhow::Result<()> {
         let settings = self.config.load()?;
         if let Some(files) = &settings.http.tls {
-            http::load_tls(files)?;
+            server::load_tls(files)?;
         }
         let app = operator::open(&settings, settings.open_options(SystemClock.now())).await?;
         ensure!(

@@ -11,11 +11,12 @@ use yunling_app::config::settings::Settings;
 use yunling_app::config::yaml::Parsed;
 use yunling_domain::NodeNumber;
 
-use crate::certificates::CertificateWatcher;
+use crate::adapters::systemd;
 use crate::node::Node;
 use crate::roles::Roles;
+use crate::server::CertificateWatcher;
 use crate::telemetry::{TraceExporter, Traces};
-use crate::{http, logging, placeholders, systemd};
+use crate::{logging, placeholders, server};
 
 /// Start the server.
 #[derive(Debug, Args)]
@@ -53,7 +54,7 @@ impl Serve {
 async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let stop = stop_signal()?;
     let certificates = CertificateWatcher::new(&settings)?;
-    let tls = settings.http.tls.as_ref().map(http::load_tls).transpose()?;
+    let tls = settings.http.tls.as_ref().map(server::load_tls).transpose()?;
     // Bind before dialling anything: a port in use is the likeliest failure.
     let listener = bind("http.listen", settings.http.listen, roles).await?;
     let listener = listener.map(|listener| listener.with_tls(tls.clone()));
@@ -84,7 +85,12 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     }
     systemd::notify("STOPPING=1");
     tracing::info!(calls = node.live_calls(), "shutting down: waiting for active calls to end");
-    node.stop(server).await;
+    let stop_server = async {
+        if let Some(server) = server {
+            server.stop().await;
+        }
+    };
+    node.stop(stop_server).await;
     if let Some(server) = metrics_server {
         server.stop().await;
     }
@@ -95,8 +101,8 @@ async fn bind(
     key: &str,
     address: SocketAddr,
     roles: Roles,
-) -> anyhow::Result<Option<http::Listener>> {
-    match http::bind_for(key, address).await {
+) -> anyhow::Result<Option<server::Listener>> {
+    match server::bind_for(key, address).await {
         Ok(listener) => Ok(Some(listener)),
         // A node without the `api` role can run without a listener, such as beside another node on
         // the same machine.

@@ -5,24 +5,20 @@
 
 use std::cell::RefCell;
 use std::io;
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use aws_lc_rs::hmac;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use parking_lot::Mutex;
-use poem::http::{HeaderMap, HeaderName, HeaderValue, Method, header};
+use poem::http::{HeaderMap, Method, header};
 use poem::{Body, Endpoint, IntoResponse as _, PathPattern, Request, Response};
 use yunling_app::App;
 use yunling_app::ports::Nodes as _;
 
 use super::Cluster;
-use crate::http::{RequestId, client_address};
+use crate::http::Forwarded;
 
-/// `<token> <hops> <client address> <request ID>`
-const HEADER: HeaderName = HeaderName::from_static("yunling-node");
-const KEY_PURPOSE: &str = "requests between nodes";
 /// Lets a request follow an account that moves while it is in flight, without looping.
 const MAX_HOPS: u8 = 3;
 /// The largest body that is forwarded.
@@ -36,51 +32,12 @@ tokio::task_local! {
     static CURRENT: (u8, RefCell<Option<String>>);
 }
 
-/// The metadata that a forwarded request carries.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Forwarded {
-    pub(crate) hops: u8,
-    pub(crate) client: Option<IpAddr>,
-    pub(crate) request_id: String,
-}
-
 impl Forwarded {
-    /// Returns the metadata if the request comes from a node of this cluster.
-    pub(crate) fn verify(app: &App, request: &Request) -> Option<Self> {
-        let header = request.header(HEADER)?;
-        Self::parse(header, &signing_key(app), &app.settings().node.0.to_string())
-    }
-
-    /// Parses and verifies a header addressed to `node`.
-    fn parse(header: &str, key: &hmac::Key, node: &str) -> Option<Self> {
-        let mut fields = header.split(' ');
-        let token = hex::decode(fields.next()?).ok()?;
-        hmac::verify(key, node.as_bytes(), &token).ok()?;
-        Some(Self {
-            hops: fields.next()?.parse().ok()?,
-            client: fields.next().and_then(|address| address.parse().ok()),
-            request_id: fields.next().unwrap_or_default().to_owned(),
-        })
-    }
-
-    /// Builds the metadata for forwarding `request`.
-    pub(crate) fn from_request(request: &Request) -> Self {
-        Self {
-            hops: request.data::<Self>().map_or(0, |forwarded| forwarded.hops),
-            client: client_address(request),
-            request_id: request.data::<RequestId>().map(ToString::to_string).unwrap_or_default(),
-        }
-    }
-
     /// Runs a future as part of this request. Also returns the node that it asked to forward to.
     pub(crate) async fn scope<T>(&self, work: impl Future<Output = T>) -> (T, Option<String>) {
         let work = async { (work.await, CURRENT.with(|(_, node)| node.take())) };
         CURRENT.scope((self.hops, RefCell::default()), work).await
     }
-}
-
-fn signing_key(app: &App) -> hmac::Key {
-    hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive(KEY_PURPOSE))
 }
 
 /// Returns how many times the current request has been forwarded.
@@ -114,7 +71,7 @@ impl Client {
             // A node's certificate names the public host, not the private address.
             .danger_accept_invalid_certs(true)
             .build()?;
-        Ok(Self { http, key: signing_key(app) })
+        Ok(Self { http, key: Forwarded::signing_key(app) })
     }
 }
 
@@ -147,10 +104,7 @@ impl Cluster {
         body: Vec<u8>,
     ) -> Option<reqwest::Response> {
         let url = self.url(node).filter(|_| from.hops < MAX_HOPS)?;
-        let token = hex::encode(hmac::sign(&self.client.key, node.as_bytes()));
-        let client = from.client.map(|address| address.to_string()).unwrap_or_default();
-        let value = format!("{token} {} {client} {}", from.hops + 1, from.request_id);
-        headers.insert(HEADER, HeaderValue::try_from(value.trim_end()).ok()?);
+        from.sign(&self.client.key, node, &mut headers)?;
         for name in [header::CONTENT_LENGTH, header::TRANSFER_ENCODING, header::EXPECT] {
             headers.remove(name);
         }
@@ -182,8 +136,7 @@ pub(crate) async fn middleware(
         return Ok(inner.call(request).await?.into_response());
     };
     let (mut outgoing, body) = (Outgoing::from_request(&request), record_body(&mut request));
-    let handled =
-        async { inner.call(request).await.map(|node_response| node_response.into_response()) };
+    let handled = async { inner.call(request).await.map(|output| output.into_response()) };
     let (local_response, node) = outgoing.from.scope(Box::pin(handled)).await;
     let body = body.lock().take();
     let (Some(node), Some(body)) = (node, body) else { return local_response };
@@ -221,39 +174,4 @@ fn record_body(request: &mut Request) -> Arc<Mutex<Option<Vec<u8>>>> {
         request.set_body(Body::from_bytes_stream(body));
     }
     recorded
-}
-
-#[cfg(test)]
-mod tests {
-    use yunling_fuzz::{Limits, Target};
-
-    use super::*;
-
-    #[test]
-    fn a_header_is_accepted_only_with_this_nodes_token() {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, b"test");
-        let [local_response, other] =
-            ["1", "2"].map(|node| hex::encode(hmac::sign(&key, node.as_bytes())));
-        let seeds = [
-            format!("{local_response} 1 192.0.2.1 id"),
-            format!("{local_response} 2"),
-            format!("{other} 1"),
-        ];
-        let hops = seeds.each_ref().map(|seed| Some(Forwarded::parse(seed, &key, "1")?.hops));
-        assert_eq!(hops, [Some(1), Some(2), None]);
-        let target = Target {
-            name: "node_header",
-            cargo_args: "test -p yunling --lib cluster::forward",
-            seeds: seeds.map(String::into_bytes).to_vec(),
-            dictionary: &[" ", "255", "256", "-1", "::1", "\t"],
-            max_len: 8 * 1024,
-            limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 16, bytes_per_byte: 16 },
-        };
-        target.run(|input| {
-            let header = String::from_utf8_lossy(input);
-            let read = Forwarded::parse(&header, &key, "1")?;
-            assert!(header.to_ascii_lowercase().starts_with(&format!("{local_response} ")));
-            Some((read.hops, read.client.is_some(), read.request_id.is_empty()))
-        });
-    }
 }

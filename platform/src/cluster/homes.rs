@@ -7,7 +7,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use serde::{Deserialize, Serialize};
 use yunling_domain::AccountId;
 use yunling_store::StoreError;
-use yunling_store::cluster_state::SharedDocument;
+use yunling_store::cluster::cluster_state::SharedDocument;
 
 use super::Cluster;
 

@@ -20,8 +20,9 @@ use yunling_app::App;
 use yunling_app::ports::{Clock as _, ConversationPhase, Nodes, PortFuture};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::cluster_state::ClusterState;
-use yunling_store::{StoreError, lease};
+use yunling_store::StoreError;
+use yunling_store::cluster::cluster_state::ClusterState;
+use yunling_store::cluster::lease;
 
 pub(crate) use self::address::node_url;
 pub(crate) use self::homes::Home;

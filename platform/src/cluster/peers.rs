@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use yunling_domain::Micros;
-use yunling_store::cluster_state::SharedDocument;
-use yunling_store::lease::NodeRow;
+use yunling_store::cluster::cluster_state::SharedDocument;
+use yunling_store::cluster::lease::NodeRow;
 
 /// A node renews its lease every second, and is treated as dead after this long without a renewal.
 pub(super) const DEAD_AFTER: Duration = Duration::from_secs(6);

@@ -4,9 +4,8 @@
 use std::collections::HashMap;
 
 use tokio::sync::broadcast::error::RecvError;
-use yunling_domain::conversation;
 use yunling_domain::event::EventBody;
-use yunling_domain::{ConversationId, Lang, Micros, i18n};
+use yunling_domain::{ConversationId, Lang, Micros, conversation, i18n};
 
 use crate::ports::EventBroadcaster;
 

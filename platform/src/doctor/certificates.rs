@@ -52,7 +52,7 @@ pub(super) fn check_sip(settings: &Settings, report: &mut Report) {
 pub(super) fn check_https(settings: &Settings, report: &mut Report) {
     let Some(files) = &settings.http.tls else { return };
     let name = "certificate http.tls";
-    if let Err(error) = crate::http::load_tls(files) {
+    if let Err(error) = crate::server::load_tls(files) {
         let advice =
             both!("修正 http.tls，否则节点无法启动", "fix http.tls, or the node will not start");
         report.fail(name, both!("{error:#}", "{error:#}"), advice);

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use yunling_app::config::settings::{Migration, Settings};
-use yunling_store::prerequisites::UnmetPrerequisites;
+use yunling_store::db::prerequisites::UnmetPrerequisites;
 use yunling_store::{Migrate, OpenOptions, Store, StoreError};
 use yunling_workers::tables;
 

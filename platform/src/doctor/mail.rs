@@ -7,7 +7,7 @@ use yunling_app::ports::MailError;
 
 use super::Bilingual;
 use super::report::{Report, both};
-use crate::smtp::Smtp;
+use crate::adapters::smtp::Smtp;
 
 /// Shorter than for an email, because a person is waiting for the report.
 const TIMEOUT: Duration = Duration::from_secs(10);

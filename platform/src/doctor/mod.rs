@@ -26,10 +26,9 @@ mod validity;
 
 use std::path::Path;
 
-use yunling_app::config::settings::Settings;
-
 use report::both;
 pub(crate) use report::{Bilingual, Language, Report};
+use yunling_app::config::settings::Settings;
 
 /// Checks the node that `config` describes.
 pub(crate) async fn run_checks(config: &Path) -> Report {

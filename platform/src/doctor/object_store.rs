@@ -8,8 +8,8 @@ use yunling_app::config::settings::{ObjectStore, Settings};
 use yunling_app::ports::{Clock as _, ObjectStorage as _};
 
 use super::report::{Report, both};
+use crate::adapters::object_store::{Deletion, S3};
 use crate::clock::SystemClock;
-use crate::object_store::{Deletion, S3};
 
 const CHECK: &str = "object_store";
 const PROBE: &[u8] = b"yunling doctor";
@@ -78,7 +78,7 @@ async fn read_back(s3: &S3, key: &str) -> anyhow::Result<()> {
 mod tests {
     use super::super::report::Verdict;
     use super::*;
-    use crate::object_store::mock::{KEY, serve, settings};
+    use crate::adapters::object_store::mock::{KEY, serve, settings};
 
     #[tokio::test]
     async fn probe_detects_wrong_bucket_refused_key_and_retained_versions() {

@@ -6,7 +6,7 @@ use yunling_app::accounts::sign_in::oidc::Metadata;
 use yunling_app::config::settings::{OidcProvider, Settings};
 
 use super::report::{Report, both};
-use crate::oidc_client::OidcClients;
+use crate::adapters::oidc_client::OidcClients;
 
 pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let clients = OidcClients::default();

@@ -8,7 +8,7 @@ use yunling_app::ports::Synthesiser;
 use yunling_domain::Lang;
 
 use super::report::{Report, both};
-use crate::speech_provider::Provider;
+use crate::adapters::speech_provider::Provider;
 
 pub(super) async fn check(settings: &Settings, report: &mut Report) {
     let advice = || {

@@ -9,7 +9,7 @@ use yunling_app::App;
 use yunling_app::config::settings::Cidr;
 use yunling_app::config::yaml::Parsed;
 
-use crate::cluster::forward::Forwarded;
+use super::Forwarded;
 
 const FORWARDED_FOR: &str = "x-forwarded-for";
 

@@ -14,10 +14,10 @@ use tokio_util::sync::CancellationToken;
 
 /// Open connections by client address, which is all that a request knows about its connection.
 #[derive(Clone, Default)]
-pub(super) struct Clients(Arc<Mutex<HashMap<SocketAddr, Arc<CancellationToken>>>>);
+pub(crate) struct Clients(Arc<Mutex<HashMap<SocketAddr, Arc<CancellationToken>>>>);
 
 /// An entry in [`Clients`], owned by its connection.
-pub(super) struct Client {
+pub(crate) struct Client {
     registry: Clients,
     address: SocketAddr,
     disconnected: Arc<CancellationToken>,
@@ -27,7 +27,7 @@ pub(super) struct Client {
 pub(crate) struct ClientDisconnect(Arc<CancellationToken>);
 
 impl Clients {
-    pub(super) fn register(&self, address: SocketAddr) -> Client {
+    pub(crate) fn register(&self, address: SocketAddr) -> Client {
         let disconnected = Arc::default();
         self.0.lock().insert(address, Arc::clone(&disconnected));
         Client { registry: self.clone(), address, disconnected }
@@ -36,7 +36,7 @@ impl Clients {
 
 impl Client {
     /// Called when the client closes the connection or it breaks.
-    pub(super) fn mark_disconnected(&self) {
+    pub(crate) fn mark_disconnected(&self) {
         self.disconnected.cancel();
     }
 }

@@ -25,7 +25,7 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::registry::LookupSpan;
 use yunling_app::config::settings::Telemetry as Settings;
-use yunling_app::trace_context;
+use yunling_app::requests::trace_context;
 use yunling_domain::NodeNumber;
 
 use self::export::SpanQueue;

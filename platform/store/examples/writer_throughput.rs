@@ -2,18 +2,14 @@
 //!
 //! `cargo run -p yunling-store --example writer_throughput [SECONDS] [FOLDER]`
 
-use std::{
-    path::PathBuf,
-    time::{Duration, Instant},
-};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
 
 use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
-use yunling_store::{
-    BULK_ROWS, Lane, OpenOptions, RequestKind, Store, StoreError,
-    attempts::{self, AttemptLane, NewAttempt},
-    requests::{self, NewRequest},
-};
+use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::requests::{self, NewRequest};
+use yunling_store::{BULK_ROWS, Lane, OpenOptions, RequestKind, Store, StoreError};
 
 /// Numbers of concurrent callers. Each waits for its result before writing again.
 const CALLERS: [usize; 4] = [1, 8, 64, 512];

@@ -3,7 +3,8 @@
 use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, RequestId};
 
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
 
 /// The state of a batch or a campaign.
 pub trait RunState: Copy + Eq + Send + Sync + 'static {

@@ -11,10 +11,10 @@ use serde_json::json;
 
 use crate::audio_notice::assert_hears_902;
 use crate::first_start::{EMAIL, Installation, printed_password, succeeds};
-use crate::support::carrier::Carrier;
+use crate::support::audio::speech::command_provider;
 use crate::support::dev::Dev;
 use crate::support::node::Node;
-use crate::support::speech::command_provider;
+use crate::support::phones::carrier::Carrier;
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 
 macro_rules! journeys {

@@ -9,8 +9,8 @@ use tokio::time::timeout;
 
 use crate::clock::Clock;
 use crate::commands::{Command, Dial, validate_number};
-use crate::dialog::{Dialog, Via};
-use crate::message::{Message, StartLine};
+use crate::sip::dialog::{Dialog, Via};
+use crate::sip::message::{Message, StartLine};
 use crate::status::CallStatus;
 
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);

@@ -2,7 +2,7 @@
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-use crate::g711::RATE_HZ;
+use crate::media::g711::RATE_HZ;
 
 /// Wall time, read once and then advanced by the monotonic clock, so that a system clock step never
 /// reorders the event log.

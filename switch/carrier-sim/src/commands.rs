@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::g711::Law;
+use crate::media::g711::Law;
 use crate::script::DtmfScript;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

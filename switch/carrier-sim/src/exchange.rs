@@ -5,15 +5,15 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use crate::address;
 use crate::call::Call;
 use crate::commands::Command;
 use crate::events::Event;
-use crate::message::{Message, StartLine};
 use crate::network::{ALLOW, Network};
 use crate::options::ResponseMode;
-use crate::transaction::{ResponseCache, TransactionKey};
-use crate::transport::{Inbound, Route};
+use crate::sip::address;
+use crate::sip::message::{Message, StartLine};
+use crate::sip::transaction::{ResponseCache, TransactionKey};
+use crate::sip::transport::{Inbound, Route};
 
 /// The Call-ID and the caller's tag, by direction. A call to our own address has one key of each
 /// kind.

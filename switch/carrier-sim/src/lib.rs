@@ -44,58 +44,39 @@
 //! extension gets 420), received INVITEs without an offer (488), forking, digest challenges except
 //! for REGISTER, and RTCP.
 
-mod address;
-mod audio_receiver;
-mod audio_sender;
 mod call;
 mod client;
 mod clock;
 mod commands;
-mod dialog;
 mod events;
 mod exchange;
-mod framing;
-mod g711;
 mod handset;
 mod media;
-mod message;
 mod network;
 mod options;
-mod packet_log;
-mod ports;
-mod registrar;
 mod rng;
-mod rtp;
 mod script;
-mod sdp;
-mod sounds;
-mod spacing;
+pub(crate) mod sip;
 mod status;
-mod tone;
-mod track;
-mod transaction;
-mod transport;
 
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use nix::sys::resource::{Resource, getrlimit, setrlimit};
-use tokio::signal::unix::{SignalKind, signal};
-use tokio::time::{MissedTickBehavior, interval};
-
 pub use client::{Client, CommandError};
-pub use commands::Dial;
-pub use g711::Law;
-pub use options::{DtmfMode, Options};
-pub use status::{CallState, CallStatus};
-
 use clock::Clock;
+pub use commands::Dial;
 use events::{Event, EventLog};
 use exchange::Exchange;
+pub use media::g711::Law;
 use network::Network;
-use transport::SipTransport;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
+pub use options::{DtmfMode, Options};
+use sip::transport::SipTransport;
+pub use status::{CallState, CallStatus};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::time::{MissedTickBehavior, interval};
 
 /// One timer drives all calls. Four ticks per frame spread out their packets.
 const TICK: Duration = Duration::from_millis(5);

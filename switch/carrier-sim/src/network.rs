@@ -6,12 +6,12 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use crate::clock::Clock;
 use crate::commands::Behaviour;
 use crate::events::EventLog;
+use crate::media::ports::Ports;
+use crate::media::sounds::Sounds;
 use crate::media::{MediaEvent, Scratch};
 use crate::options::Options;
-use crate::ports::Ports;
-use crate::registrar::Registrar;
-use crate::sounds::Sounds;
-use crate::transport::{Route, SipTransport};
+use crate::sip::registrar::Registrar;
+use crate::sip::transport::{Route, SipTransport};
 
 /// The supported methods.
 pub(crate) const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, REGISTER, MESSAGE";

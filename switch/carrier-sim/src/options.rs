@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use crate::g711::Law;
+use crate::media::g711::Law;
 
 /// How the fake telephone network is to behave.
 #[derive(Debug, Clone, Args)]

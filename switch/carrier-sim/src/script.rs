@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::audio_sender;
+use crate::media::audio_sender;
 
 const MAX_STEPS: usize = 256;
 const PAUSE_MS: u64 = 1_000;

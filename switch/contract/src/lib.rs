@@ -22,6 +22,9 @@ mod termination;
 mod trace;
 mod trunk;
 
+use std::fmt;
+use std::sync::Arc;
+
 pub use codec::{Codec, UnknownCodec};
 pub use command::{
     Command, Dial, DtmfSource, HangUpReason, MAX_FORWARDS, Play, PlayId, PlayItem, PlayMode,
@@ -41,9 +44,6 @@ pub use tap::{TAP_FRAME, Tap, TapTrack};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
 pub use trunk::{RegistrationPlan, TrunkEvent, TrunkEventKind, TrunkPlan};
-
-use std::fmt;
-use std::sync::Arc;
 
 /// Identifies a leg by the platform's call ID (`CA…`). The SIP Call-ID, From tag and Via branch are
 /// derived from it, so a restarted engine can still send requests for the leg.

@@ -18,15 +18,18 @@ mod sip_sender;
 mod stats;
 mod trace;
 
-#[cfg(test)]
-pub(crate) use out_of_dialog::{PeerTrust, stateless_response};
-
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+#[cfg(test)]
+pub(crate) use out_of_dialog::{PeerTrust, stateless_response};
+pub(crate) use registry::{Envelope, Inbox, Registry};
+use sip_sender::SipSender;
+pub(crate) use stats::foreign_challenge;
 use tokio::sync::mpsc;
+pub(crate) use trace::{TraceGuard, Tracer};
 use yunling_switch_contract::{
     Binding, Command, Engine, EventSink, IncomingId, Overloaded, Peer, PhoneId, PortReservation,
     Transport, TrunkPlan, WebSocket, WebSocketInput,
@@ -40,10 +43,6 @@ use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::timers::Timers;
 use crate::supervision::TaskSupervisor;
 use crate::trunks::{ServiceRoutes, Sources, TrunkContext, Trunks};
-pub(crate) use registry::{Envelope, Inbox, Registry};
-use sip_sender::SipSender;
-pub(crate) use stats::foreign_challenge;
-pub(crate) use trace::{TraceGuard, Tracer};
 
 /// The limit on ACKs and responses waiting for DNS or a connection. It allows a few per leg on a
 /// busy node.

@@ -123,9 +123,9 @@ pub(crate) fn stateless_response(request: &Message, trust: PeerTrust, tag: u64) 
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use super::*;
-
     use PeerTrust::{Known, Unknown};
+
+    use super::*;
 
     fn request(method: &str, tag: &str, headers: &str) -> String {
         format!(

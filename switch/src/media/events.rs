@@ -8,7 +8,7 @@ use yunling_switch_contract::{
 };
 
 /// The sink, and the fields common to all of a leg's events.
-pub(super) struct LegEvents {
+pub(crate) struct LegEvents {
     pub(super) owner: Owner,
     pub(super) leg: LegId,
     pub(super) sink: Arc<dyn EventSink>,

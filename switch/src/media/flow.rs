@@ -4,17 +4,18 @@ use std::time::{Duration, Instant};
 
 use yunling_switch_contract::MediaStats;
 
-use super::dtmf_queue::DtmfQueue;
-use super::jitter_buffer::JitterBuffer;
+use super::dtmf::queue::DtmfQueue;
 use super::leg::SAMPLES_PER_MS;
-use super::packet_batch::{PacketBatch, PayloadKind};
-use super::receiver::RtpReceiver;
-use super::relay::{DATAGRAM_LEN, Outlet, Relay};
-use super::rtcp_session::RtcpSession;
-use super::sender::Sender;
-use super::silence::{Expect, Silence, SilenceWatch};
-use super::socket::LegSockets;
-use super::{MediaParams, Phase, wheel};
+use super::mixer::jitter_buffer::JitterBuffer;
+use super::mixer::packet_batch::{PacketBatch, PayloadKind};
+use super::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use super::rtp::receiver::RtpReceiver;
+use super::rtp::rtcp_session::RtcpSession;
+use super::rtp::sender::Sender;
+use super::rtp::silence::{Expect, Silence, SilenceWatch};
+use super::shard::wheel;
+use super::transport::socket::LegSockets;
+use super::{MediaParams, Phase};
 use crate::random;
 
 /// The interval between silence packets before the answer. They open gateways and NATs that wait

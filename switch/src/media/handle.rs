@@ -14,10 +14,10 @@ use yunling_switch_contract::{
 };
 
 use super::MediaParams;
-use super::affinity::ShardLease;
 use super::leg::Leg;
-use super::wall_clock;
-use super::webrtc::WebRtc;
+use super::rtp::wall_clock;
+use super::shard::affinity::ShardLease;
+use super::transport::webrtc::WebRtc;
 
 /// Identifies a leg within its shard. Never reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -8,22 +8,24 @@ use yunling_switch_contract::{
     Codec, DtmfSource, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Tap, TapTrack,
 };
 
-use super::dtmf_queue::{DtmfPacket, DtmfQueue};
+use super::dtmf::queue::{DtmfPacket, DtmfQueue};
 use super::events::LegEvents;
 use super::flow::Flow;
 use super::handle::{EndGuard, LegKey, LegShared};
-use super::jitter_buffer::JitterBuffer;
-use super::meter::Meter;
-use super::packet_batch::{ClockPair, PacketBatch, PacketMeta, PayloadKind};
+use super::mixer::jitter_buffer::JitterBuffer;
+use super::mixer::packet_batch::{ClockPair, PacketBatch, PacketMeta, PayloadKind};
+use super::mixer::relay::DATAGRAM_LEN;
+use super::mixer::timeline::clip;
 use super::playout::Playout;
-use super::relay::DATAGRAM_LEN;
-use super::silence::Silence;
-use super::socket::{LegSockets, Port, RecvBuffers};
-use super::srtp::Srtp;
+use super::rtp::header;
+use super::rtp::silence::Silence;
+use super::shard::meter::Meter;
+use super::shard::wheel;
 use super::taps::Taps;
-use super::timeline::clip;
-use super::webrtc::WebRtc;
-use super::{MediaParams, g711, rtp, wheel};
+use super::transport::socket::{LegSockets, Port, RecvBuffers};
+use super::transport::srtp::Srtp;
+use super::transport::webrtc::WebRtc;
+use super::{MediaParams, g711};
 use crate::random;
 
 pub(super) const SAMPLES_PER_MS: u16 = 8;
@@ -286,8 +288,8 @@ impl Leg {
             flow.relay.discard();
         }
         let sent_dtmf = flow.send_dtmf(samples, &mut self.sockets, buffer, due.at);
-        let datagram = &mut buffer[..rtp::HEADER_LEN + usize::from(samples)];
-        let (header, payload) = datagram.split_at_mut(rtp::HEADER_LEN);
+        let datagram = &mut buffer[..header::HEADER_LEN + usize::from(samples)];
+        let (header, payload) = datagram.split_at_mut(header::HEADER_LEN);
 
         let mut filled = 0;
         let mut finished = None;

@@ -32,60 +32,29 @@
 //! - A panic in one leg ends only that leg: its play finishes with
 //!   [`yunling_switch_contract::PlayEnd::LegEnded`], and [`MediaLeg::ended`] completes.
 
-mod affinity;
-mod audio_routes;
-mod cname;
-mod concealment;
 mod config;
-mod delay;
-mod dtmf_dedup;
-mod dtmf_queue;
-mod dtmf_tone;
 mod events;
 mod flow;
 mod g711;
-mod goertzel;
 mod handle;
-mod jitter_buffer;
-mod latch;
 mod leg;
-mod meter;
-mod packet_batch;
-mod packet_queue;
-mod packetizer;
 mod params;
-mod peer_stats;
 mod plane;
 mod playout;
-mod poll;
-mod ports;
-mod receiver;
-mod reception;
 mod recordings;
-mod relay;
-mod rtcp;
-mod rtcp_session;
-mod rtp;
-mod sender;
 mod shard;
-mod silence;
-mod socket;
-mod srtp;
-mod stereo;
 mod taps;
-mod telephone_event;
-mod timeline;
-mod track;
-mod wall_clock;
-mod webrtc;
-mod wheel;
 
+pub(crate) mod dtmf;
+pub(crate) mod mixer;
+pub(crate) mod rtp;
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests;
+pub(crate) mod transport;
 
 pub use config::MediaConfig;
 pub(crate) use handle::MediaLeg;
 pub(crate) use params::{Latching, MediaParams, Phase};
 pub(crate) use plane::{MediaPlane, MediaStartError};
-pub(crate) use webrtc::{Certificate, WebRtc};
+pub(crate) use transport::webrtc::{Certificate, WebRtc};

@@ -13,14 +13,15 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use yunling_switch_contract::{EventSink, LegId, Owner, PortReservation, Recording, RecordingId};
 
-use super::affinity::ShardAffinity;
 use super::events::LegEvents;
 use super::handle::{Command, EndGuard, LegKey, LegShared, ShardLink};
 use super::leg::Leg;
-use super::poll::Poll;
-use super::ports::{self, PortLease, PortPool};
 use super::shard::Shard;
-use super::socket::LegSockets;
+use super::shard::affinity::ShardAffinity;
+use super::shard::poll::Poll;
+use super::transport::ports;
+use super::transport::ports::{PortLease, PortPool};
+use super::transport::socket::LegSockets;
 use super::{MediaConfig, MediaLeg};
 use crate::recording::{Recorder, RecorderLink};
 

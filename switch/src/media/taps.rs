@@ -8,7 +8,7 @@ use std::sync::Arc;
 use yunling_switch_contract::{Codec, TAP_FRAME, Tap, TapTrack};
 
 use super::g711;
-use super::packet_batch::{PacketBatch, PacketMeta, PayloadKind};
+use super::mixer::packet_batch::{PacketBatch, PacketMeta, PayloadKind};
 
 /// After this many samples without a packet (100 ms), the peer has paused and silence is supplied.
 const PAUSE_SAMPLES: usize = 800;

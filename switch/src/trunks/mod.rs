@@ -23,7 +23,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::FutureExt as _;
+use monitor::StopSignal;
 use parking_lot::Mutex;
+pub(crate) use service_routes::ServiceRoutes;
+pub(crate) use sources::Sources;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{EventSink, TrunkPlan};
@@ -31,9 +34,6 @@ use yunling_switch_contract::{EventSink, TrunkPlan};
 use crate::engine::{Registry, Tracer};
 use crate::sip::stack::Stack;
 use crate::sip::timers::Timers;
-use monitor::StopSignal;
-pub(crate) use service_routes::ServiceRoutes;
-pub(crate) use sources::Sources;
 
 /// The delay before restarting a monitor that panicked. It doubles each time, until a monitor has
 /// run for longer than [`MAX_RESTART_DELAY`].

@@ -2,12 +2,14 @@
 
 use tracing::Instrument as _;
 use tracing::field::Empty;
+use yunling_app::App;
 use yunling_app::callbacks::{self, DisableCause};
-use yunling_app::{App, trace_context};
+use yunling_app::requests::trace_context;
 use yunling_domain::Micros;
+use yunling_store::StoreError;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::{self, PendingFilter};
-use yunling_store::{StoreError, trace_contexts};
+use yunling_store::requests::trace_contexts;
 
 use super::record::{self, AttemptRecord};
 use super::schedule::{self, MAX_JITTER_PER_MILLE, NextStep, Outcome};

@@ -2,9 +2,10 @@
 
 use serde_json::json;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::deliveries::Delivery;
-use yunling_store::endpoints::{Endpoint, platform_side};
+use yunling_store::deliveries::endpoints::{Endpoint, platform_side};
 use yunling_store::{DatabaseTransaction, StoreError};
 
 const AUDIT_ACTOR: &str = "deliveries";

@@ -21,23 +21,21 @@ mod webhook_client;
 use std::sync::Arc;
 use std::time::Duration;
 
+use deliverer::Deliverer;
+use guard::AddressGuard;
+pub use guard::callback_refusal;
+use lanes::{Lanes, Limits};
+pub use probe::{blocked_address, send_test_event};
+use sender::Sender;
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
+use wakes::WakeTimers;
+pub(crate) use wakes::{StoredWake, StoredWakeSender};
+pub use webhook_client::WebhookClient;
 use yunling_app::App;
 use yunling_app::config::settings::Callbacks;
 use yunling_store::StoreError;
-
-use deliverer::Deliverer;
-use guard::AddressGuard;
-use lanes::{Lanes, Limits};
-use sender::Sender;
-use wakes::WakeTimers;
-
-pub use guard::callback_refusal;
-pub use probe::{blocked_address, send_test_event};
-pub(crate) use wakes::{StoredWake, StoredWakeSender};
-pub use webhook_client::WebhookClient;
 
 #[derive(Debug, Clone)]
 pub struct DeliverySettings {

@@ -93,8 +93,9 @@ pub(crate) fn pause_ms(status: Option<u16>, retry_after_ms: Option<i64>) -> Opti
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use Outcome::{Acknowledged, Failed, Gone, NoConnection, Unsigned};
+
+    use super::*;
 
     const HOUR: i64 = 3_600_000;
 

@@ -7,8 +7,8 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderValue, RETRY_AFTER}
 use reqwest::{Client, RequestBuilder, Response, redirect};
 use tokio::time::Instant;
 use url::{Host, Url};
+use yunling_app::requests::trace_context;
 use yunling_app::secrets::WebhookSecret;
-use yunling_app::trace_context;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
@@ -226,7 +226,7 @@ async fn read_response(mut response: Response, attempt: DeliveryAttempt) -> Send
     };
     let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
     let retry_after_ms =
-        retry_after.and_then(|value| yunling_domain::retry_after::parse(value, attempt.at));
+        retry_after.and_then(|value| yunling_domain::time::retry_after::parse(value, attempt.at));
     let head = read_head(&mut response).await;
     SendReport {
         attempt: DeliveryAttempt {

@@ -8,7 +8,8 @@ use yunling_app::system::dead_letters;
 use yunling_app::{App, AppError, Operator};
 use yunling_domain::error_code::{NO_WORKERS, NOT_FOUND};
 use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::jobs::{self, JobStats};
 use yunling_store::{Lane, StoreError, Unavailability};
 

@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::{campaigns, cdrs, system};
+use yunling_app::outbound::campaigns;
+use yunling_app::{cdrs, system};
 use yunling_store::StoreError;
 
 use super::context::JobContext;

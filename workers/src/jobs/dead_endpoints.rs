@@ -6,9 +6,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use yunling_app::callbacks::{self, DisableCause};
 use yunling_domain::Micros;
+use yunling_store::deliveries::endpoints::Endpoint;
 use yunling_store::deliveries::platform_side::PendingFilter;
-use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState};
-use yunling_store::endpoints::{self, Endpoint};
+use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState, endpoints};
 use yunling_store::{Lane, PageRequest, StoreError, TimeRange};
 
 use super::context::JobContext;

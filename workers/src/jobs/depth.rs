@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use yunling_app::App;
 use yunling_domain::Micros;
-use yunling_store::{JobPool, StoreError, deliveries, exports};
+use yunling_store::cdrs::exports;
+use yunling_store::{JobPool, StoreError, deliveries};
 
 use super::exports::Exports;
 use super::kinds::JOB_KINDS;

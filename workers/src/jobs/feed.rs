@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
-use yunling_app::{App, batches, campaigns, jobs};
+use yunling_app::outbound::{batches, campaigns};
+use yunling_app::{App, jobs};
 use yunling_domain::AccountId;
 use yunling_domain::batch::WINDOW;
 use yunling_store::StoreError;

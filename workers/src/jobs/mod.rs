@@ -28,15 +28,14 @@ mod worker;
 
 use std::sync::Arc;
 
+pub(crate) use context::JobContext;
+use kinds::{JOB_KINDS, Role};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use yunling_app::config::settings::Migration;
 use yunling_app::{App, jobs};
 use yunling_store::StoreError;
-
-pub(crate) use context::JobContext;
-use kinds::{JOB_KINDS, Role};
 
 use crate::delivery::StoredWake;
 

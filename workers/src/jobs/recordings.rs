@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use yunling_app::recordings;
 use yunling_store::StoreError;
-use yunling_store::recordings::RecordingLocation;
+use yunling_store::conversations::recordings::RecordingLocation;
 
 use super::context::JobContext;
 use super::worker::Job;

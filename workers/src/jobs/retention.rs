@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use yunling_app::request_log;
+use yunling_app::system::request_log;
 use yunling_domain::Micros;
-use yunling_store::{
-    BULK_ROWS, DatabaseTransaction, JobPool, Lane, StoreError, attempts, endpoints, idempotency,
-    sip_traces, trace_contexts,
-};
+use yunling_store::conversations::sip_traces;
+use yunling_store::deliveries::endpoints;
+use yunling_store::requests::{idempotency, trace_contexts};
+use yunling_store::{BULK_ROWS, DatabaseTransaction, JobPool, Lane, StoreError, attempts};
 
 use super::context::JobContext;
 use super::worker::Job;

@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::{batches, campaigns, jobs};
+use yunling_app::jobs;
+use yunling_app::outbound::{batches, campaigns};
 use yunling_store::StoreError;
 use yunling_store::deliveries::platform_side::next_due_at;
 

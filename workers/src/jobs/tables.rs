@@ -1,6 +1,7 @@
 //! Migration of the apalis tables, which share our database.
 
-use yunling_store::{JobPool, Store, StoreError, Unavailability, prerequisites};
+use yunling_store::db::prerequisites;
+use yunling_store::{JobPool, Store, StoreError, Unavailability};
 
 use super::{postgres, sqlite};
 

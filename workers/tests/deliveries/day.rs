@@ -1,7 +1,8 @@
 use std::net::TcpListener;
 
 use yunling_domain::Micros;
-use yunling_store::deliveries::{DeliveryState, platform_side::next_due_at};
+use yunling_store::deliveries::DeliveryState;
+use yunling_store::deliveries::platform_side::next_due_at;
 use yunling_workers::Workers;
 
 use crate::receiver::{OK, Receiver};

@@ -1,10 +1,11 @@
 use std::sync::Arc;
 
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::CdrFilter;
+use yunling_store::cdrs::exports::{ExportFormat, NewExport};
+use yunling_store::cdrs::{CdrFilter, exports};
 use yunling_store::deliveries::DeliveryState;
-use yunling_store::exports::{self, ExportFormat, NewExport};
-use yunling_store::idempotency::{self, IdempotencyKey, KeyState};
+use yunling_store::requests::idempotency;
+use yunling_store::requests::idempotency::{IdempotencyKey, KeyState};
 use yunling_store::{JobPool, Lane};
 use yunling_workers::Workers;
 

@@ -18,11 +18,13 @@ use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::db::test_database;
+use yunling_store::deliveries::endpoints::Endpoint;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
-use yunling_store::deliveries::{self, Delivery, DeliveryState, NewDelivery};
-use yunling_store::endpoints::{self, Endpoint};
-use yunling_store::{JobPool, Lane, OpenOptions, PageRequest, Store, TimeRange, test_database};
+use yunling_store::deliveries::{self, Delivery, DeliveryState, NewDelivery, endpoints};
+use yunling_store::{JobPool, Lane, OpenOptions, PageRequest, Store, TimeRange};
 use yunling_workers::{Deliveries, DeliverySettings};
 
 pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";

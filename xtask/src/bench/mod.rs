@@ -33,9 +33,9 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
+use table::Row;
 
 use crate::workspace::{Workspace, run};
-use table::Row;
 
 /// Run a benchmark.
 #[derive(clap::Args)]

@@ -1,8 +1,9 @@
 //! The crate dependency graph, from the output of `cargo metadata`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use anyhow::{Context, Result};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A workspace crate's direct and transitive dependencies.
 #[derive(Debug, Default, Clone)]
@@ -89,8 +90,9 @@ fn has_kind(dependency: &Value, wanted: &str) -> bool {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn dev_dependencies_are_separate_and_linking_is_transitive() {

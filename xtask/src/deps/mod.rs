@@ -5,9 +5,10 @@ mod features;
 mod graph;
 mod sources;
 
+use anyhow::{Result, bail};
+
 use crate::dist::host_triple;
 use crate::workspace::Workspace;
-use anyhow::{Result, bail};
 
 /// Checks the crate graph and the source files, and reports every violation.
 pub(crate) fn run(workspace: &Workspace) -> Result<()> {

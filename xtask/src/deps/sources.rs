@@ -1,8 +1,9 @@
 //! Rules checked on the source text: where the SIP stack may be used, which APIs pure code must not
 //! call, and file length.
 
-use anyhow::{Context, Result};
 use std::path::Path;
+
+use anyhow::{Context, Result};
 
 /// A longer file needs a line that starts with [`LONG_BECAUSE`] in its first `HEAD_LINES` lines.
 const MAX_LINES: usize = 500;

@@ -1,8 +1,9 @@
 //! The model of openapi.json that the SDK generators use.
 
+use std::sync::LazyLock;
+
 use anyhow::{Context, Result};
 use serde_json::{Map, Value};
-use std::sync::LazyLock;
 
 const SCHEMA_REF_PREFIX: &str = "#/components/schemas/";
 /// The path prefix and parameter in the published API that the client fills with its own account.
@@ -252,8 +253,9 @@ fn parse_path(path: &str) -> Vec<PathSegment<'_>> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn own_account_segment_is_distinguished_from_arguments() {

@@ -9,9 +9,10 @@ mod formatting;
 mod python;
 mod typescript;
 
+use anyhow::{Context, Result, bail};
+
 use crate::openapi::{self, DESCRIPTION};
 use crate::workspace::Workspace;
-use anyhow::{Context, Result, bail};
 
 /// Write or compare the generated files.
 #[derive(clap::Args)]

@@ -1,11 +1,13 @@
 //! The TypeScript SDK generator.
 
+use std::fmt::Write as _;
+
+use serde_json::Value;
+
 use super::api::{
     Api, Body, Operation, Parameter, PathSegment, ResponseBody, members, ref_type_name, text,
 };
 use super::formatting::{camel_case, prefix_lines};
-use serde_json::Value;
-use std::fmt::Write as _;
 
 const FILE_HEADER: &str =
     "// Written by `cargo xtask sdk` from openapi/openapi.json: change the API, not this file.\n";

@@ -1,9 +1,10 @@
 //! Starts cargo and other build tools.
 
-use anyhow::{Context, Result, bail};
 use std::ffi::OsStr;
 use std::path::Path;
 use std::process::Command;
+
+use anyhow::{Context, Result, bail};
 
 /// The cargo that started this program, set to run in `folder` and to build into `target_dir`.
 pub fn cargo(folder: &Path, target_dir: &Path) -> Command {

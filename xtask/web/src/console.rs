@@ -1,10 +1,12 @@
 //! Compiles the console to WebAssembly and bundles it for browsers.
 
-use crate::command::{self, run};
-use anyhow::Result;
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
+
+use anyhow::Result;
+
+use crate::command::{self, run};
 
 /// The console's sources, relative to the root of the clone.
 pub const SOURCES: &str = "console";

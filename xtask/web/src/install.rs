@@ -1,12 +1,14 @@
 //! Builds the web assets for `cargo install`. It writes nothing to the source tree and installs no
 //! system packages.
 
-use crate::console::{self, Toolchain};
-use crate::{phonekit, sources};
-use anyhow::{Context, Result, bail};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+use anyhow::{Context, Result, bail};
+
+use crate::console::{self, Toolchain};
+use crate::{phonekit, sources};
 
 /// Set to `1` to embed only what `cargo xtask` has already built, which may be nothing.
 pub const SKIP_ENV_VAR: &str = "YUNLING_SKIP_WEB_BUILD";

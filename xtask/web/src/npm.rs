@@ -1,10 +1,12 @@
 //! Installs npm packages from a committed lock file.
 
-use crate::command::run;
-use anyhow::{Context, Result};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use crate::command::run;
 
 /// A copy of the lock file that `node_modules` was installed from.
 const STAMP: &str = ".installed-from";

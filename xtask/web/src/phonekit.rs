@@ -1,10 +1,12 @@
 //! Bundles PhoneKit with npm.
 
-use crate::command::run;
-use crate::npm;
-use anyhow::Result;
 use std::path::Path;
 use std::process::Command;
+
+use anyhow::Result;
+
+use crate::command::run;
+use crate::npm;
 
 /// PhoneKit's sources, relative to the root of the clone.
 pub const SOURCES: &str = "phonekit";

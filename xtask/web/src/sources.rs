@@ -1,9 +1,10 @@
 //! The build inputs of the console and PhoneKit, and whether a build is up to date.
 
-use anyhow::{Context, Result};
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
 
 /// The file in a build that holds the hash of its sources.
 pub const STAMP: &str = "sources";

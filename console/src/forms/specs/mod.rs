@@ -7,9 +7,9 @@ mod defaults;
 mod flow;
 mod platform;
 
-use crate::lang::t;
-
 pub use defaults::default;
+
+use crate::lang::t;
 
 /// The presentation of one field.
 pub struct FieldSpec {

@@ -3,6 +3,7 @@
 mod new;
 
 use leptos::prelude::*;
+pub use new::page as new;
 
 use super::campaigns::{pause_reason, progress, state_badge};
 use crate::api::operations::{cancel_batch, get_batch, list_batches, pause_batch, resume_batch};
@@ -13,8 +14,6 @@ use crate::components::{
 };
 use crate::lang::t;
 use crate::{session, time};
-
-pub use new::page as new;
 
 pub fn page() -> AnyView {
     let found = load(|| list_batches().param("limit", "50").param("cursor", &cursor())).poll(5);

@@ -14,8 +14,7 @@ use crate::components::{
     FormValues, Load, Mutation, checkbox, choice, dialog, form, icon, link, load, text,
 };
 use crate::lang::{is_english, t};
-use crate::router;
-use crate::time;
+use crate::{router, time};
 
 /// The export button, with a dialog for the options and the progress.
 pub fn button(applications: Load<ApplicationResources>) -> AnyView {

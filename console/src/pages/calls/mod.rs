@@ -8,6 +8,7 @@ mod push;
 mod scheduled;
 mod searches;
 
+pub use exports::page as exports;
 use leptos::prelude::*;
 
 use crate::api::operations::{list_applications, list_cdrs};
@@ -16,8 +17,6 @@ use crate::components::{cursor, empty_state, filters, link, load, page_header, p
 use crate::lang::t;
 use crate::pages::try_it::test_call_link;
 use crate::{router, time};
-
-pub use exports::page as exports;
 
 pub fn page() -> AnyView {
     let found =

@@ -6,8 +6,7 @@ use crate::api::operations::push_cdrs;
 use crate::api::types::CdrPush;
 use crate::components::{FormValues, Mutation, datetime, dialog, form, icon, nothing, toast};
 use crate::lang::t;
-use crate::router;
-use crate::{session, time};
+use crate::{router, session, time};
 
 /// The button and its dialog, for users who may resend callbacks.
 pub fn button() -> AnyView {

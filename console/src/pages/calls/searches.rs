@@ -5,9 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::components::{FormValues, Mutation, dialog, form, icon, text};
 use crate::lang::t;
-use crate::router;
-use crate::session;
 use crate::theme::{load_pref, save_pref};
+use crate::{router, session};
 
 /// The key is per user and account: people may share a browser or switch accounts, and queries
 /// contain phone numbers and account-specific applications.

@@ -11,7 +11,9 @@ mod report;
 mod runs;
 mod settings;
 
+pub use detail::page as detail_page;
 use leptos::prelude::*;
+pub use new::page as new;
 
 use crate::api::operations::list_campaigns;
 use crate::api::types::{Campaign, CampaignCounts, CampaignSummary};
@@ -22,9 +24,6 @@ use crate::components::{
 use crate::lang::t;
 use crate::router::part;
 use crate::{session, time};
-
-pub use detail::page as detail_page;
-pub use new::page as new;
 
 /// The scope required to create and control campaigns.
 const SCOPE: &str = "notices:send";

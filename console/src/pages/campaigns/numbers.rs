@@ -9,8 +9,7 @@ use crate::components::{
     listing, load, nothing, text,
 };
 use crate::lang::t;
-use crate::router;
-use crate::time;
+use crate::{router, time};
 
 const FILTERS: [&str; 2] = ["search", "status"];
 

@@ -8,8 +8,7 @@ use crate::api::types::{
 };
 use crate::components::{code, empty_state, load, nothing};
 use crate::lang::t;
-use crate::theme;
-use crate::time;
+use crate::{theme, time};
 
 const LEFT: f64 = 72.0;
 /// The distance between two lanes, on wide and narrow screens.

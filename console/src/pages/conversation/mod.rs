@@ -12,6 +12,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
+pub use hang_up::HangUp;
 use leptos::prelude::*;
 use yunling_console_pure::national;
 
@@ -24,10 +25,7 @@ use crate::components::{
     Load, Tone, badge, facts, id_chip, load, nothing, page_header, section, tabs,
 };
 use crate::lang::{is_english, t};
-use crate::router;
-use crate::{labels, session, time};
-
-pub use hang_up::HangUp;
+use crate::{labels, router, session, time};
 
 /// The delay before an interrupted event stream is reopened.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);

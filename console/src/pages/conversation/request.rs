@@ -17,6 +17,6 @@ pub fn view(request_id: &str) -> AnyView {
                 nothing(),
             );
         };
-        crate::pages::audit::request_details(request)
+        crate::pages::account::audit::request_details(request)
     })
 }

@@ -8,9 +8,8 @@ use super::kinds::ResourceKind;
 use crate::api::operations::{get_policy, retire_webhook_secret, rotate_webhook_secret};
 use crate::components::{button, confirm, link, load, nothing, section, toast};
 use crate::lang::t;
-use crate::pages::keys::one_time_secret;
-use crate::router;
-use crate::session;
+use crate::pages::account::keys::one_time_secret;
+use crate::{router, session};
 
 /// The header actions that are specific to a kind.
 pub fn actions(path: &str, resource: &Resource) -> AnyView {

@@ -54,7 +54,7 @@ pub fn new(kind: ResourceKind) -> AnyView {
     let created = RwSignal::new(None::<WriteResult>);
     // Preserves the input while another tab replaces the form.
     let draft = StoredValue::new(json!({}));
-    let return_path = crate::pages::setup::return_path();
+    let return_path = crate::pages::platform::setup::return_path();
     let next = move |written: &WriteResult| {
         return_path.map_or_else(
             || format!("/{}/{}", kind.path, part(&written.resource.key)),

@@ -9,11 +9,13 @@ mod kinds;
 mod plan;
 mod yaml;
 
+pub use extra::switch_to;
+use kinds::{ResourceKind, find_kind};
 use leptos::prelude::*;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-use super::users;
+use super::account::users;
 use crate::api::Request;
 use crate::components::{
     Column, Tone, badge, button, column, column_with, confirm, copy, cursor, empty_state, id_chip,
@@ -23,9 +25,6 @@ use crate::forms::{self, value_label};
 use crate::lang::t;
 use crate::router::part;
 use crate::{router, session, time};
-
-pub use extra::switch_to;
-use kinds::{ResourceKind, find_kind};
 
 /// A resource of any kind.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -252,7 +251,7 @@ pub fn detail_page(path: &str, key: &str) -> Option<AnyView> {
             })
         });
         let credentials = (kind.path == "applications")
-            .then(|| super::credentials::card(Some(item.key.as_str())));
+            .then(|| super::account::credentials::card(Some(item.key.as_str())));
         let can_detach = kind.can_manage() && kind.can_edit_resource(&item);
         let detach = item.owner.strip_prefix("file:").filter(|_| can_detach).map(|set| {
             let key = item.key.clone();

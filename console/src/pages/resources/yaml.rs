@@ -4,8 +4,7 @@ use leptos::prelude::*;
 use yunling_console_pure::resource_name;
 
 use super::kinds::ResourceKind;
-use super::plan;
-use super::{Resource, WriteResult};
+use super::{Resource, WriteResult, plan};
 use crate::api::Raw;
 use crate::components::{
     FormValues, Load, Mutation, error_view, form, save_file, skeleton, textarea, toast, unsaved,

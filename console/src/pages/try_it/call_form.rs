@@ -6,6 +6,8 @@ use leptos::prelude::*;
 use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
 
+use super::outcome::{LastCall, extract_conversation_id, extract_request_id};
+use super::{CallKind, FormOptions};
 use crate::api::Request;
 use crate::api::operations::{create_conversation, create_voice_captcha};
 use crate::api::types::{CaptchaRequest, Click2Call, NewConversation};
@@ -14,9 +16,6 @@ use crate::forms::{ApiDescription, SchemaForm};
 use crate::lang::t;
 use crate::session;
 use crate::theme::load_pref;
-
-use super::outcome::{LastCall, extract_conversation_id, extract_request_id};
-use super::{CallKind, FormOptions};
 
 /// The storage key for the application last used in this account.
 pub fn application_storage_key() -> String {

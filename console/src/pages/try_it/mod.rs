@@ -4,17 +4,15 @@ mod call_form;
 mod inbound;
 mod outcome;
 
+pub use inbound::link as inbound_link;
 use leptos::prelude::*;
+use outcome::LastCall;
 
 use crate::api::operations::{list_applications, list_caller_ids};
 use crate::api::types::{ApplicationResources, CallerIdResources};
 use crate::components::{Load, empty_state, icon, link, load, nothing, page_header, skeleton};
 use crate::lang::t;
-use crate::router;
-use crate::session;
-
-pub use inbound::link as inbound_link;
-use outcome::LastCall;
+use crate::{router, session};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum CallKind {
@@ -83,8 +81,8 @@ pub fn page() -> AnyView {
         }
         layout(call_kind, form_options(applications, numbers.get()), last_call)
     };
-    let back =
-        super::setup::return_path().map(|to| link(to, "left", t("返回初始设置", "Back to setup")));
+    let back = super::platform::setup::return_path()
+        .map(|to| link(to, "left", t("返回初始设置", "Back to setup")));
     let actions = view! { {back}{inbox(applications)} };
     view! { {header(actions.into_any())}{applications.show(content)} }.into_any()
 }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use serde::de::DeserializeOwned;
 
+use super::call_form::application_storage_key;
 use crate::api::operations::act_on_conversation;
 use crate::api::types::{CancelCall, ConversationAction, ConversationEnvelope, Envelope};
 use crate::api::{Failure, Request};
@@ -11,8 +12,6 @@ use crate::lang::t;
 use crate::pages::conversation::timeline_view;
 use crate::session;
 use crate::theme::save_pref;
-
-use super::call_form::application_storage_key;
 
 /// The most recent test call: its ID, its application and the equivalent curl command.
 #[derive(Clone, Copy)]

@@ -2,20 +2,21 @@
 //! mints them. They carry their own claims, are signed rather than stored, and become invalid when
 //! the issuing API key is revoked or the account token is rotated.
 
+use aws_lc_rs::{digest, hmac};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use serde::{Deserialize, Serialize};
+use yunling_domain::error_code::{
+    ACCOUNT_MISMATCH, INTERNAL, SCOPE_MISSING, TOKEN_EXPIRED, UNAUTHORIZED, UNKNOWN_APPLICATION,
+};
+use yunling_domain::requests::click_parameter::user_data;
+use yunling_domain::{AccountId, ApplicationId, Micros};
+
 use crate::auth::{AuthFailure, Dial, Granted, PageGrant, Principal, Scope, Scopes};
 use crate::config::directory::Directory;
 use crate::requests::fields::{bad_field, parameter_error, parse_dialable_number};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
-use aws_lc_rs::{digest, hmac};
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use serde::{Deserialize, Serialize};
-use yunling_domain::click_parameter::user_data;
-use yunling_domain::error_code::{
-    ACCOUNT_MISMATCH, INTERNAL, SCOPE_MISSING, TOKEN_EXPIRED, UNAUTHORIZED, UNKNOWN_APPLICATION,
-};
-use yunling_domain::{AccountId, ApplicationId, Micros};
 
 /// Lets people and secret scanners recognise a browser token.
 pub const PREFIX: &str = "ylb_";
@@ -257,11 +258,12 @@ fn key(app: &App) -> hmac::Key {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
+
     use super::*;
     use crate::accounts;
     use crate::auth::{ManageKeys, authenticate_basic};
     use crate::fakes::{ACCOUNT, APPID, World};
-    use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 
     fn caller_with_key(world: &World, key: &str) -> Granted<Dial> {
         let login = base64::engine::general_purpose::STANDARD.encode(format!("{ACCOUNT}:{key}"));

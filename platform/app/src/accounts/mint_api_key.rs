@@ -1,17 +1,20 @@
 //! Mints an API key. It works as its account's Basic password, and its scopes never exceed its
 //! creator's.
 
+use std::collections::BTreeSet;
+
+use serde_json::json;
+use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MISSING_PARAMETER, SCOPE_MISSING};
+use yunling_store::StoreError;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::credentials::{Credential, CredentialKind};
+use yunling_store::accounts::{audit, credentials};
+
 use crate::auth::{Granted, ManageKeys, Scope};
 use crate::config::directory::AllowedAddresses;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
-use serde_json::json;
-use std::collections::BTreeSet;
-use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MISSING_PARAMETER, SCOPE_MISSING};
-use yunling_store::StoreError;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::credentials::{self, Credential, CredentialKind};
 
 /// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "mintApiKey";
@@ -120,11 +123,12 @@ fn too_many_keys() -> AppError {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::AccountId;
+
     use super::*;
     use crate::accounts;
     use crate::auth::{Principal, Scopes};
     use crate::fakes::{ACCOUNT, World};
-    use yunling_domain::AccountId;
 
     #[tokio::test]
     async fn a_key_grants_only_its_own_scopes() {

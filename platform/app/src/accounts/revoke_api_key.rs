@@ -1,10 +1,12 @@
 //! Revokes an API key.
 
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::Lane;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::{audit, credentials};
+
 use crate::auth::{Granted, ManageKeys};
 use crate::{App, AppError};
-use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::{Lane, credentials};
 
 /// Revokes the account's key with this ID. Idempotent.
 ///

@@ -2,18 +2,21 @@
 //! full-access tokens. Customers who cannot update all clients at once should give them API keys
 //! first.
 
+use serde_json::json;
+use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
+use yunling_domain::{AccountId, Micros};
+use yunling_store::Lane;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::credentials::CredentialKind;
+use yunling_store::accounts::{audit, credentials};
+use yunling_store::config::resources;
+use yunling_store::config::resources::NewResource;
+
 use crate::auth::{Granted, ManageKeys, Scopes};
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{ApiKey, PlainSecret};
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
-use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::credentials::CredentialKind;
-use yunling_store::resources::{self, NewResource};
-use yunling_store::{Lane, credentials};
 
 /// Mints a token and revokes all of the account's earlier tokens.
 ///
@@ -105,10 +108,11 @@ pub(crate) fn token_credential(
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::AccountId;
+
     use super::*;
     use crate::auth::{Principal, Scope};
     use crate::fakes::{ACCOUNT, TENANT, TOKEN, World};
-    use yunling_domain::AccountId;
 
     #[tokio::test]
     async fn new_token_replaces_the_old_one() {

@@ -2,17 +2,20 @@
 //! signed with both the new and the previous secret. Once the receiver has the new one, `Finish`
 //! drops the previous one.
 
+use serde_json::json;
+use yunling_domain::ApplicationId;
+use yunling_domain::error_code::{CONFLICT, INTERNAL, NOT_FOUND};
+use yunling_store::Lane;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::config::resources;
+use yunling_store::config::resources::{NewResource, Resource};
+
 use crate::auth::{Granted, ManageKeys};
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::{SealedSecret, StoredDoc, StoredSecret, seal_context};
 use crate::secrets::{PlainSecret, WebhookSecret};
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::ApplicationId;
-use yunling_domain::error_code::{CONFLICT, INTERNAL, NOT_FOUND};
-use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::resources::{self, NewResource, Resource};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RotationStep {
@@ -119,9 +122,10 @@ fn finish(doc: &mut StoredDoc) {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::AccountId;
+
     use super::*;
     use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-    use yunling_domain::AccountId;
 
     fn keys(world: &World) -> Vec<String> {
         let directory = world.app.directory();

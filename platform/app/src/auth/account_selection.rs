@@ -1,10 +1,11 @@
 //! Selects the account in which a caller acts: its own, or a sub-account.
 
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED};
+
 use super::{Granted, Principal, Scope, ScopeKind, Scopes};
 use crate::AppError;
 use crate::config::directory::Directory;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED};
 
 /// Resolves the requested account for a caller of the account `own`.
 ///

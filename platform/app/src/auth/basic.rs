@@ -1,18 +1,19 @@
 //! RFC 7617 Basic authorization for the published API (RESOLUTIONS.md, "authorization"):
 //! `AccountSid:AccountToken`, where an API key may replace the token.
 
-use super::{Principal, Scopes};
-use crate::config::directory::{Credential, CredentialKind, Directory};
-use crate::secrets::PlainSecret;
-use crate::{App, AppError};
-use base64::Engine as _;
-use base64::alphabet;
-use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use std::net::IpAddr;
+
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use base64::{Engine as _, alphabet};
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED, ADDRESS_NOT_ALLOWED, UNAUTHORIZED,
 };
+
+use super::{Principal, Scopes};
+use crate::config::directory::{Credential, CredentialKind, Directory};
+use crate::secrets::PlainSecret;
+use crate::{App, AppError};
 
 /// Valid headers are about 100 characters long.
 const MAX_HEADER_BYTES: usize = 2_048;

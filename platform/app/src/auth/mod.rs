@@ -7,23 +7,24 @@ mod page_grant;
 mod role;
 mod signed_in;
 
+use std::collections::BTreeSet;
+use std::fmt;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+pub use basic::{AuthFailure, authenticate_basic};
+pub(crate) use basic::{find_credential, parse_basic};
+pub use page_grant::PageGrant;
+pub use signed_in::SignedIn;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::SCOPE_MISSING;
+
+use crate::AppError;
 pub use crate::config::scope::{
     Dial, ManageAccounts, ManageKeys, ManageUsers, ReadAudit, ReadCalls, ReadDeliveries, ReadMedia,
     ReadNumbers, ReadRecordings, ReadSettings, ResendDeliveries, Scope, ScopeKind, SendNotices,
     UnknownScope, WriteMedia, WriteSettings,
 };
-pub use basic::{AuthFailure, authenticate_basic};
-pub(crate) use basic::{find_credential, parse_basic};
-pub use page_grant::PageGrant;
-pub use signed_in::SignedIn;
-
-use crate::AppError;
-use std::collections::BTreeSet;
-use std::fmt;
-use std::marker::PhantomData;
-use std::sync::Arc;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::SCOPE_MISSING;
 
 /// An authenticated caller, acting for one account.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,12 +1,14 @@
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{ACCOUNT_MISMATCH, SCOPE_MISSING};
+
 use super::account_selection::{account_mismatch, own_or_sub_account};
 use super::{Granted, Operator, ScopeKind, Scopes};
 use crate::AppError;
 use crate::config::directory::{Directory, User};
 use crate::config::documents::Role;
-use std::marker::PhantomData;
-use std::sync::Arc;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{ACCOUNT_MISMATCH, SCOPE_MISSING};
 
 /// A signed-in user.
 #[derive(Debug, Clone)]

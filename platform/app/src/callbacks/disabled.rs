@@ -1,10 +1,11 @@
 //! Emails an account's administrators when a callback receiver is disabled.
 
+use yunling_domain::AccountId;
+
 use crate::App;
 use crate::config::directory::Directory;
 use crate::config::documents::Role;
 use crate::mail::alerts;
-use yunling_domain::AccountId;
 
 /// Why callbacks to a receiver were stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

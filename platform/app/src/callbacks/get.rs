@@ -1,10 +1,11 @@
 //! Reads one callback delivery and its attempts.
 
-use crate::auth::{Granted, ReadDeliveries};
-use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::deliveries::{self, Delivery};
+
+use crate::auth::{Granted, ReadDeliveries};
+use crate::{App, AppError};
 
 /// Returns the delivery with this `webhook-id`, and its attempts, oldest first.
 ///

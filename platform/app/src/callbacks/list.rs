@@ -1,9 +1,10 @@
 //! Lists an account's callback deliveries, newest first.
 
-use crate::auth::{Granted, ReadDeliveries};
-use crate::{App, AppError};
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter};
 use yunling_store::{Page, PageRequest};
+
+use crate::auth::{Granted, ReadDeliveries};
+use crate::{App, AppError};
 
 /// Returns one page of the deliveries that match the filter.
 ///

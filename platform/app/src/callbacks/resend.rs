@@ -1,13 +1,15 @@
 //! Resends callbacks with the same ID and body: one, or all failing ones that match a filter.
 
+use serde_json::json;
+use yunling_domain::{AccountId, Micros};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::deliveries::{self, DeliveryFilter, Resend};
+use yunling_store::{BULK_ROWS, Cursor, Lane, StoreError};
+
 use crate::auth::{Granted, ResendDeliveries};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::deliveries::{self, DeliveryFilter, Resend};
-use yunling_store::{BULK_ROWS, Cursor, Lane, StoreError};
 
 /// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "resendCallbackDeliveries";

@@ -1,15 +1,17 @@
 //! A test event for one of an application's callback URLs.
 
-use super::urls;
-use crate::auth::{Granted, ResendDeliveries};
-use crate::secrets::WebhookSecret;
-use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
 use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::deliveries::UrlSource;
+
+use super::urls;
+use crate::auth::{Granted, ResendDeliveries};
+use crate::secrets::WebhookSecret;
+use crate::{App, AppError};
 
 /// An event that is ready to be sent.
 #[derive(Debug)]

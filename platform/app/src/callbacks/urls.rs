@@ -1,8 +1,9 @@
 //! Chooses a callback's URL: the request's own, or else the application's current one.
 
-use crate::config::directory::Application;
 use serde_json::Value;
 use yunling_store::deliveries::UrlSource;
+
+use crate::config::directory::Application;
 
 /// Returns the application's URL for one kind of callback.
 pub fn application_url(application: &Application, source: UrlSource) -> Option<&str> {

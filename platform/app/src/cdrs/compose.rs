@@ -1,20 +1,21 @@
 //! Builds published CDRs from rows, a page at a time, in a few queries regardless of the page size.
 
-use crate::App;
+use std::collections::{BTreeSet, HashMap};
+
+use yunling_domain::conversation::ByeType;
+use yunling_domain::records::cdr::{CdrEnding, CdrFacts, CdrLegFacts, CdrObject};
+use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::centre::dispositions::{self, Dispositions};
+use yunling_store::conversations::recordings::Recording;
+use yunling_store::conversations::{conversation_ends, conversation_starts};
+use yunling_store::{RequestKind, StoreError, campaigns, requests};
+
 use crate::auth::{Granted, ReadCalls, Scope, Scopes};
 use crate::compliance::number_privacy;
 use crate::compliance::number_privacy::national;
-use crate::recordings;
-use std::collections::{BTreeSet, HashMap};
-use yunling_domain::cdr::{CdrEnding, CdrFacts, CdrLegFacts, CdrObject};
-use yunling_domain::conversation::ByeType;
-use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
-use yunling_store::calls::{self, Cdr};
-use yunling_store::centre::dispositions::{self, Dispositions};
-use yunling_store::recordings::Recording;
-use yunling_store::{
-    RequestKind, StoreError, campaigns, conversation_ends, conversation_starts, requests,
-};
+use crate::{App, recordings};
 
 /// The parts of a record that its reader may see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -226,7 +227,9 @@ pub(crate) async fn load_details(
     let reasons = conversation_ends::reasons(reader, account, &ids).await?;
     details.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
     if visibility.recordings {
-        let found = yunling_store::recordings::for_conversations(reader, account, &ids).await?;
+        let found =
+            yunling_store::conversations::recordings::for_conversations(reader, account, &ids)
+                .await?;
         // Reversed, so that the first recording of each conversation stays in the map.
         details.recordings = found
             .into_iter()

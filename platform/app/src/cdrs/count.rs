@@ -1,8 +1,9 @@
 //! Adds ended calls to the overview's counts, and deletes old counts.
 
-use crate::App;
-use yunling_store::call_counts::platform_side::{purge, roll_up};
+use yunling_store::cdrs::call_counts::platform_side::{purge, roll_up};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
+
+use crate::App;
 
 const RETENTION_DAYS: i64 = 400;
 

@@ -1,14 +1,15 @@
 //! Reads one CDR, by its conversation or by any of its calls.
 
-use super::compose::Visibility;
-use crate::auth::{Granted, ReadCalls};
-use crate::cdrs;
-use crate::{App, AppError};
-use yunling_domain::cdr::CdrObject;
 use yunling_domain::error_code::NOT_FOUND;
+use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{AccountId, CallId, ConversationId};
 use yunling_store::StoreError;
-use yunling_store::calls::{self, Cdr};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::Cdr;
+
+use super::compose::Visibility;
+use crate::auth::{Granted, ReadCalls};
+use crate::{App, AppError, cdrs};
 
 /// Returns the record for a `conversationSid`, `callSid` or `callid`.
 ///

@@ -1,14 +1,16 @@
 //! Reads one call: queued, live or ended.
 
-use crate::auth::{Granted, ReadCalls};
-use crate::compliance::number_privacy;
-use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{CallId, ConversationId};
 use yunling_store::attempts::{self, Attempt};
-use yunling_store::calls::{self, Cdr};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations;
+
+use crate::auth::{Granted, ReadCalls};
+use crate::compliance::number_privacy;
+use crate::{App, AppError};
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum CallView {

@@ -1,10 +1,12 @@
 //! Lists an account's call records, newest first.
 
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::{CallFilter, Cdr};
+use yunling_store::{Page, PageRequest};
+
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::{App, AppError};
-use yunling_store::calls::{self, CallFilter, Cdr};
-use yunling_store::{Page, PageRequest};
 
 /// Returns one page of the records that match the filter.
 ///

@@ -1,20 +1,22 @@
 //! Pushes CDRs again as callbacks: one as it was originally sent, or up to 500 in one callback. A
 //! range is pushed by an export with the format `push`.
 
+use std::collections::BTreeSet;
+
+use serde_json::json;
+use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER, NO_CDR_URL};
+use yunling_domain::{AccountId, ApplicationId, IdKind};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::deliveries::{self, NewDelivery};
+use yunling_store::{Lane, RequestKind, StoreError};
+
 use super::compose::Visibility;
 use super::exports::{MAX_RECORDS, batch, by_application, push_url};
 use crate::auth::{Granted, ResendDeliveries};
-use crate::cdrs;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
-use crate::{App, AppError};
-use serde_json::json;
-use std::collections::BTreeSet;
-use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER, NO_CDR_URL};
-use yunling_domain::{AccountId, ApplicationId, IdKind};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::calls::Cdr;
-use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::{Lane, RequestKind, StoreError};
+use crate::{App, AppError, cdrs};
 
 /// The operation name under which idempotency keys are stored. Push exports use it too.
 pub(crate) const ROUTE: &str = "pushCdrs";

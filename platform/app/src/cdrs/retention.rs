@@ -1,12 +1,13 @@
 //! Deletes expired call records, with their conversations' event logs, callbacks and requests.
 //! Recordings have their own retention.
 
-use crate::App;
 use yunling_domain::{AccountId, Micros};
+use yunling_store::accounts::credentials::platform_side::deleted_accounts;
 use yunling_store::cdrs::platform_side;
 use yunling_store::centre::retention;
-use yunling_store::credentials::platform_side::deleted_accounts;
 use yunling_store::{Cursor, Lane, StoreError};
+
+use crate::App;
 
 /// With their event logs, callbacks and requests, this is about 500 rows.
 const CALLS_PER_WRITE: u64 = 100;

@@ -1,13 +1,14 @@
 //! Searches an account's CDRs, one per conversation, newest first.
 
-use super::compose::Visibility;
-use crate::auth::{Granted, ReadCalls};
-use crate::{App, AppError};
-use yunling_domain::cdr::CdrObject;
 use yunling_domain::error_code::BAD_PARAMETER;
+use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::{self, CdrFilter, MAX_SCANNED_ROWS, SearchPage, SearchWindow};
 use yunling_store::{Cursor, PageRequest, StoreError};
+
+use super::compose::Visibility;
+use crate::auth::{Granted, ReadCalls};
+use crate::{App, AppError};
 
 /// A page of records.
 #[derive(Debug, Clone)]

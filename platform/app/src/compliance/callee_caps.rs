@@ -2,18 +2,21 @@
 //! are checked on arrival; notices and batches are checked just before dialling. Campaigns apply
 //! the same list, history and caps in their own decision.
 
-use crate::App;
-use crate::config::directory::Account;
-use chrono_tz::Tz;
 use std::collections::HashMap;
+
+use chrono_tz::Tz;
 use yunling_domain::campaign::{Caps, PastCall, Zones};
 use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{AccountId, CallId, Micros, Number};
 use yunling_store::campaigns::platform_side::{lock_callees, past_calls};
+use yunling_store::cdrs::calls;
+use yunling_store::compliance::do_not_call;
 use yunling_store::{
     ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts,
-    calls, do_not_call,
 };
+
+use crate::App;
+use crate::config::directory::Account;
 
 /// Returns the callee's do-not-call and cap status for the gate. Calls that the callee requested
 /// are exempt.

@@ -7,7 +7,8 @@ use yunling_assets::area;
 use yunling_domain::campaign::{CallerIdChoice, CallerIdRules, PastCall, PoolCallerId};
 use yunling_domain::error_code::CALLER_ID_NOT_FOR_APPLICATION;
 use yunling_domain::{AccountId, Micros, Number};
-use yunling_store::{StoreError, caller_ids};
+use yunling_store::StoreError;
+use yunling_store::compliance::caller_ids;
 
 use crate::config::directory::{Account, Application};
 use crate::requests::fields::{FieldText, bad_field, optional};

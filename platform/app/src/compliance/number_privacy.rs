@@ -1,19 +1,22 @@
 //! Number masking for calls made with `maskedCallee`. A client without the `numbers:read` scope
 //! sees `138****0001`. The database stores the full number.
 
-use crate::auth::{Granted, ReadCalls, Scope};
-use crate::{App, AppError};
 use std::collections::BTreeSet;
+
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::numbers::masked;
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::attempts::Attempt;
-use yunling_store::calls::Cdr;
-use yunling_store::conversation_starts::{self, ConversationStart};
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::conversation_starts;
+use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::Request;
 use yunling_store::{RequestKind, StoreError};
+
+use crate::auth::{Granted, ReadCalls, Scope};
+use crate::{App, AppError};
 
 /// Whether the client may see unmasked numbers.
 pub(crate) fn can_see_numbers(caller: &Granted<ReadCalls>) -> bool {

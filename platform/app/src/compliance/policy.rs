@@ -1,10 +1,11 @@
 //! The limits and defaults that apply to an account, and the source of each.
 
+use serde_json::{Value, json};
+use yunling_domain::error_code::NOT_FOUND;
+
 use crate::auth::{Granted, ReadSettings};
 use crate::config::settings::CampaignHours;
 use crate::{App, AppError};
-use serde_json::{Value, json};
-use yunling_domain::error_code::NOT_FOUND;
 
 /// The source of a rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

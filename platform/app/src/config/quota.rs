@@ -1,9 +1,10 @@
 //! Quotas on the resources that an account creates itself.
 
+use yunling_domain::error_code::CONFLICT;
+use yunling_store::config::resources;
+
 use super::documents::ResourceKind;
 use crate::{App, AppError};
-use yunling_domain::error_code::CONFLICT;
-use yunling_store::resources;
 
 /// The number of resources of one kind that an account may create itself. Each is held in every
 /// node's memory and is reread on any configuration change. The operator may add more.

@@ -1,15 +1,16 @@
 //! The stored form of a resource: its document's fields, its hashed or sealed secrets under the
 //! reserved key `secrets`, and the base for the next merge.
 
-use super::documents::Fields;
-use super::documents::{ResourceKind, SecretName};
-use crate::secrets::{Fingerprint, PasswordHash, SealedValue};
-use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use yunling_domain::Micros;
+
+use super::documents::{Fields, ResourceKind, SecretName};
+use crate::secrets::{Fingerprint, PasswordHash, SealedValue};
 
 /// The reserved key of a row's document.
 const SECRETS: &str = "secrets";
@@ -201,8 +202,9 @@ pub(crate) fn seal_context(
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn row_round_trips_and_redacts_secrets() {

@@ -1,11 +1,13 @@
 //! Limits on concurrent event streams. Each stream holds a permit, which is released on drop.
 
-use crate::{App, AppError};
-use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
+
+use parking_lot::Mutex;
 use yunling_domain::error_code::TOO_MANY_STREAMS;
 use yunling_domain::{AccountId, ConversationId};
+
+use crate::{App, AppError};
 
 /// Counts of open streams, by account and conversation. Bounded by the `http.event_streams` limits.
 #[derive(Clone, Default)]

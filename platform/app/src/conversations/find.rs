@@ -2,13 +2,15 @@
 //! application and, for a browser token, to the token's subject. Any other is reported as not
 //! found.
 
-use crate::auth::PageGrant;
-use crate::{App, AppError};
 use yunling_domain::error_code::{CONVERSATION_ELSEWHERE, NOT_FOUND, UNKNOWN_APPLICATION};
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
 use yunling_store::attempts::{self, AttemptState};
-use yunling_store::conversation_starts::{self, ConversationStart};
+use yunling_store::conversations::conversation_starts;
+use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::{RequestKind, requests};
+
+use crate::auth::PageGrant;
+use crate::{App, AppError};
 
 /// Like [`find_any`], but only for click-to-call.
 pub(crate) async fn find_click_to_call(

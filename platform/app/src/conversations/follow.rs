@@ -1,16 +1,9 @@
 //! Follows a conversation of any kind: replays its past events, then streams new ones until it
 //! ends. Every event stream is built on this.
 
-use super::event_streams;
-use super::event_streams::StreamPermit;
-use super::find;
-use super::timeline;
-use crate::accounts::sign_in;
-use crate::auth::{Granted, PageGrant, ReadCalls};
-use crate::compliance::number_privacy;
-use crate::{App, AppError};
 use std::collections::VecDeque;
 use std::time::Duration;
+
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::Instant;
@@ -18,6 +11,13 @@ use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
 use yunling_store::StoreError;
+
+use super::event_streams::StreamPermit;
+use super::{event_streams, find, timeline};
+use crate::accounts::sign_in;
+use crate::auth::{Granted, PageGrant, ReadCalls};
+use crate::compliance::number_privacy;
+use crate::{App, AppError};
 
 /// How often the conversation is polled. It may run on another node or end without an event, or the
 /// follower may have lagged and missed events.

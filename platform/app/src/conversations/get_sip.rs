@@ -1,14 +1,16 @@
 //! Reads a conversation's SIP messages: from memory while it is live, and from the database after
 //! it ends, if they were stored.
 
+use yunling_domain::ConversationId;
+use yunling_domain::error_code::{NOT_FOUND, SIP_TRACE_NOT_KEPT};
+use yunling_domain::sip_trace::{SipTrace, tenant};
+use yunling_store::conversations;
+use yunling_store::conversations::sip_traces;
+
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::config::settings::KeepPolicy;
 use crate::{App, AppError};
-use yunling_domain::ConversationId;
-use yunling_domain::error_code::{NOT_FOUND, SIP_TRACE_NOT_KEPT};
-use yunling_domain::sip_trace::{SipTrace, tenant};
-use yunling_store::{conversations, sip_traces};
 
 /// The role of the trace's reader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

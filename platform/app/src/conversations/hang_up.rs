@@ -1,13 +1,15 @@
 //! Hangs up a live conversation of any type, on whichever node it runs.
 
+use yunling_domain::ConversationId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND, SCOPE_MISSING};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::{Lane, attempts};
+
 use super::timeline::read_event_log;
 use crate::auth::{Dial, Granted, Scope};
 use crate::ports::Command;
 use crate::{App, AppError};
-use yunling_domain::ConversationId;
-use yunling_domain::error_code::{CONFLICT, NOT_FOUND, SCOPE_MISSING};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::{Lane, attempts};
 
 /// Ends every leg without waiting for the phones. Hanging up an ended conversation is not an error.
 ///

@@ -1,9 +1,10 @@
 //! In-memory event logs of this node's conversations. A log exists from the claim of the
 //! conversation's row until its CDR is written.
 
-use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId, Micros};

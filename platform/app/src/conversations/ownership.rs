@@ -4,7 +4,7 @@ use yunling_domain::centre::Agent;
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::error_code::SCOPE_MISSING;
 use yunling_store::attempts::{self, Attempt, AttemptState};
-use yunling_store::conversation_starts::ConversationStart;
+use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests;
 
 use crate::auth::{Dial, Granted};

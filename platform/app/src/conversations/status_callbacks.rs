@@ -1,16 +1,15 @@
 //! Status callbacks for click-to-call conversations: one for each state of each leg.
 
-use crate::App;
-use crate::callbacks;
-use crate::compliance::number_privacy::national;
-use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{CallStatus, StatusCallback, StatusFacts};
 use yunling_domain::numbers::masked;
+use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros};
-use yunling_store::deliveries::UrlSource;
-use yunling_store::deliveries::{self, NewDelivery};
+use yunling_store::deliveries::{self, NewDelivery, UrlSource};
 use yunling_store::requests::Request;
 use yunling_store::{Lane, StoreError};
+
+use crate::compliance::number_privacy::national;
+use crate::{App, callbacks};
 
 /// The destination of a conversation's status callbacks, and the fields that they all share.
 #[derive(Debug, Clone)]

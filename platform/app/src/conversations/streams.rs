@@ -10,7 +10,8 @@ use yunling_domain::stream::{
     DEFAULT_CONNECT_TIMEOUT_S, DEFAULT_MAX_DURATION_S, MAX_STREAMS, StreamSpec,
 };
 use yunling_domain::{ConversationId, IdKind};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::{Lane, attempts};
 
 use super::timeline::read_event_log;

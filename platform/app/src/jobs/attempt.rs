@@ -1,10 +1,11 @@
 //! Runs one attempt at a background job and records its result.
 
-use super::failure_policy::{self, FailureKind};
-use crate::App;
 use yunling_domain::Micros;
 use yunling_store::jobs::{self, JobFailure, JobInfo, JobOutcome, Run};
 use yunling_store::{ConnectionTrait, Lane, StoreError};
+
+use super::failure_policy::{self, FailureKind};
+use crate::App;
 
 /// An error returned by a job.
 #[derive(Debug, thiserror::Error)]

@@ -76,8 +76,9 @@ pub(crate) fn reset_for_retry(mut failing: JobFailure) -> JobFailure {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn work(mark: &str) -> JobInfo {
         JobInfo {

@@ -10,11 +10,11 @@ pub(crate) mod failure_policy;
 mod recovery;
 mod schedules;
 
-use parking_lot::Mutex;
 use std::collections::HashSet;
 
 pub use attempt::{AttemptError, JobError, attempt};
 pub use failure_policy::is_held;
+use parking_lot::Mutex;
 pub use recovery::{recover_lost_runs, recover_previous_runs, release_runs};
 pub use schedules::list as list_schedules;
 

@@ -1,10 +1,11 @@
 //! Cleans up job runs whose end was never recorded.
 
+use yunling_store::jobs::{self, Run};
+use yunling_store::{Lane, StoreError};
+
 use super::attempt::{new_job_id, record_result, report_dead_letter};
 use super::failure_policy::FailureKind;
 use crate::App;
-use yunling_store::jobs::{self, Run};
-use yunling_store::{Lane, StoreError};
 
 /// Grace period for a recorded run that this process no longer tracks, because it may have just
 /// ended.

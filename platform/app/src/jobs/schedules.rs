@@ -1,8 +1,9 @@
 //! Lists all accounts' cron schedules for the operator.
 
-use crate::{App, AppError, Operator};
 use yunling_store::jobs::{CronSchedule, cron_schedules};
 use yunling_store::{Cursor, Page, PageRequest};
+
+use crate::{App, AppError, Operator};
 
 /// Returns a page of schedules, ordered by their next run.
 ///

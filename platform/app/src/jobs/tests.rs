@@ -1,16 +1,18 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+use std::time::Duration;
+
+use serde_json::json;
+use yunling_domain::{ApplicationId, Micros};
+use yunling_store::cdrs::CdrFilter;
+use yunling_store::cdrs::exports::{ExportFormat, ExportState};
+use yunling_store::jobs::{JobFailure, JobInfo, count_running, queue_stats};
+use yunling_store::{PageRequest, StoreError};
+
 use super::*;
 use crate::auth::{Operator, ReadCalls};
 use crate::cdrs::exports;
 use crate::fakes::{TENANT, World};
 use crate::system::dead_letters::{delete, list, retry};
-use serde_json::json;
-use std::time::Duration;
-use yunling_domain::{ApplicationId, Micros};
-use yunling_store::cdrs::CdrFilter;
-use yunling_store::exports::{ExportFormat, ExportState};
-use yunling_store::jobs::{JobFailure, JobInfo, count_running, queue_stats};
-use yunling_store::{PageRequest, StoreError};
 
 fn work(mark: &str) -> JobInfo {
     JobInfo {

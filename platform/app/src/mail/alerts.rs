@@ -1,12 +1,14 @@
 //! Alert emails. They are queued in memory, because a stored email belongs to an invitation link. A
 //! restart loses unsent alerts, so each must also be recorded elsewhere.
 
+use std::collections::HashMap;
+
+use yunling_domain::Micros;
+
 use super::{MAX_TRIES, retry_delay_ms, send_with_timeout};
 use crate::App;
 use crate::ports::{MailError, Mailer, OutgoingEmail};
 use crate::secrets::PlainSecret;
-use std::collections::HashMap;
-use yunling_domain::Micros;
 
 /// Each topic is emailed at most once in this interval.
 const REPEAT_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;

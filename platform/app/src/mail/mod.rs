@@ -8,16 +8,19 @@
 
 pub(crate) mod alerts;
 
-use crate::App;
-use crate::ports::{MailError, Mailer, OutgoingEmail};
-use crate::secrets::{PlainSecret, SealedValue};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use yunling_domain::Micros;
-use yunling_store::emails::{self, QueuedEmail};
+use yunling_store::accounts::emails;
+use yunling_store::accounts::emails::QueuedEmail;
 use yunling_store::{Lane, StoreError};
+
+use crate::App;
+use crate::ports::{MailError, Mailer, OutgoingEmail};
+use crate::secrets::{PlainSecret, SealedValue};
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 /// The attempts span only a few minutes, because the recipient is waiting.

@@ -1,12 +1,13 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+use parking_lot::Mutex;
+use yunling_domain::Lang;
+use yunling_store::accounts::invitations::InvitationPurpose;
+
 use super::*;
 use crate::accounts::users::{IssuedLink, invite, mail_link, withdraw};
 use crate::config::documents::Role;
 use crate::fakes::{World, keyring};
 use crate::ports::SendMailFuture;
-use parking_lot::Mutex;
-use yunling_domain::Lang;
-use yunling_store::invitations::InvitationPurpose;
 
 /// Returns scripted responses, last first, and records the emails it receives.
 struct FakeMailServer {

@@ -1,14 +1,17 @@
 //! Reads one audio file of an application's media library.
 
+use std::collections::HashMap;
+
+use yunling_domain::error_code::{NOT_FOUND, UNKNOWN_APPLICATION};
+use yunling_domain::{ApplicationId, Micros};
+use yunling_store::config::media_blobs::{MediaBlob, MediaInfo};
+use yunling_store::config::resources::Resource;
+use yunling_store::config::{media_blobs, resources};
+
 use super::import::MediaReport;
 use crate::auth::{Granted, ReadMedia, ScopeKind};
 use crate::config::documents::{MediaDoc, ResourceKind};
 use crate::{App, AppError};
-use std::collections::HashMap;
-use yunling_domain::error_code::{NOT_FOUND, UNKNOWN_APPLICATION};
-use yunling_domain::{ApplicationId, Micros};
-use yunling_store::media_blobs::{self, MediaBlob, MediaInfo};
-use yunling_store::resources::{self, Resource};
 
 /// An audio file in a media library.
 #[derive(Debug, Clone, PartialEq)]

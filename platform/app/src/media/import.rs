@@ -1,15 +1,17 @@
 //! Imports audio files, from both uploads and documents. Decoding, measuring and encoding run off
 //! the threads that serve calls.
 
-use crate::{App, AppError, background};
-use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use yunling_assets::{
     ACCEPTED_FORMATS, AudioError, ImportOptions, ImportedAudio, LevelMode, Loudness,
 };
 use yunling_domain::error_code::{INTERNAL, OVERLOADED};
-use yunling_store::media_blobs::MediaBlob;
+use yunling_store::config::media_blobs::MediaBlob;
+
+use crate::{App, AppError, background};
 
 /// A second of audio takes about 10 ms of one core to decode, and calls have priority.
 const MAX_CONCURRENT_DECODES: usize = 1;

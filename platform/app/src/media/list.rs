@@ -1,14 +1,16 @@
 //! Lists an application's media library by name.
 
+use std::ops::Bound;
+
+use yunling_domain::error_code::UNKNOWN_APPLICATION;
+use yunling_domain::{ApplicationId, Micros};
+use yunling_store::config::{media_blobs, resources};
+use yunling_store::{Cursor, MAX_PAGE_SIZE, Page, PageRequest};
+
 use super::get::MediaView;
 use crate::auth::{Granted, ReadMedia};
 use crate::config::documents::ResourceKind;
-use crate::media;
-use crate::{App, AppError};
-use std::ops::Bound;
-use yunling_domain::error_code::UNKNOWN_APPLICATION;
-use yunling_domain::{ApplicationId, Micros};
-use yunling_store::{Cursor, MAX_PAGE_SIZE, Page, PageRequest, media_blobs, resources};
+use crate::{App, AppError, media};
 
 /// Returns the page of files after the cursor's name. Files added or removed between pages do not
 /// shift the others.

@@ -1,10 +1,10 @@
 //! Returns an audio file as callees hear it, or as it was uploaded.
 
-use crate::auth::{Granted, ReadMedia};
-use crate::media;
-use crate::{App, AppError};
 use yunling_assets::preview_wav;
 use yunling_domain::ApplicationId;
+
+use crate::auth::{Granted, ReadMedia};
+use crate::{App, AppError, media};
 
 /// Returns the audio that callees hear, as an 8 kHz, 16-bit mono WAV file.
 ///

@@ -1,10 +1,8 @@
 //! Renders a notice's contents to audio pieces that play without gaps.
 
-use super::speech::{SynthesisedTexts, synthesise_by_deadline};
-use crate::config::directory::{Account, Application, Audio};
-use crate::{App, AppError};
 use std::sync::Arc;
 use std::time::Duration;
+
 use tokio::time::Instant;
 use yunling_assets::{EncodedAudio, phrase, tones};
 use yunling_domain::centre::Prompt;
@@ -12,6 +10,10 @@ use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
 use yunling_domain::error_code::{INTERNAL, SPEECH_UNAVAILABLE, UNKNOWN_MEDIA, UNSPEAKABLE};
 use yunling_domain::{Lang, speech};
+
+use super::speech::{SynthesisedTexts, synthesise_by_deadline};
+use crate::config::directory::{Account, Application, Audio};
+use crate::{App, AppError};
 
 /// One segment of playback.
 #[derive(Debug, Clone)]
@@ -192,9 +194,10 @@ async fn render_fallback(app: &App, application: &Application, fallback: Option<
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::{AccountId, ApplicationId};
+
     use super::*;
     use crate::fakes::{ACCOUNT, APPID, World};
-    use yunling_domain::{AccountId, ApplicationId};
 
     fn voice(name: &str) -> (Content, Lang) {
         (Content::Voice { name: name.to_owned() }, Lang::Zh)

@@ -1,7 +1,18 @@
 //! Adds or replaces an audio file in an application's media library. Calls in progress continue
 //! with the old audio.
 
-pub use crate::requests::condition::Precondition;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use yunling_assets::LevelMode;
+use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MEDIA_EXISTS};
+use yunling_domain::{ApplicationId, Micros};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::config::resources::{NewResource, Resource};
+use yunling_store::config::{media_blobs, resources};
+use yunling_store::{Lane, StoreError};
 
 use super::get::MediaView;
 use crate::auth::{Granted, WriteMedia};
@@ -9,17 +20,8 @@ use crate::config::documents::{MediaDoc, MediaName, ResourceKind, fields};
 use crate::config::quota::check_quota;
 use crate::config::stored::Owner;
 use crate::config::yaml::Parsed;
-use crate::media;
-use crate::{App, AppError};
-use serde_json::{Value, json};
-use std::collections::HashSet;
-use std::sync::Arc;
-use yunling_assets::LevelMode;
-use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MEDIA_EXISTS};
-use yunling_domain::{ApplicationId, Micros};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::resources::{self, NewResource, Resource};
-use yunling_store::{Lane, StoreError, media_blobs};
+pub use crate::requests::condition::Precondition;
+use crate::{App, AppError, media};
 
 /// A concurrent change or sweep between the read and the write forces another try.
 const MAX_TRIES: u32 = 3;

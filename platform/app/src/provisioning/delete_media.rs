@@ -1,21 +1,23 @@
 //! Deletes an unused audio file from an application's media library.
 
-use super::apply;
-use crate::auth::{Granted, WriteMedia};
-use crate::config::documents::ResourceKind;
-use crate::config::stored::Owner;
-use crate::media;
-use crate::media::upload::sweep_unused_audio;
-use crate::requests::click_spec::ClickSpec;
-use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::error_code::{CONFLICT, MEDIA_IN_USE};
 use yunling_domain::{ApplicationId, RequestId};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::config::resources;
 use yunling_store::requests::{self, LiveWindow, Request};
-use yunling_store::{Lane, RequestKind, resources};
+use yunling_store::{Lane, RequestKind};
+
+use super::apply;
+use crate::auth::{Granted, WriteMedia};
+use crate::config::documents::ResourceKind;
+use crate::config::stored::Owner;
+use crate::media::upload::sweep_unused_audio;
+use crate::requests::click_spec::ClickSpec;
+use crate::{App, AppError, media};
 
 /// The maximum number of request IDs in an error message.
 const MAX_LISTED_REQUESTS: usize = 5;

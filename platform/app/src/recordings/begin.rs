@@ -1,9 +1,12 @@
-use crate::App;
 use std::path::{Path, PathBuf};
+
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros, RecordingId};
 use yunling_store::centre::voicemails::{self, NewVoicemail};
-use yunling_store::recordings::{self, NewRecording};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::NewRecording;
 use yunling_store::{Lane, StoreError};
+
+use crate::App;
 
 const MIB: u64 = 1024 * 1024;
 

@@ -1,9 +1,11 @@
-use crate::ports::ObjectStorage;
-use parking_lot::Mutex;
 use std::collections::HashSet;
 use std::sync::{Arc, OnceLock};
+
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use yunling_domain::RecordingId;
+
+use crate::ports::ObjectStorage;
 
 /// Further uploads to the object store wait.
 const MAX_CONCURRENT_UPLOADS: usize = 4;

@@ -1,12 +1,16 @@
-use crate::ports::ObjectError;
-use crate::{App, AppError};
 use std::sync::Arc;
+
 use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
 use yunling_domain::{AccountId, ApplicationId, Micros, RecordingId};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::voicemails;
-use yunling_store::recordings::{self, Recording, RecordingLocation, platform_side};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, platform_side};
 use yunling_store::{Lane, StoreError};
+
+use crate::ports::ObjectError;
+use crate::{App, AppError};
 
 const PAGE_SIZE: u64 = 200;
 

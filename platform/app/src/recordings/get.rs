@@ -1,10 +1,12 @@
 //! Finds one recording, by account or by signed link.
 
-use crate::auth::{Granted, ReadRecordings};
-use crate::{App, AppError};
 use yunling_domain::RecordingId;
 use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::recordings::{self, Recording};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::Recording;
+
+use crate::auth::{Granted, ReadRecordings};
+use crate::{App, AppError};
 
 /// Returns the account's recording with this ID.
 ///

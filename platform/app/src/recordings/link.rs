@@ -1,9 +1,10 @@
 //! Signed links to recordings, which work without credentials until they expire.
 
+use yunling_domain::RecordingId;
+use yunling_store::conversations::recordings::Recording;
+
 use crate::secrets::signed_link;
 use crate::{App, AppError};
-use yunling_domain::RecordingId;
-use yunling_store::recordings::Recording;
 
 /// The purpose of the signing key.
 const PURPOSE: &str = "recording links";

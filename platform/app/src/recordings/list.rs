@@ -1,9 +1,11 @@
 //! Lists an account's recordings, newest first.
 
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::{Recording, RecordingFilter};
+use yunling_store::{Page, PageRequest};
+
 use crate::auth::{Granted, ReadRecordings};
 use crate::{App, AppError};
-use yunling_store::recordings::{self, Recording, RecordingFilter};
-use yunling_store::{Page, PageRequest};
 
 /// Returns one page of the recordings that match the filter.
 ///

@@ -1,8 +1,10 @@
+use std::time::Duration;
+
+use yunling_store::StoreError;
+use yunling_store::conversations::recordings::RecordingLocation;
+
 use super::{expire, recover_unpublished, upload_pending};
 use crate::App;
-use std::time::Duration;
-use yunling_store::StoreError;
-use yunling_store::recordings::RecordingLocation;
 
 /// Frequent enough: retention is measured in days, and a brief object store outage is over by the
 /// next pass.

@@ -1,13 +1,16 @@
-use super::range::{NotSatisfiable, resolve_range};
-use crate::ports::ObjectError;
-use crate::{App, AppError};
 use std::io::SeekFrom;
 use std::pin::Pin;
+
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
 use yunling_domain::error_code::{
     RANGE_NOT_SATISFIABLE, RECORDING_DELETED, RECORDING_NOT_READY, RECORDING_STORE_UNAVAILABLE,
 };
-use yunling_store::recordings::{self, Recording, RecordingLocation, RecordingState};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, RecordingState};
+
+use super::range::{NotSatisfiable, resolve_range};
+use crate::ports::ObjectError;
+use crate::{App, AppError};
 
 /// A recording opened for download.
 pub struct RecordingDownload {

@@ -1,12 +1,13 @@
-use super::{link, upload};
-use crate::App;
 use serde_json::json;
 use yunling_domain::{AccountId, ConversationId, RecordingId};
 use yunling_store::centre::voicemails::{self, Voicemail};
-use yunling_store::deliveries::UrlSource;
-use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::recordings::{self, Recording, RecordingEnd, RecordingState};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::{Recording, RecordingEnd, RecordingState};
+use yunling_store::deliveries::{self, NewDelivery, UrlSource};
 use yunling_store::{Lane, StoreError};
+
+use super::{link, upload};
+use crate::App;
 
 /// A recording's details for the CDR.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,10 +1,12 @@
-use super::publish::{RecordingOutcome, publish};
-use crate::App;
 use std::path::{Path, PathBuf};
+
 use yunling_domain::Micros;
 use yunling_store::StoreError;
-use yunling_store::conversation_ends;
-use yunling_store::recordings::{Recording, platform_side};
+use yunling_store::conversations::conversation_ends;
+use yunling_store::conversations::recordings::{Recording, platform_side};
+
+use super::publish::{RecordingOutcome, publish};
+use crate::App;
 
 const WAV_HEADER_BYTES: u64 = 44;
 /// Two channels of 16 bits at 8 kHz.

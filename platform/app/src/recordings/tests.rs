@@ -1,27 +1,29 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::*;
-use crate::auth::Dial;
-use crate::click_to_call;
-use crate::click_to_call::submit::ClickRequest;
-use crate::conversations;
-use crate::conversations::finish::{ConversationFacts, LegRecord};
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
-use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+
+use parking_lot::Mutex;
 use tokio::io::AsyncReadExt as _;
-use yunling_domain::conversation::Summary;
-use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party};
+use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::error_code::{
     LINK_EXPIRED, LINK_INVALID, RANGE_NOT_SATISFIABLE, RECORDING_DELETED, RECORDING_NOT_READY,
 };
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Fault};
 use yunling_store::PageRequest;
+use yunling_store::conversations::recordings as rows;
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, RecordingState};
 use yunling_store::deliveries::{self, DeliveryFilter};
-use yunling_store::recordings::{self as rows, Recording, RecordingLocation, RecordingState};
+
+use super::*;
+use crate::auth::Dial;
+use crate::conversations;
+use crate::conversations::finish::{ConversationFacts, LegRecord};
+use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+use crate::outbound::click_to_call;
+use crate::outbound::click_to_call::submit::ClickRequest;
+use crate::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 

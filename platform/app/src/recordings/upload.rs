@@ -1,11 +1,14 @@
-use crate::App;
-use crate::ports::{ObjectError, ObjectStorage};
 use std::path::Path;
 use std::time::Duration;
+
 use yunling_domain::{Micros, RecordingId};
 use yunling_store::centre::voicemails;
-use yunling_store::recordings::{self, Recording, RecordingLocation, platform_side};
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, platform_side};
 use yunling_store::{Lane, StoreError};
+
+use crate::App;
+use crate::ports::{ObjectError, ObjectStorage};
 
 const PAGE_SIZE: u64 = 200;
 

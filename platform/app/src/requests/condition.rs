@@ -1,7 +1,8 @@
 //! Preconditions for a PUT (RFC 9110 §13.1).
 
-use crate::AppError;
 use yunling_domain::error_code::{ALREADY_EXISTS, CONFLICT, NOT_FOUND};
+
+use crate::AppError;
 
 /// The required state of the existing resource.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,7 +4,8 @@ use std::pin::Pin;
 
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_domain::{AccountId, RequestId};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::transition::{self, RunState, Transition};
 use yunling_store::{DatabaseTransaction, Lane, StoreError};
 

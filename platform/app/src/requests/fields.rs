@@ -2,18 +2,19 @@
 //! and `null` as absent (RESOLUTIONS.md, "Everywhere"). Other values are marked as such, so that
 //! the error names the field instead of rejecting the whole body.
 
-use super::json_body;
-use crate::AppError;
-use crate::config::documents::CallbackUrl;
-use serde_json::{Map, Value};
 use std::fmt::Display;
+
+use serde_json::{Map, Value};
 use yunling_domain::error_code::{
     BAD_NUMBER, BAD_PARAMETER, MALFORMED_JSON, MISSING_PARAMETER, UNKNOWN_MEDIA,
 };
-use yunling_domain::parameter::ParameterError;
+use yunling_domain::requests::parameter::ParameterError;
 use yunling_domain::{Number, NumberClass};
 
+use super::json_body;
+use crate::AppError;
 use crate::config::directory::Application;
+use crate::config::documents::CallbackUrl;
 
 /// One field's text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

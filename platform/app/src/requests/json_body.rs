@@ -1,9 +1,10 @@
 //! Parses JSON request bodies, and names the cause when a body is not JSON at all.
 
-use super::multipart;
-use crate::AppError;
 use serde::de::DeserializeOwned;
 use yunling_domain::error_code::MALFORMED_JSON;
+
+use super::multipart;
+use crate::AppError;
 
 /// An integer of this many digits may not fit 64 bits.
 const LONG_DIGITS: usize = 19;

@@ -11,5 +11,6 @@ pub mod json_body;
 pub mod list_text;
 pub mod multipart;
 pub(crate) mod store_call;
+pub mod trace_context;
 
 pub(crate) use store_call::store_call;

@@ -1,15 +1,17 @@
 //! Stores a single-call request, its attempt, related rows and idempotent response in one
 //! transaction.
 
-use super::idempotency;
-use crate::{App, AppError};
 use serde::de::DeserializeOwned;
 use yunling_store::attempts::NewAttempt;
-use yunling_store::conversation_starts::{self, ConversationStart};
-use yunling_store::idempotency::{KeyState, StoredResponse, store_response};
+use yunling_store::conversations::conversation_starts;
+use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::NewRequest;
-use yunling_store::trace_contexts::platform_side::insert;
+use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
+use yunling_store::requests::trace_contexts::platform_side::insert;
 use yunling_store::{Lane, StoreError, attempts, requests};
+
+use super::idempotency;
+use crate::{App, AppError};
 
 /// The rows to store for an accepted request.
 pub(crate) struct CallRows {

@@ -2,9 +2,12 @@
 //! secrets. With the wrong keys, a node would start and reject every tenant, so the database stores
 //! a check value for every key ever used with it.
 
-use crate::secrets::Keyring;
 use std::collections::BTreeMap;
-use yunling_store::{Lane, Store, StoreError, key_checks};
+
+use yunling_store::db::key_checks;
+use yunling_store::{Lane, Store, StoreError};
+
+use crate::secrets::Keyring;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum KeyCheck {

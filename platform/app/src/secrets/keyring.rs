@@ -1,12 +1,14 @@
 //! `secret.key`: the node's keys, one per line as `id hex`, with the current key first. To rotate,
 //! add a new first line; remove an old line once nothing is sealed or hashed under it.
 
-use super::{Fingerprint, PlainSecret, TokenHash};
-use crate::ports::Random;
-use aws_lc_rs::hmac;
 use std::fmt;
 use std::io::Write;
 use std::path::Path;
+
+use aws_lc_rs::hmac;
+
+use super::{Fingerprint, PlainSecret, TokenHash};
+use crate::ports::Random;
 
 const KEY_BYTES: usize = 32;
 
@@ -219,9 +221,10 @@ fn refuse_exposed(_: &Path, _: &str) -> Result<(), KeyFileError> {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use std::os::unix::fs::PermissionsExt;
+
     use super::*;
     use crate::fakes::CountingRandom;
-    use std::os::unix::fs::PermissionsExt;
 
     #[test]
     fn a_key_is_minted_once_and_private() {

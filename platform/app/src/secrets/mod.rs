@@ -14,15 +14,15 @@ pub(crate) mod signed_link;
 mod token;
 mod webhook;
 
+use std::fmt;
+
 pub(crate) use key_check::check_key;
 pub use keyring::{KeyFileError, Keyring};
 pub use password::PasswordHash;
 pub use sealed::{SealedValue, UnsealError};
+use serde::{Deserialize, Serialize};
 pub use token::{ApiKey, TokenHash};
 pub use webhook::{WebhookSecret, WebhookSecretError};
-
-use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// A plain-text secret from a document or request, before it is hashed or sealed.
 #[derive(Clone, PartialEq, Eq, Deserialize)]

@@ -1,13 +1,15 @@
 //! User passwords: argon2id (RFC 9106), stored as a PHC string. It uses the crate's default costs,
 //! which follow OWASP (19 MiB, 2 passes, 1 lane).
 
-use super::PlainSecret;
-use crate::ports::Random;
+use std::fmt;
+
 use argon2::{Algorithm, Argon2, Params, Version};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD as BASE64;
 use serde::{Deserialize, Serialize};
-use std::fmt;
+
+use super::PlainSecret;
+use crate::ports::Random;
 
 const SALT_BYTES: usize = 16;
 const HASH_BYTES: usize = 32;

@@ -1,13 +1,15 @@
 //! Recoverable secrets: AES-256-GCM with a fresh 96-bit nonce. Each is bound to a context, so that
 //! a ciphertext copied to another row cannot be decrypted there.
 
-use super::{Keyring, PlainSecret};
-use crate::ports::Random;
+use std::fmt;
+
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD as BASE64;
 use serde::{Deserialize, Serialize};
-use std::fmt;
+
+use super::{Keyring, PlainSecret};
+use crate::ports::Random;
 
 /// A sealed secret as it is stored: `key-id:base64(nonce, ciphertext, tag)`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]

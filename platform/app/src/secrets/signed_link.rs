@@ -1,11 +1,12 @@
 //! Signed links that work without credentials until they expire. Each purpose has its own key, so a
 //! link to one kind of file opens no other.
 
-use crate::{App, AppError};
 use aws_lc_rs::hmac;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use yunling_domain::error_code::{LINK_EXPIRED, LINK_INVALID};
+
+use crate::{App, AppError};
 
 /// Returns `?expires=…&signature=…` for a path, valid for `ttl_s`.
 pub(crate) fn query(app: &App, purpose: &str, path: &str, ttl_s: u32) -> String {

@@ -1,12 +1,14 @@
 //! Account tokens and API keys: 128 random bits or more, so a keyed hash is enough to store.
 
-use super::PlainSecret;
-use crate::ports::Random;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
-use std::fmt;
-use std::hash::{Hash, Hasher};
+
+use super::PlainSecret;
+use crate::ports::Random;
 
 /// A token's keyed hash. Compared in constant time.
 #[derive(Clone, Copy, Eq)]

@@ -1,12 +1,14 @@
 //! Callback signing secrets (Standard Webhooks: `whsec_` and the base64 of 24 to 64 bytes). During
 //! a rotation two are active, and every callback carries both signatures.
 
-use super::PlainSecret;
-use crate::ports::Random;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD as BASE64;
 use std::fmt;
 use std::str::FromStr;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
+
+use super::PlainSecret;
+use crate::ports::Random;
 
 const PREFIX: &str = "whsec_";
 

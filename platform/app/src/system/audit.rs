@@ -1,10 +1,12 @@
 //! Lists the audit log, newest first: an account's own, or every account's for the operator.
 
+use yunling_domain::AccountId;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::{AuditFilter, StoredAuditEntry};
+use yunling_store::{Page, PageRequest};
+
 use crate::auth::{Granted, ReadAudit};
 use crate::{App, AppError, Operator};
-use yunling_domain::AccountId;
-use yunling_store::audit::{self, AuditFilter, StoredAuditEntry};
-use yunling_store::{Page, PageRequest};
 
 /// Returns one page of the account's entries that match the filter.
 ///

@@ -1,14 +1,16 @@
 //! Lets the operator list, retry and delete dead letters: jobs that were given up.
 
-use crate::cdrs::exports;
-use crate::jobs::failure_policy;
-use crate::{App, AppError, Operator};
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::{self, AuditEntry};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::jobs::{self, JobFailure};
 use yunling_store::{Lane, Page, PageRequest};
+
+use crate::cdrs::exports;
+use crate::jobs::failure_policy;
+use crate::{App, AppError, Operator};
 
 /// Returns a page of dead letters, newest first.
 ///

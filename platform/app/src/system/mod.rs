@@ -5,6 +5,7 @@ pub mod backup;
 pub mod dead_letters;
 pub mod orphans;
 pub mod overview;
+pub mod request_log;
 pub mod status;
 
 pub use audit::list_audit;

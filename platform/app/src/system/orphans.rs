@@ -1,9 +1,10 @@
 //! Cancels the batches, campaigns and export schedules of deleted accounts. No user can cancel
 //! them, and they are never deleted unless they end.
 
-use crate::App;
-use yunling_store::deleted_accounts::platform_side::cancel_unfinished;
+use yunling_store::accounts::deleted_accounts::platform_side::cancel_unfinished;
 use yunling_store::{Lane, StoreError};
+
+use crate::App;
 
 /// Batches and campaigns per transaction; each has a few hundred queued numbers.
 const MAX_PER_TRANSACTION: u32 = 20;

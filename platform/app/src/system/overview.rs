@@ -1,16 +1,19 @@
 //! An account's dashboard: live calls, calls by hour, failing callbacks and recent failures. None
 //! of it counts CDRs.
 
-use crate::auth::{Granted, ReadCalls, Scope};
-use crate::{App, AppError, cdrs};
 use std::collections::HashSet;
+
 use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
 use yunling_store::attempts::{self, AccountLoad};
-use yunling_store::call_counts::{self, CallCount};
-use yunling_store::calls::{CallFilter, Cdr};
+use yunling_store::cdrs::call_counts;
+use yunling_store::cdrs::call_counts::CallCount;
+use yunling_store::cdrs::calls::{CallFilter, Cdr};
 use yunling_store::deliveries::FailingUrl;
 use yunling_store::{PageRequest, RequestKind, TimeRange, deliveries};
+
+use crate::auth::{Granted, ReadCalls, Scope};
+use crate::{App, AppError, cdrs};
 
 /// One month.
 pub const MAX_HOURS: u32 = 31 * 24;

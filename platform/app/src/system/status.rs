@@ -1,8 +1,10 @@
 //! The platform's status for the operator: its nodes, its database and this node's disk.
 
-use crate::{App, AppError, Operator};
-use yunling_store::lease::{self, NodeRow};
+use yunling_store::cluster::lease;
+use yunling_store::cluster::lease::NodeRow;
 use yunling_store::{StoreError, attempts};
+
+use crate::{App, AppError, Operator};
 
 #[derive(Debug, Clone)]
 pub struct PlatformStatus {

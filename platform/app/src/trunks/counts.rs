@@ -1,6 +1,7 @@
 //! A trunk's call results and call rate.
 
 use std::collections::BTreeMap;
+
 use yunling_domain::Micros;
 
 /// The number of buckets in the one-second rate window.

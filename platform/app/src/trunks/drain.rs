@@ -1,13 +1,15 @@
 //! Drains a trunk: it gets no new calls, and current ones continue. This persists across restarts
 //! and applies to every node until the trunk is resumed.
 
-use super::list::TrunkView;
-use crate::trunks;
-use crate::{App, AppError, Operator};
 use yunling_domain::AccountId;
 use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::trunk_states::{self, DrainingTrunk};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::cluster::trunk_states;
+use yunling_store::cluster::trunk_states::DrainingTrunk;
+
+use super::list::TrunkView;
+use crate::{App, AppError, Operator, trunks};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DrainAction {
@@ -68,9 +70,10 @@ impl DrainAction {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_store::{PageRequest, TimeRange};
+
     use super::*;
     use crate::fakes::{TENANT, World};
-    use yunling_store::{PageRequest, TimeRange};
 
     #[tokio::test]
     async fn a_trunk_is_drained_once_audited_and_resumed() {

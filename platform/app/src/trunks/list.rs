@@ -1,11 +1,13 @@
 //! Shows the operator each trunk's configuration, drain state, health and load on this node.
 
+use std::sync::Arc;
+
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::cluster::trunk_states::DrainingTrunk;
+
 use crate::config::directory::Trunk;
 use crate::trunks::{TrunkMessage, TrunkSnapshot};
 use crate::{App, AppError, Operator};
-use std::sync::Arc;
-use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::trunk_states::DrainingTrunk;
 
 #[derive(Debug, Clone)]
 pub struct TrunkView {

@@ -6,25 +6,26 @@ pub mod drain;
 pub mod list;
 mod messages;
 
-pub use counts::TrunkTotals;
-pub use drain::drain;
-pub use list::list;
-pub use messages::TrunkMessage;
-
-use crate::config::directory::{Directory, Trunk};
-use crate::ports::TrunkLoads;
-use arc_swap::ArcSwap;
-use counts::TrunkCounters;
-use messages::LastMessages;
-use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
+
+use arc_swap::ArcSwap;
+use counts::TrunkCounters;
+pub use counts::TrunkTotals;
+pub use drain::drain;
+pub use list::list;
+use messages::LastMessages;
+pub use messages::TrunkMessage;
+use parking_lot::Mutex;
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{
     ProbeState, Registration, TrunkExpectations, TrunkHealth, TrunkObservation, TrunkState,
     TrunkStatus,
 };
+
+use crate::config::directory::{Directory, Trunk};
+use crate::ports::TrunkLoads;
 
 /// The runtime state of every enabled trunk.
 #[derive(Default)]

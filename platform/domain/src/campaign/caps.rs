@@ -91,8 +91,9 @@ fn add_days(day: NaiveDate, days: u64) -> NaiveDate {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use chrono::DateTime;
+
+    use super::*;
 
     fn at(text: &str) -> Micros {
         Micros(DateTime::parse_from_rfc3339(text).unwrap().timestamp_micros())

@@ -189,11 +189,12 @@ pub fn decide(rules: &Rules, facts: &DecisionInput<'_>, now: Micros) -> Decision
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use chrono::DateTime;
+    use proptest::prelude::*;
+
     use super::*;
     use crate::campaign::rules::tests::basic_rules;
     use crate::campaign::{CallerIdRules, Caps};
-    use chrono::DateTime;
-    use proptest::prelude::*;
 
     fn at(text: &str) -> Micros {
         Micros(DateTime::parse_from_rfc3339(text).unwrap().timestamp_micros())

@@ -150,10 +150,11 @@ impl Rules {
 #[cfg(test)]
 pub(super) mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use chrono_tz::Tz;
+
     use super::*;
     use crate::Micros;
     use crate::campaign::{RestRule, RetryOn, Window, Workdays};
-    use chrono_tz::Tz;
 
     /// Returns rules with only calling hours: 09:00 to 20:00 in Shanghai.
     pub(in crate::campaign) fn basic_rules() -> Rules {

@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 
 use chrono::{
-    DateTime, Datelike, Days, LocalResult, NaiveDate, NaiveDateTime, TimeDelta, TimeZone,
+    DateTime, Datelike, Days, LocalResult, NaiveDate, NaiveDateTime, TimeDelta, TimeZone, Utc,
+    Weekday,
 };
-use chrono::{Utc, Weekday};
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
 use super::{TimeOfDay, Workdays};
 use crate::Micros;
-use crate::calendar::make_up_weekday;
 use crate::centre::Routing;
+use crate::time::calendar::make_up_weekday;
 
 /// How far ahead to search for an open day; longer than any run of holidays.
 const LOOKAHEAD_DAYS: u64 = 400;
@@ -197,8 +197,9 @@ pub(crate) fn midnight(zone: Tz, day: NaiveDate) -> Micros {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     fn utc(text: &str) -> Micros {
         Micros(DateTime::parse_from_rfc3339(text).unwrap().timestamp_micros())

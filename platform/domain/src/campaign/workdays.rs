@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::schedule::{WindowEdge, instant, local};
 use crate::Micros;
-use crate::calendar::Calendar;
 use crate::centre::{self, Name, Routing};
+use crate::time::calendar::Calendar;
 
 /// A campaign's choice of schedule resource and calendar. Only the choice is stored. The contents
 /// are loaded for each use, so that edits apply to running campaigns.
@@ -77,10 +77,11 @@ impl Workdays {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
-    use crate::campaign::{Opening, Schedule};
     use chrono::DateTime;
     use serde_json::{from_value, json};
+
+    use super::*;
+    use crate::campaign::{Opening, Schedule};
 
     const WEEK: [&str; 5] = ["mon", "tue", "wed", "thu", "fri"];
 

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
-use crate::calendar::Calendar;
 use crate::campaign::{ContentTemplate, Variables};
 use crate::centre::{Flow, Opening, Schedule};
 use crate::contents::Content;
+use crate::time::calendar::Calendar;
 use crate::{ApplicationId, Lang, Micros, Number};
 
 /// The name of a queue, flow, step or skill, or an agent's number.

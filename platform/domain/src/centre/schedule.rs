@@ -5,8 +5,8 @@ use chrono_tz::Tz;
 use serde::Deserialize;
 
 use crate::Micros;
-use crate::calendar::{Calendar, make_up_weekday};
 use crate::campaign::TimeOfDay;
+use crate::time::calendar::{Calendar, make_up_weekday};
 
 /// A stored schedule document.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

@@ -1,6 +1,6 @@
 //! The extension that a notice dials as DTMF after the answer.
 
-use crate::parameter::ParameterError;
+use crate::requests::parameter::ParameterError;
 
 /// The switch sends at most 32 digits at once.
 const MAX_CHARS: usize = 32;

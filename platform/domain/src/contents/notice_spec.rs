@@ -31,7 +31,7 @@ pub struct NoticeSpec {
 
 impl NoticeSpec {
     /// Creates a captcha that spells the code `times` times and accepts no keys (RESOLUTIONS,
-    /// captcha). The code must have passed [`crate::parameter::captcha_code`].
+    /// captcha). The code must have passed [`crate::requests::parameter::captcha_code`].
     pub fn captcha(code: &str, lang: Lang, times: u8) -> Self {
         Self {
             contents: vec![(Content::Digits(code.to_owned()), lang)],

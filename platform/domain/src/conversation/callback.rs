@@ -6,9 +6,9 @@ use serde::Serialize;
 
 use super::{CallStatus, Ending};
 use crate::Micros;
-use crate::call_cause::CallCause;
-use crate::cdr;
-use crate::cdr::{CdrLegFacts, CdrLegObject, string_or_empty};
+use crate::records::call_cause::CallCause;
+use crate::records::cdr;
+use crate::records::cdr::{CdrLegFacts, CdrLegObject, string_or_empty};
 
 /// The inputs to a status callback.
 #[derive(Debug, Clone)]

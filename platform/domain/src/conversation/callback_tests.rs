@@ -1,6 +1,7 @@
+use chrono_tz::Asia::Shanghai;
+
 use super::*;
 use crate::conversation::{ByeType, EndedBy};
-use chrono_tz::Asia::Shanghai;
 
 /// Returns the time `second` seconds after the sample's first timestamp, 2019-08-14 12:26:54 in
 /// Shanghai.

@@ -7,9 +7,9 @@ use super::{
     Addition, DialOptions, HangUpReason, Input, LegOutcome, Outcome, Output, Party, Segment,
     Summary, Timer,
 };
-use crate::call_cause::{LegFacts, Verdict, classify};
 use crate::centre::Prompt;
 use crate::event::EventBody;
+use crate::records::call_cause::{LegFacts, Verdict, classify};
 use crate::{EndKind, Micros, Termination};
 
 /// An event for a program to handle.

@@ -2,9 +2,9 @@
 
 use super::effects::Effects;
 use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, Segment, Timer};
-use crate::call_cause::{LegFacts, classify, may_fail_over};
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
+use crate::records::call_cause::{LegFacts, classify, may_fail_over};
 use crate::{EndKind, Micros, Termination};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

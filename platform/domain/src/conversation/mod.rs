@@ -22,17 +22,17 @@ mod output;
 mod party;
 
 pub use callback::{CdrCallback, CdrFacts, StatusCallback, StatusFacts};
+use click_to_call::ClickToCall;
 pub use click_to_call::{Addition, ConversationPhase, RecordMode, Ringback, Voices};
 pub use input::{Input, LegInput, PlayEnd, Timer};
 pub use leg::DialOptions;
+use notice::Notice;
 pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Summary};
 pub use output::{AddRefusal, CallStatus, HangUpReason, Output, Segment};
 pub use party::{Party, Role};
 
 use self::core::Core;
 use crate::Micros;
-use click_to_call::ClickToCall;
-use notice::Notice;
 
 #[derive(Debug)]
 pub struct Conversation {

@@ -1,9 +1,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::Party;
-use crate::call_cause::{CallCause, Verdict};
 use crate::conversation::HangUpReason;
 use crate::event::EventBody;
+use crate::records::call_cause::{CallCause, Verdict};
 use crate::{Fault, Micros, Termination};
 
 /// The result of a conversation.

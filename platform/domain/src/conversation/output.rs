@@ -1,8 +1,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Outcome, Party, Timer};
-use crate::call_cause::CallCause;
 use crate::event::EventBody;
+use crate::records::call_cause::CallCause;
 
 /// An action for the runtime. Outputs are executed in order.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -214,8 +214,9 @@ fn resembles_phone(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     #[test]
     fn a_row_yields_its_numbers_and_reports_problems() {

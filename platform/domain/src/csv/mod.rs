@@ -121,8 +121,9 @@ fn push_field(out: &mut String, field: &str) {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     #[test]
     fn parses_spreadsheet_output() {

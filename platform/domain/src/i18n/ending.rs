@@ -1,6 +1,6 @@
 use super::{LocalisedText, describe_rule};
 use crate::conversation::HangUpReason;
-use crate::termination::{EndKind, Termination};
+use crate::records::termination::{EndKind, Termination};
 
 /// Describes how a leg ended: the party that ended it, and the network's status and cause.
 pub fn describe_termination(ended: &Termination) -> LocalisedText {

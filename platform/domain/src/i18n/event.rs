@@ -1,7 +1,8 @@
 use super::{LocalisedText, describe_rule, describe_termination};
+use crate::Fault;
 use crate::conversation::{ByeType, EndedBy, HangUpReason, Segment};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
-use crate::{Fault, call_cause::CallCause};
+use crate::records::call_cause::CallCause;
 
 /// Describes an event in a short sentence.
 pub fn event_title(body: &EventBody) -> LocalisedText {

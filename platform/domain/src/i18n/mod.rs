@@ -5,6 +5,7 @@ mod catalogue;
 mod centre;
 mod ending;
 mod event;
+pub mod lang;
 mod rule;
 
 pub use catalogue::translate;

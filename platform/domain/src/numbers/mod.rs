@@ -10,15 +10,14 @@ mod normalise;
 mod prefix;
 mod trunk_format;
 
+use std::fmt;
+
 pub use error::NumberError;
 pub use masked::masked;
 pub(crate) use normalise::{fold_to_ascii, is_invisible, is_scientific};
 pub use prefix::{BadPrefix, Prefix};
-pub use trunk_format::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
-
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
+pub use trunk_format::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
 
 /// The kind of number. The gate allows destinations by class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]

@@ -50,9 +50,8 @@ pub use error::SpeechError;
 pub use expand::expand;
 pub use lexicon::{Word, lexicon, required_tokens};
 pub use pronunciations::Pronunciations;
-pub use token::{Gap, Token, tokens_to_text};
-
 use serde::{Deserialize, Serialize};
+pub use token::{Gap, Token, tokens_to_text};
 
 /// A language that values can be read out in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]

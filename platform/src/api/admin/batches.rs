@@ -6,17 +6,17 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::batches;
-use yunling_app::batches::change::BatchAction;
-use yunling_app::batches::get::BatchView;
+use yunling_app::outbound::batches;
+use yunling_app::outbound::batches::change::BatchAction;
+use yunling_app::outbound::batches::get::BatchView;
 use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 
 use super::Problem;
-use super::caller::Caller;
-use super::csv_body::CsvBody;
-use super::list_preview::ListPreview;
-use super::query::{format_time, page};
+use super::common::caller::Caller;
+use super::common::csv_body::CsvBody;
+use super::common::list_preview::ListPreview;
+use super::common::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A batch voice notification.

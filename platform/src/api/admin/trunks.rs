@@ -15,9 +15,9 @@ use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
 
 use super::Problem;
-use super::caller::OperatorCaller;
+use super::common::caller::OperatorCaller;
+use super::common::query::format_time;
 use super::conversations::MessageDirection;
-use super::query::format_time;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

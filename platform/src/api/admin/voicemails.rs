@@ -5,14 +5,15 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadRecordings, WriteSettings};
-use yunling_app::voicemail::{self, InboxMessage};
+use yunling_app::centre::voicemail;
+use yunling_app::centre::voicemail::InboxMessage;
 use yunling_app::{App, recordings};
 use yunling_domain::RecordingId;
 
 use super::Problem;
-use super::body::JsonBody;
-use super::caller::Caller;
-use super::query::{format_time, page};
+use super::common::body::JsonBody;
+use super::common::caller::Caller;
+use super::common::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A message that a caller left.

@@ -67,10 +67,11 @@ pub(in crate::api) fn fallback_response(error: &AppError) -> impl IntoResponse +
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use yunling_domain::error_code::{
         ACCOUNT_AT_LIMIT, BAD_NUMBER, NOT_BRIDGED, NOT_FOUND, UNAUTHORIZED,
     };
+
+    use super::*;
 
     #[test]
     fn errors_have_a_five_digit_code_and_a_short_message() {

@@ -17,17 +17,19 @@ use poem_openapi::payload::EventStream;
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{Dial, Granted, ReadCalls};
-use yunling_app::click_to_call;
-use yunling_app::click_to_call::submit::{Action, ClickRequest};
-use yunling_app::conversations;
 use yunling_app::conversations::follow::FollowEvent;
-use yunling_app::{App, AppError, trace_context};
+use yunling_app::outbound::click_to_call;
+use yunling_app::outbound::click_to_call::submit::{Action, ClickRequest};
+use yunling_app::requests::trace_context;
+use yunling_app::{App, AppError, conversations};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::TimeRange;
-use yunling_store::conversation_starts::ConversationStartFilter;
+use yunling_store::conversations::conversation_starts::ConversationStartFilter;
 
 use self::auth::{CtcCredentials, CtcIdentity};
+pub(super) use self::cors::{AllowOrigins, parse_path};
 use self::envelope::Envelope;
+pub(super) use self::envelope::fallback_response;
 use self::request::{ActionBody, ConversationAction, NewConversation};
 use self::view::{ConversationRecord, SummaryRecord, TimelineEntry};
 use super::idempotency_key::IdempotencyKey;
@@ -35,9 +37,6 @@ use super::response::{FromAppError, PublishedResponse};
 use super::soft_version::SoftVersion;
 use super::tags::Tags;
 use super::voice::{account_zone, is_semantic, parse_page, parse_timestamp};
-
-pub(super) use self::cors::{AllowOrigins, parse_path};
-pub(super) use self::envelope::fallback_response;
 
 /// Returns the bytes that identify a request for idempotency. The same body from another
 /// application, page or agent is a different request.

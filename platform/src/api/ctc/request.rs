@@ -9,7 +9,7 @@ use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::types::Type;
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions, Object, Union};
 use yunling_app::AppError;
-use yunling_app::click_to_call::submit::ClickRequest;
+use yunling_app::outbound::click_to_call::submit::ClickRequest;
 
 use crate::api::body;
 use crate::api::scalar::{Flag, Mode, Record, Seconds, Text};

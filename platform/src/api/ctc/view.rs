@@ -5,13 +5,13 @@ use chrono_tz::Tz;
 use poem_openapi::Object;
 use poem_openapi::types::Any;
 use serde_json::Value;
-use yunling_app::click_to_call::get::{ConversationView, LegView};
-use yunling_app::click_to_call::list::ConversationSummary;
 use yunling_app::conversations::follow::StopReason;
+use yunling_app::outbound::click_to_call::get::{ConversationView, LegView};
+use yunling_app::outbound::click_to_call::list::ConversationSummary;
 use yunling_domain::Micros;
 use yunling_domain::callback::duration_s;
 use yunling_domain::event::{ConversationEvent, EventBody};
-use yunling_store::conversation_ends::ConversationEnd;
+use yunling_store::conversations::conversation_ends::ConversationEnd;
 
 use crate::api::voice::national_number;
 

@@ -66,8 +66,9 @@ fn json_body(body: &mut Map<String, Value>) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn only_what_generators_mishandle_is_rewritten() {

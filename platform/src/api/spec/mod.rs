@@ -15,13 +15,12 @@ use poem_openapi::{LicenseObject, OpenApi, OpenApiService, ServerObject};
 use serde_json::{Map, Value, json};
 use yunling_domain::error_code;
 
-use super::admin::resources;
-
 pub(super) use self::errors::page as errors_page;
 pub(super) use self::viewer::{
     copy_script as docs_script, document as viewer_document, page as viewer_page,
     script as viewer_script, style as docs_style,
 };
+use super::admin::resources;
 
 /// Named examples by operation: `request`, and `responses` by HTTP status. Tests run them.
 const EXAMPLES: &str = include_str!("examples.json");
@@ -222,12 +221,14 @@ pub(super) fn document() -> impl Endpoint<Output = Response> {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
-    use chrono_tz::Asia::Shanghai;
     use std::collections::BTreeSet;
+
+    use chrono_tz::Asia::Shanghai;
     use yunling_domain::Micros;
     use yunling_domain::callback::{ResultFacts, ResultKind, result_callback};
     use yunling_domain::campaign::{FinishedCallback, FinishedFacts};
+
+    use super::*;
 
     /// Operations that need no credential.
     const PUBLIC_OPERATIONS: [&str; 7] = [

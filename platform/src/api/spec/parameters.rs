@@ -113,9 +113,10 @@ fn format_maximum(schema: &Map<String, Value>) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::{REQUEST_SCHEMAS, complete, complete_schemas};
     use crate::api::spec::spec;
-    use serde_json::json;
 
     #[test]
     fn parameters_and_fields_get_constraints() {

@@ -5,7 +5,9 @@ use serde_json::{Value, json};
 use yunling_app::config::documents;
 use yunling_domain::{AccountId, ApplicationId};
 
-use super::world::{ACCOUNT, APPID, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic, sample};
+use super::support::world::{
+    ACCOUNT, APPID, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic, sample,
+};
 
 #[tokio::test]
 async fn problems_have_code_field_and_docs_link() {

@@ -3,7 +3,7 @@
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
+use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 
 const CAMPAIGNS: &str = "/api/v1/campaigns";
 

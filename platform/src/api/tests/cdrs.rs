@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use yunling_app::cdrs::exports::{ExportPace, write_due};
 
 use super::ctc::{finish_click, open, start_click};
-use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
+use super::support::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
 async fn send(world: &World, method: Method, path: &str, body: Value) -> HttpResponse {
     world.request(method, path, &basic(ACCOUNT, TOKEN), body).await

@@ -4,7 +4,7 @@ use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
 
 use super::ctc;
-use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
+use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 use crate::api::spec;
 
 /// Operations that return 201 or 202 but take no idempotency key, each with the reason.

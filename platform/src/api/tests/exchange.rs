@@ -4,7 +4,7 @@ use poem::http::{Method, StatusCode};
 use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, UNKNOWN_PATH};
 
-use super::world::{World, notices_path, sample};
+use super::support::world::{World, notices_path, sample};
 
 #[tokio::test]
 async fn every_response_has_unique_request_id_and_nosniff() {

@@ -6,7 +6,9 @@ use serde_json::{Value, json};
 use yunling_fuzz::{Limits, Target};
 
 use super::ctc;
-use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic, notices_path, sample, sample_with};
+use super::support::world::{
+    ACCOUNT, HttpResponse, TOKEN, World, basic, notices_path, sample, sample_with,
+};
 
 const API_KEYS: &str = "/api/v1/api-keys";
 

@@ -4,10 +4,11 @@ use std::time::{Duration, Instant};
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::{cdrs, request_log};
+use yunling_app::cdrs;
+use yunling_app::system::request_log;
 
 use super::ctc;
-use super::world::{
+use super::support::world::{
     ACCOUNT, APPID, OTHER, OTHER_TOKEN, TOKEN, World, basic, notices_path, sample, sample_with,
 };
 

@@ -7,12 +7,14 @@ use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::ExportPace;
 use yunling_app::config::documents::ResourceKind;
 
-use super::operations::{self, Operation, outcome};
-use super::people::{AGENT, ANALYST, FOREIGN, OPERATOR, OWNER};
-use super::world::{
+use super::ctc;
+use super::ctc::recordings as ctc_recordings;
+use super::support::operations;
+use super::support::operations::{Operation, outcome};
+use super::support::people::{AGENT, ANALYST, FOREIGN, OPERATOR, OWNER};
+use super::support::world::{
     ACCOUNT, APPID, OTHER, OTHER_TOKEN, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World, basic, sample,
 };
-use super::{ctc, ctc_recordings};
 
 /// Operations of the admin API that need the scope `notices:send`.
 const SEND_OPERATIONS: [&str; 18] = [
@@ -116,14 +118,14 @@ async fn create_export_and_schedule(world: &World) -> (String, String) {
 
 #[tokio::test]
 async fn every_operation_rejects_unauthorised_credentials() {
-    let world = World::with_users_and_settings(super::world::SPEECH).await;
+    let world = World::with_users_and_settings(super::support::world::SPEECH).await;
     let attempt = world.finished_notice().await;
     let delivery = format!("msg_{}", attempt.queued.call_id);
     world.trace_sip(&attempt);
     let click = ctc::start_click(&world, &json!({})).await;
     ctc::finish_click(&world, &click).await;
     let recording_id = ctc_recordings::create_recording(&world).await.0;
-    let voicemail = super::voicemails::leave_voicemail(&world).await.recording.to_string();
+    let voicemail = super::centre::voicemails::leave_voicemail(&world).await.recording.to_string();
     let (revoked_id, revoked) = world
         .create_key(&[
             "notices:send",
@@ -147,8 +149,8 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let current_campaign = world.get(&format!("/api/v1/campaigns/{campaign}")).await;
     let (export, schedule) = create_export_and_schedule(&world).await;
     let invitation = world.add_user_and_invitation("li@example.com").await;
-    super::resources::create_examples(&world).await;
-    super::resources::create_sub_account(&world).await;
+    super::config::resources::create_examples(&world).await;
+    super::config::resources::create_sub_account(&world).await;
     crate::calls::Hub::without_calls(&world.app);
     let send = async |method: Method, path: &str, body: Value| {
         let got = world.request(method, path, &basic(ACCOUNT, TOKEN), body).await;
@@ -334,7 +336,7 @@ async fn every_operation_rejects_unauthorised_credentials() {
             if NUMBER_REMOVALS.contains(&operation.id.as_str()) { "lower" } else { "done" };
         assert_eq!(found, expected, "{} with the account's token", operation.id);
         if operation.id == "deleteInboundNumber" {
-            super::resources::delete_as_operator(
+            super::config::resources::delete_as_operator(
                 &world,
                 ResourceKind::InboundNumber,
                 "01080002000",

@@ -6,7 +6,7 @@ use yunling_app::jobs::{self, JobError};
 use yunling_store::jobs::JobInfo;
 use yunling_workers::tables;
 
-use super::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
+use super::support::world::{ACCOUNT, HttpResponse, TOKEN, World, basic};
 
 async fn send_as_operator(world: &World, method: Method, path: &str) -> HttpResponse {
     let bearer = format!("Bearer {}", world.operator_token());

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 
-use super::world::World;
+use super::support::world::World;
 use crate::api::spec;
 
 #[tokio::test]

@@ -6,8 +6,9 @@ use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::provisioning::apply::{PlanOptions, apply};
 
-use super::operations::{self, Operation, outcome_with};
-use super::world::{ACCOUNT, APPID, SPEECH, World};
+use super::support::operations;
+use super::support::operations::{Operation, outcome_with};
+use super::support::world::{ACCOUNT, APPID, SPEECH, World};
 
 const ROLES: [&str; 6] = ["agent", "analyst", "supervisor", "admin", "owner", "operator"];
 /// The `roles.txt` entry of an operation that needs no session.

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::requests;
 
-use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic, notices_path};
+use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic, notices_path};
 
 const CAMPAIGNS: &str = "/api/v1/campaigns";
 

@@ -1,14 +1,15 @@
 //! Test events, and warnings about URLs that callbacks may not reach.
 
+use std::sync::Arc;
+
 use poem::http::{HeaderMap, Method, StatusCode};
 use poem::listener::{Acceptor as _, Listener as _, TcpListener};
 use poem::{Request, Response, Server, endpoint};
 use serde_json::json;
-use std::sync::Arc;
 use tokio::sync::{Notify, mpsc};
 use yunling_workers::signature;
 
-use super::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
+use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 
 const ALLOW_LOOPBACK: &str = "callbacks: { allow: [127.0.0.0/8] }\n";
 

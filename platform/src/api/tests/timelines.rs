@@ -8,9 +8,9 @@ use yunling_store::Lane;
 use yunling_store::attempts::platform_side::{ClaimRequest, claim_due};
 
 use super::ctc;
-use super::fake_conversations::FakeConversations;
-use super::people::OWNER;
-use super::world::{ACCOUNT, TOKEN, World, basic, sample};
+use super::support::fake_conversations::FakeConversations;
+use super::support::people::OWNER;
+use super::support::world::{ACCOUNT, TOKEN, World, basic, sample};
 
 fn path(id: &str) -> String {
     format!("/api/v1/conversations/{id}/timeline")
@@ -43,7 +43,7 @@ async fn timeline_is_the_same_for_every_id_of_a_notice() {
     let summary = &timeline.body["conversation"];
     let expected = json!({
         "id": conversation, "kind": "notice", "state": "ended", "result": "answered",
-        "requestId": queued.request_id.as_str(), "applicationSid": super::world::APPID,
+        "requestId": queued.request_id.as_str(), "applicationSid": super::support::world::APPID,
         "from": "+861080001001", "to": "+8613800100001",
         "startedAt": summary["startedAt"], "endedAt": summary["endedAt"],
     });

@@ -10,7 +10,7 @@ use yunling_domain::Micros;
 use yunling_domain::sip_trace::Direction;
 use yunling_domain::trunk_health::TrunkObservation;
 
-use super::world::{HttpResponse, World, sample};
+use super::support::world::{HttpResponse, World, sample};
 use crate::clock::SystemClock;
 
 async fn send_as_operator(world: &World, method: Method, path: &str) -> HttpResponse {

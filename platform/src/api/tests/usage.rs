@@ -4,7 +4,7 @@ use serde_json::json;
 use yunling_app::cdrs;
 use yunling_domain::Micros;
 
-use super::world::{APPID, SEMANTIC_APPID, World};
+use super::support::world::{APPID, SEMANTIC_APPID, World};
 
 #[tokio::test]
 async fn months_follow_the_accounts_zone_and_each_call_is_rounded_up() {

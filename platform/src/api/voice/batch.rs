@@ -4,8 +4,10 @@ use poem::web::Data;
 use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
 use yunling_app::auth::SendNotices;
-use yunling_app::notices::submit::NoticeRequest;
-use yunling_app::{App, AppError, batches, notices, trace_context};
+use yunling_app::outbound::notices::submit::NoticeRequest;
+use yunling_app::outbound::{batches, notices};
+use yunling_app::requests::trace_context;
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::authorization::Authorization;

@@ -4,9 +4,10 @@ use poem::web::Data;
 use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
 use yunling_app::auth::SendNotices;
-use yunling_app::notices;
-use yunling_app::notices::captcha::CaptchaRequest;
-use yunling_app::{App, AppError, trace_context};
+use yunling_app::outbound::notices;
+use yunling_app::outbound::notices::captcha::CaptchaRequest;
+use yunling_app::requests::trace_context;
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceSurface};
 
 use super::authorization::Authorization;

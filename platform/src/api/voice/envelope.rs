@@ -87,11 +87,12 @@ pub(in crate::api) fn failure(app: &App, error: &AppError) -> impl IntoResponse 
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use yunling_domain::error_code::{
         ALL_TRUNKS_DOWN, BAD_NUMBER, BODY_TOO_LARGE, INTERNAL, METHOD_NOT_ALLOWED, QUEUE_FULL,
         UNAUTHORIZED, UNKNOWN_APPLICATION, UNKNOWN_PATH,
     };
+
+    use super::*;
 
     #[test]
     fn statusmsg_is_in_the_style_of_the_samples() {

@@ -5,7 +5,7 @@ use chrono_tz::Tz;
 use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_domain::{ApplicationId, Micros, Number, RequestId};
-use yunling_store::calls::CallFilter;
+use yunling_store::cdrs::calls::CallFilter;
 use yunling_store::{PageRequest, TimeRange};
 
 use crate::api::paging;

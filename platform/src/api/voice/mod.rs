@@ -12,25 +12,25 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::notices;
-use yunling_app::notices::submit::{AcceptedCall, NoticeRequest};
-use yunling_app::{App, AppError, cdrs, trace_context};
+use yunling_app::outbound::notices;
+use yunling_app::outbound::notices::submit::{AcceptedCall, NoticeRequest};
+use yunling_app::requests::trace_context;
+use yunling_app::{App, AppError, cdrs};
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 
 use self::authorization::Authorization;
+pub(super) use self::authorization::{BASIC, register_basic};
+pub(super) use self::envelope::failure;
 use self::envelope::{Envelope, error_with_request_id};
 use self::filter::CallQuery;
+pub(super) use self::filter::{parse_page, parse_timestamp};
 use self::request::{NoticeRequest as NoticeShape, VoiceBody};
 use self::view::{CallRecord, NoticeRecord};
+pub(super) use self::view::{live_state, national_number};
 use super::idempotency_key::IdempotencyKey;
 use super::response::{FromAppError, PublishedResponse};
 use super::soft_version::SoftVersion;
 use super::tags::Tags;
-
-pub(super) use self::authorization::{BASIC, register_basic};
-pub(super) use self::envelope::failure;
-pub(super) use self::filter::{parse_page, parse_timestamp};
-pub(super) use self::view::{live_state, national_number};
 
 /// A request with its calls.
 #[derive(Debug, Default, Object)]

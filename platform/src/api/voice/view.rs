@@ -6,7 +6,7 @@ use poem_openapi::Object;
 use yunling_app::cdrs::get_call::CallView;
 use yunling_domain::{Micros, Number};
 use yunling_store::attempts::{Attempt, AttemptState};
-use yunling_store::calls::Cdr;
+use yunling_store::cdrs::calls::Cdr;
 use yunling_store::requests::Request;
 
 /// An accepted request.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::agents;
+use yunling_app::centre::agents;
 use yunling_app::config::directory::{Account, Directory, InboundNumber, Trunk};
 use yunling_app::config::documents::IdentityName;
 use yunling_app::ports::Centre;

@@ -35,8 +35,8 @@ use yunling_store::StoreError;
 use yunling_store::centre::{agents as stored, queue_calls};
 use yunling_switch_contract::Incoming;
 
-use crate::calls::centre::journal::Entry;
-use crate::calls::centre::stream::Stream;
+use self::journal::Entry;
+use self::stream::Stream;
 use crate::calls::context::CallContext;
 use crate::cluster::Cluster;
 

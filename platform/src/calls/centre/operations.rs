@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use yunling_app::centre::agents;
 use yunling_app::ports::{AgentRef, Centre, OperationFuture, PortFuture};
-use yunling_app::{App, AppError, agents};
+use yunling_app::{App, AppError};
 use yunling_domain::centre::Destination;
 use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
 use yunling_domain::centre::operation::{Action, CallControl, Operation, Refused};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 use yunling_app::AppError;
-use yunling_app::agents::phone_credentials;
+use yunling_app::centre::agents::phone_credentials;
 use yunling_app::ports::AgentRef;
 use yunling_domain::centre::acd::AgentView;
 use yunling_domain::centre::operation::Refused;

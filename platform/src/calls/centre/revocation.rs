@@ -4,8 +4,10 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::agents::phone_credentials::{self, SIP_PWD_TTL_MS};
-use yunling_app::agents::{self, session::AgentSession};
+use yunling_app::centre::agents;
+use yunling_app::centre::agents::phone_credentials;
+use yunling_app::centre::agents::phone_credentials::SIP_PWD_TTL_MS;
+use yunling_app::centre::agents::session::AgentSession;
 use yunling_app::ports::{AgentRef, Centre as _};
 use yunling_domain::centre::operation::{Action, CallControl, Operation};
 use yunling_domain::{AccountId, ApplicationId, Micros};

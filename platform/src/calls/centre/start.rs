@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use serde_json::json;
 use tokio::sync::oneshot;
+use yunling_app::centre::agents;
 use yunling_app::conversations::status_callbacks::StatusTarget;
-use yunling_app::{App, AppError, agents};
+use yunling_app::{App, AppError};
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{Destination, PhoneType, acd};
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Origin};
@@ -14,7 +15,8 @@ use yunling_domain::{CallId, ConversationId, IdKind, Number, RequestId};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
-use yunling_store::{Lane, RequestKind, StoreError, attempts, conversation_starts, requests};
+use yunling_store::conversations::conversation_starts;
+use yunling_store::{Lane, RequestKind, StoreError, attempts, requests};
 
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;

@@ -9,7 +9,7 @@ use yunling_domain::AccountId;
 use yunling_domain::admission::Ledger;
 use yunling_store::StoreError;
 use yunling_store::attempts::platform_side::{LineUsage, line_usage};
-use yunling_store::cluster_state::Versioned;
+use yunling_store::cluster::cluster_state::Versioned;
 
 use super::takeover::TAKEOVER;
 use crate::calls::context::CallContext;

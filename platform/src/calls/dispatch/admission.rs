@@ -7,10 +7,9 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use yunling_app::config::directory::{Account, Trunk};
 use yunling_app::ports::TrunkLoads;
-use yunling_domain::Fault;
 use yunling_domain::admission::{Gauge, Lease, Limits, Shortage, Wait, try_take_all};
 use yunling_domain::policy::Rule;
-use yunling_domain::{AccountId, Micros};
+use yunling_domain::{AccountId, Fault, Micros};
 use yunling_switch_contract::PortReservation;
 
 /// How soon a call that waits for a lease tries again.

@@ -19,7 +19,8 @@ use yunling_store::attempts::platform_side::{
 };
 use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_store::batches::platform_side::park;
-use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
+use yunling_store::config::resources;
+use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use super::admission::Blocked;
 use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
@@ -27,11 +28,10 @@ use super::gate::{Clearance, DialRequest, Verdict};
 use super::halted::Halt;
 use super::limit_group::LimitGroup;
 use super::waiting::{MAX_CLAIM, WaitQueue, WaitingRow};
-use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
-use crate::calls::runtime;
 use crate::calls::runtime::UndialledReason;
 use crate::calls::runtime::event_log::EventLog;
+use crate::calls::{LEASE_MS, runtime};
 
 const RENEW_INTERVAL: Duration = Duration::from_secs(15);
 /// The longest sleep. Wake-ups can be lost, so the rows are polled at least this often.

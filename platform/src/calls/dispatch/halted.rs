@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use parking_lot::RwLock;
 use yunling_app::App;
-use yunling_app::batches::hours::closed_until;
-use yunling_app::campaigns::feed::halt_rule;
+use yunling_app::outbound::batches::hours::closed_until;
+use yunling_app::outbound::campaigns::feed::halt_rule;
 use yunling_domain::RequestId;
 use yunling_store::batches::BatchState;
 use yunling_store::{StoreError, batches, campaigns};

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use futures_util::FutureExt as _;
-use tokio::sync::oneshot::{self, error::TryRecvError};
+use tokio::sync::oneshot::error::TryRecvError;
+use tokio::sync::oneshot::{self};
 use yunling_app::AppError;
-use yunling_app::campaigns::call_speech;
 use yunling_app::media::speech::SynthesisedTexts;
+use yunling_app::outbound::campaigns::call_speech;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::{AttemptLane, NewAttempt};

@@ -3,20 +3,19 @@
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
-use yunling_domain::AccountId;
 
 use parking_lot::RwLock;
 use tokio::sync::mpsc;
 use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
-use yunling_switch_contract::{Binding, Incoming, PhoneCredential, PhoneId, Routed, Unrouted};
+use yunling_domain::AccountId;
 use yunling_switch_contract::{
-    Event, EventKind, EventSink, Owner, SipTrace, TrunkEvent, TrunkTrace,
+    Binding, Event, EventKind, EventSink, Incoming, Owner, PhoneCredential, PhoneId, Routed,
+    SipTrace, TrunkEvent, TrunkTrace, Unrouted,
 };
 
-use crate::calls::Hub;
-use crate::calls::sip_trace;
 use crate::calls::trunks::TrunkMonitor;
+use crate::calls::{Hub, sip_trace};
 
 /// Once this many events are queued for a conversation, informational ones (DTMF, ringing, marks)
 /// are dropped and counted. Events that the state machine waits for are never dropped.

@@ -2,7 +2,7 @@
 //! engine event or command fails to compile until it is mapped here.
 
 use yunling_domain::conversation::{HangUpReason, LegInput, PlayEnd};
-use yunling_domain::termination::{EndKind, Termination};
+use yunling_domain::records::termination::{EndKind, Termination};
 use yunling_domain::trunk_health::TrunkObservation;
 use yunling_switch_contract as engine;
 

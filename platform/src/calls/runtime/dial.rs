@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use yunling_app::trace_context;
+use yunling_app::requests::trace_context;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::event::EventBody;

@@ -1,8 +1,9 @@
 //! A conversation's events, which are numbered, stored for its timeline and published to
 //! subscribers.
 
+use yunling_app::App;
 use yunling_app::conversations::live::LiveEventLog;
-use yunling_app::{App, trace_context};
+use yunling_app::requests::trace_context;
 use yunling_domain::Micros;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};

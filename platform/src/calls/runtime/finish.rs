@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::{conversations, trace_context};
-use yunling_domain::call_quality::{Measurements, Mos};
+use yunling_app::requests::trace_context;
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::conversation::{
     ByeType, EndedBy, Ending, HangUpReason, Outcome, Party, Summary,
 };
+use yunling_domain::records::call_quality::{Measurements, Mos};
 use yunling_domain::{Fault, RecordingId};
 use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_switch_contract::MediaStats;

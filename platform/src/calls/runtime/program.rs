@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
-use yunling_app::agents::flow_calls::{FlowSpec, has_flow};
-use yunling_app::campaigns::prepare_call::{self, PreparedCall};
+use yunling_app::centre::agents::flow_calls::{FlowSpec, has_flow};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::media::speech::SynthesisedTexts;
+use yunling_app::outbound::campaigns::prepare_call;
+use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_spec::{ClickSpec, PartySpec, VoiceNames};
 use yunling_app::{App, AppError, media};

@@ -5,8 +5,9 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::recordings::RecordingSummary;
-use yunling_app::recordings::{self, BeginRecordingError, RecordingOutcome, RecordingTarget};
+use yunling_app::recordings::{
+    self, BeginRecordingError, RecordingOutcome, RecordingSummary, RecordingTarget,
+};
 use yunling_domain::conversation::{Party, Role};
 use yunling_domain::event::EventBody;
 use yunling_domain::{AccountId, Micros, RecordingId};

@@ -2,15 +2,14 @@
 //! one transaction each.
 
 use std::time::Duration;
-use yunling_domain::Micros;
-use yunling_domain::conversation::Party;
 
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
-use yunling_app::App;
-use yunling_app::conversations;
 use yunling_app::conversations::status_callbacks::{LegStatus, StatusTarget};
+use yunling_app::{App, conversations};
+use yunling_domain::Micros;
+use yunling_domain::conversation::Party;
 
 /// Holds every status of the maximum number of legs, so the queue never fills.
 const QUEUE_CAPACITY: usize = 4 * Party::MAX_LEGS as usize;

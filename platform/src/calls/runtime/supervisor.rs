@@ -9,11 +9,11 @@ use tracing::field::Empty;
 use tracing::{Instrument, Span};
 use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::recordings::{self, RecordingOutcome};
-use yunling_app::trace_context;
+use yunling_app::requests::trace_context;
 use yunling_domain::RecordingId;
 use yunling_domain::centre::acd;
 use yunling_store::attempts::Attempt;
-use yunling_store::trace_contexts;
+use yunling_store::requests::trace_contexts;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind, HangUpReason, LegId};
 

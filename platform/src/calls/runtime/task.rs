@@ -17,8 +17,7 @@ use yunling_domain::conversation::{
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
-use yunling_store::attempts::AttemptLane;
-use yunling_store::attempts::{Attempt, NewAttempt};
+use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
 use super::anchor::ClockAnchor;
@@ -28,8 +27,7 @@ use super::pending_prompts::PendingPrompts;
 use super::playback::Prompts;
 use super::program::{self, NotStarted, Program};
 use super::recorder::Recorder;
-use super::registry::TaskMessage;
-use super::registry::{AddParty, LiveConversation, Registration};
+use super::registry::{AddParty, LiveConversation, Registration, TaskMessage};
 use super::status_outbox::StatusOutbox;
 use super::streams::Stream;
 use super::timers::Timers;

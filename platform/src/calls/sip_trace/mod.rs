@@ -4,16 +4,15 @@
 
 mod writer;
 
+pub(super) use writer::{TraceWriter, TraceWriterTask};
 use yunling_app::conversations::finish::LegRecord;
 use yunling_app::conversations::sip_trace::{SipTraces, TraceStart};
 use yunling_app::trunks::TrunkMessage;
-use yunling_domain::call_cause::CallCause;
+use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
 use yunling_domain::{CallId, Fault, Micros};
 use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract as engine;
-
-pub(super) use writer::{TraceWriter, TraceWriterTask};
 
 use crate::calls::runtime::anchor::ClockAnchor;
 

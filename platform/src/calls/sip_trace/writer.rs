@@ -11,7 +11,8 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::ConversationId;
-use yunling_store::sip_traces::{self, NewSipTrace};
+use yunling_store::conversations::sip_traces;
+use yunling_store::conversations::sip_traces::NewSipTrace;
 use yunling_store::{Lane, StoreError};
 
 /// How long to wait after a conversation ends for its last messages, such as the response to our

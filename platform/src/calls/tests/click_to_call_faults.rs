@@ -10,8 +10,9 @@ use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::conversation::RecordMode;
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::attempts::AttemptState;
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::RecordingState;
 use yunling_store::deliveries::{self, NewDelivery};
-use yunling_store::recordings::{self, RecordingState};
 use yunling_store::{Lane, StoreError, attempts};
 use yunling_switch_contract::{Command, EventKind};
 

@@ -11,8 +11,10 @@ use yunling_app::requests::click_spec::{AddCallSpec, ClickSpec, PartySpec, Voice
 use yunling_domain::conversation::{RecordMode, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::calls::{self, CallFilter, Cdr};
-use yunling_store::conversation_ends::{self, ConversationEnd};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::{CallFilter, Cdr};
+use yunling_store::conversations::conversation_ends;
+use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::deliveries::{self, DeliveryFilter};
 use yunling_store::requests::NewRequest;
 use yunling_store::{Lane, PageRequest, RequestKind, attempts, requests};

@@ -13,7 +13,7 @@ use std::sync::atomic::Ordering;
 
 use rig::{Rig, Script};
 use yunling_domain::{AccountId, CallId, EndKind, Termination};
-use yunling_store::calls;
+use yunling_store::cdrs::calls;
 use yunling_switch_contract as engine;
 
 /// A script in which every callee rings, answers and listens to the whole notice.

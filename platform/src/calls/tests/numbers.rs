@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use serde_json::json;
 use yunling_app::auth::{Granted, Operator, SendNotices};
-use yunling_app::batches;
-use yunling_app::batches::change::BatchAction;
-use yunling_app::notices::submit::{NoticeRequest, RequestMetadata};
+use yunling_app::outbound::batches;
+use yunling_app::outbound::batches::change::BatchAction;
+use yunling_app::outbound::notices::submit::{NoticeRequest, RequestMetadata};
 use yunling_domain::{AccountId, CallId, RequestId};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{BULK_ROWS, ConnectionTrait as _, Lane};

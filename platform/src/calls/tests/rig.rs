@@ -11,17 +11,19 @@ use tokio::sync::Notify;
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
-use yunling_app::notices;
-use yunling_app::notices::submit::{NoticeRequest, RequestMetadata};
+use yunling_app::outbound::notices;
+use yunling_app::outbound::notices::submit::{NoticeRequest, RequestMetadata};
 use yunling_app::ports::Clock as _;
 use yunling_app::provisioning::apply;
 use yunling_app::secrets::Keyring;
 use yunling_app::{App, AppParts};
 use yunling_assets::Packs;
 use yunling_domain::{AccountId, CallId};
-use yunling_store::calls::Cdr;
-use yunling_store::ids::IdMint;
-use yunling_store::{OpenOptions, Store, attempts, calls, test_database};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::db::ids::IdMint;
+use yunling_store::db::test_database;
+use yunling_store::{OpenOptions, Store, attempts};
 use yunling_switch_contract::{
     Codec, Command, Dial, DialogState, Engine, Event, EventKind, EventSink, LegId, Media,
     MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkEvent, TrunkEventKind,
@@ -319,8 +321,9 @@ impl Rig {
 }
 
 mod rows {
-    use super::*;
     use yunling_store::{PageRequest, deliveries};
+
+    use super::*;
 
     pub(super) async fn callbacks(app: &App, account: &AccountId) -> Vec<Value> {
         let filter = deliveries::DeliveryFilter::default();

@@ -6,13 +6,12 @@ pub(super) mod trunk;
 
 use std::sync::Arc;
 
+pub(super) use sync::sync_trunks;
 use yunling_app::App;
 use yunling_app::trunks::TrunkStateChange;
 use yunling_domain::trunk_health::{TrunkObservation, TrunkState};
 use yunling_domain::{Micros, Termination};
 use yunling_switch_contract::{EventKind, TrunkEvent, TrunkTrace};
-
-pub(super) use sync::sync_trunks;
 
 use super::sip_trace;
 use crate::calls::engine::map;

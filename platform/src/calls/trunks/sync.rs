@@ -7,8 +7,7 @@ use yunling_app::config::directory::Directory;
 use yunling_domain::trunk_health::TrunkState;
 use yunling_switch_contract::{Engine, TrunkPlan};
 
-use super::set_up_gauge;
-use super::trunk;
+use super::{set_up_gauge, trunk};
 
 /// Follows the configuration until the future is dropped.
 pub(in super::super) async fn sync_trunks(app: App, engine: Arc<dyn Engine>) {

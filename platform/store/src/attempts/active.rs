@@ -1,15 +1,14 @@
 //! Queries on unfinished attempts, for views of live calls.
+use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
-    sea_query::Expr,
 };
 use yunling_domain::{AccountId, ConversationId, RequestId};
 
 use super::{Attempt, from_rows};
-use crate::{
-    StoreError, backend,
-    entity::attempt::{Column, Entity},
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::attempt::{Column, Entity};
 
 /// Claimed, invited or answered. Must match the partial index's condition exactly, to skip the many
 /// ended rows.

@@ -5,10 +5,8 @@ use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::{AccountId, Micros};
 
 use super::AttemptLane;
-use crate::{
-    StoreError,
-    backend::{statement, with_read_timeout},
-};
+use crate::StoreError;
+use crate::db::backend::{statement, with_read_timeout};
 
 /// A summary of the attempts queued in all lanes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -2,8 +2,10 @@ use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber, RequestId};
 
 use super::{Attempt, AttemptLane, Backlog, backlog, from_rows};
-use crate::backend::{self, in_unlocked_rows, values};
-use crate::{StoreError, entity::attempt::Entity};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::{in_unlocked_rows, values};
+use crate::entity::attempt::Entity;
 
 /// How long a due row is reserved for the node that it is pinned to.
 const PIN_TIMEOUT_MS: i64 = 1_500;

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, HashSet};
 use sea_orm::{ConnectionTrait, DatabaseTransaction, Value};
 use yunling_domain::{AccountId, Micros, NodeNumber};
 
-use crate::{Merge, StoreError, backend};
+use crate::db::backend;
+use crate::{Merge, StoreError};
 
 /// The record of an INVITE that is about to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]

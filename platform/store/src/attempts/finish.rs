@@ -1,18 +1,17 @@
 use std::collections::HashSet;
 
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value, sea_query::Expr,
-};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value};
 use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
 use super::AttemptState;
-use crate::{
-    StoreError, backend,
-    calls::{self, Cdr},
-    conversations::{self, NewConversation},
-    deliveries::{self, NewDelivery},
-    entity::attempt::{Column, Entity},
-};
+use crate::cdrs::calls;
+use crate::cdrs::calls::Cdr;
+use crate::conversations::NewConversation;
+use crate::db::backend;
+use crate::deliveries::NewDelivery;
+use crate::entity::attempt::{Column, Entity};
+use crate::{StoreError, conversations, deliveries};
 
 /// Everything that is written when an attempt ends.
 #[derive(Debug, Clone, PartialEq)]

@@ -4,7 +4,8 @@ use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::campaign::PastCall;
 use yunling_domain::{AccountId, CallId, Micros};
 
-use crate::{RequestKind, StoreError, backend};
+use crate::db::backend;
+use crate::{RequestKind, StoreError};
 
 #[derive(FromQueryResult)]
 struct LiveCallRow {

@@ -12,14 +12,6 @@ mod live;
 mod progress;
 mod recover;
 
-use sea_orm::{
-    ActiveValue::{NotSet, Set},
-    ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
-};
-use serde_json::Value;
-use yunling_domain::conversation::centre::LegInfo;
-use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
-
 pub use active::{
     AccountLoad, account_load, for_conversation, for_live_conversation, list_active,
     unconnected_requests,
@@ -36,23 +28,27 @@ pub use progress::{
     insert_invited, insert_started, insert_undialled, mark_cancelled, mark_confirmed, mark_left,
     request_hangup, set_info,
 };
+use sea_orm::ActiveValue::{NotSet, Set};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use serde_json::Value;
+use yunling_domain::conversation::centre::LegInfo;
+use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
-use crate::{
-    StoreError, backend, compare,
-    entity::attempt::{ActiveModel, Column, Entity, Model},
-};
+use crate::StoreError;
+use crate::db::{backend, compare};
+use crate::entity::attempt::{ActiveModel, Column, Entity, Model};
 
 /// Cross-tenant operations for the dispatcher.
 pub mod platform_side {
-    pub use super::{
-        active::count_active_calls,
-        backlog::{Backlog, read_backlog},
-        claim::{ClaimRequest, ClaimedAttempts, claim_due, claim_from_backlog, queue_lengths},
-        live::{LineUsage, line_usage},
-        recover::{
-            LostNode, OrphanScope, ended_ids, hangup_requests, is_any_dialled_before, lost_nodes,
-            orphans, purge_ended, release, renew_leases, take_over, unfinished,
-        },
+    pub use super::active::count_active_calls;
+    pub use super::backlog::{Backlog, read_backlog};
+    pub use super::claim::{
+        ClaimRequest, ClaimedAttempts, claim_due, claim_from_backlog, queue_lengths,
+    };
+    pub use super::live::{LineUsage, line_usage};
+    pub use super::recover::{
+        LostNode, OrphanScope, ended_ids, hangup_requests, is_any_dialled_before, lost_nodes,
+        orphans, purge_ended, release, renew_leases, take_over, unfinished,
     };
 }
 

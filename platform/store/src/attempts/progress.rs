@@ -1,16 +1,13 @@
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter,
-    UpdateMany, sea_query::Expr,
-};
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, UpdateMany};
 use serde_json::Value;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber, RequestId};
 
 use super::{AttemptState, Invite, NewAttempt};
-use crate::{
-    StoreError,
-    entity::attempt::{ActiveModel, Column, Entity},
-};
+use crate::StoreError;
+use crate::entity::attempt::{ActiveModel, Column, Entity};
 
 /// Inserts a leg that joins a running conversation, and returns its row ID. The row starts as
 /// invited, so it must be committed before the INVITE, as with

@@ -1,15 +1,14 @@
+use sea_orm::sea_query::{Expr, SimpleExpr};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect,
-    sea_query::{Expr, SimpleExpr},
 };
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber};
 
 use super::{Attempt, AttemptState, from_rows};
-use crate::{
-    BULK_ROWS, StoreError, backend,
-    entity::attempt::{Column, Entity},
-};
+use crate::db::backend;
+use crate::entity::attempt::{Column, Entity};
+use crate::{BULK_ROWS, StoreError};
 
 /// Selects the rows that count as orphaned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,12 +4,12 @@ use sea_orm::ConnectionTrait;
 use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{AccountId, Micros, RequestId};
 
-use super::{BatchState, feed::PARKED};
-use crate::{
-    StoreError, backend,
-    requests::RequestState,
-    transition::{self, RunState, change},
-};
+use super::BatchState;
+use super::feed::PARKED;
+use crate::db::backend;
+use crate::requests::RequestState;
+use crate::transition::{RunState, change};
+use crate::{StoreError, transition};
 
 /// The result of a change to a batch.
 pub type BatchTransition = transition::Transition<BatchState>;

@@ -1,22 +1,19 @@
 //! Turns a batch's numbers into attempts.
 
-use sea_orm::QueryTrait;
+use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
-    sea_query::Expr,
+    QueryTrait,
 };
 use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
 
 use super::{Batch, BatchNumber, BatchState};
-use crate::{
-    StoreError,
-    attempts::platform_side::release,
-    backend::{self, with_read_timeout},
-    entity::{
-        batch::{Column, Entity},
-        batch_number,
-    },
-};
+use crate::StoreError;
+use crate::attempts::platform_side::release;
+use crate::db::backend;
+use crate::db::backend::with_read_timeout;
+use crate::entity::batches::batch::{Column, Entity};
+use crate::entity::batches::batch_number;
 
 /// The due time of a paused batch's attempts: never.
 pub const PARKED: Micros = Micros(i64::MAX);
@@ -36,7 +33,7 @@ pub async fn list_live(
 ) -> Result<Vec<LiveBatch>, StoreError> {
     let find = Entity::find()
         .apply_if(account, |find, account| {
-            find.filter(crate::compare::eq_unindexed(Column::Account, account.as_str()))
+            find.filter(crate::db::compare::eq_unindexed(Column::Account, account.as_str()))
         })
         // Must match the partial index's condition exactly.
         .filter(Expr::cust("finished_at IS NULL"))

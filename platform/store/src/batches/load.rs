@@ -1,21 +1,20 @@
 //! Loads a batch: first its row, then its numbers in chunks, and finally one update that makes it
 //! visible. A load interrupted by a crash is dropped at the next start.
 
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
-    QuerySelect, sea_query::Expr,
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
 };
 use yunling_domain::{AccountId, ApplicationId, Micros, NodeNumber, RequestId};
 
 use super::{BatchState, node_text};
-use crate::{
-    StoreError, backend,
-    entity::{
-        batch::{ActiveModel, Column, Entity},
-        batch_number, request,
-    },
-    requests::RequestState,
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::batches::batch::{ActiveModel, Column, Entity};
+use crate::entity::batches::batch_number;
+use crate::entity::requests::request;
+use crate::requests::RequestState;
 
 /// A batch to load. Its request is stored in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]

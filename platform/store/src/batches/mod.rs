@@ -10,6 +10,9 @@ mod feed;
 mod load;
 mod results;
 
+pub use control::{BatchTransition, cancel, pause, resume};
+pub use load::{BatchNumber, NewBatch, add, begin, drop_numbers, drop_unfinished_load, make_ready};
+pub use results::{record_result, record_results};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect,
@@ -17,22 +20,15 @@ use sea_orm::{
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::{AccountId, ApplicationId, Micros, NodeNumber, RequestId};
 
-pub use control::{BatchTransition, cancel, pause, resume};
-pub use load::{BatchNumber, NewBatch, add, begin, drop_numbers, drop_unfinished_load, make_ready};
-pub use results::{record_result, record_results};
-
-use crate::{
-    Cursor, Page, PageRequest, StoreError, backend, compare,
-    entity::batch::{Column, Entity, Model},
-};
+use crate::db::{backend, compare};
+use crate::entity::batches::batch::{Column, Entity, Model};
+use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// Cross-tenant operations.
 pub mod platform_side {
-    pub use super::{
-        feed::{LiveBatch, PARKED, list_live, park, take_numbers, upcoming},
-        load::{loading_on_lost_nodes, loading_on_node},
-        results::{RollUpStatus, finish, roll_up, roll_up_status},
-    };
+    pub use super::feed::{LiveBatch, PARKED, list_live, park, take_numbers, upcoming};
+    pub use super::load::{loading_on_lost_nodes, loading_on_node};
+    pub use super::results::{RollUpStatus, finish, roll_up, roll_up_status};
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -6,11 +6,10 @@ use yunling_domain::batch::BatchOutcome;
 use yunling_domain::{Micros, RequestId};
 
 use super::BatchState;
-use crate::{
-    StoreError,
-    backend::{self, with_read_timeout},
-    entity::batch_result::ActiveModel,
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::with_read_timeout;
+use crate::entity::batches::batch_result::ActiveModel;
 
 /// Records the outcome for one number.
 pub async fn record_result(

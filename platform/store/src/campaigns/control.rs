@@ -5,11 +5,10 @@ use yunling_domain::campaign::{CANCELLED_RULE, PAUSED_RULE};
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::CampaignState;
-use crate::{
-    StoreError, backend,
-    requests::RequestState,
-    transition::{self, RunState, change},
-};
+use crate::db::backend;
+use crate::requests::RequestState;
+use crate::transition::{RunState, change};
+use crate::{StoreError, transition};
 
 /// The result of a change to a campaign.
 pub type CampaignTransition = transition::Transition<CampaignState>;

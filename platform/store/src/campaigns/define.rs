@@ -1,15 +1,14 @@
 //! Creating a campaign.
 
-use sea_orm::{ActiveValue::Set, ConnectionTrait, EntityTrait};
+use sea_orm::ActiveValue::Set;
+use sea_orm::{ConnectionTrait, EntityTrait};
 use serde_json::Value;
 use yunling_domain::campaign::Rules;
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use super::CampaignState;
-use crate::{
-    StoreError,
-    entity::{campaign, campaign_line},
-};
+use crate::StoreError;
+use crate::entity::campaigns::{campaign, campaign_line};
 
 /// A campaign to create. Its request is stored in the same transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,24 +3,22 @@
 
 use std::collections::HashMap;
 
-use sea_orm::QueryTrait;
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult,
-    QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
+    ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect, QueryTrait,
 };
 use serde_json::Value;
 use yunling_domain::campaign::{CallerIdCall, NumberResult, PastCall, RetryCounts, Rule, Rules};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
 use super::{Campaign, CampaignState, call_state, number_state, undialled_results_sql};
-use crate::{
-    StoreError,
-    backend::{self, with_read_timeout},
-    entity::{
-        campaign::{Column, Entity},
-        campaign_call, campaign_line, campaign_number,
-    },
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::with_read_timeout;
+use crate::entity::campaigns::campaign::{Column, Entity};
+use crate::entity::campaigns::{campaign_call, campaign_line, campaign_number};
 
 /// The arbitrary PostgreSQL advisory lock key that serialises decisions about unsolicited calls.
 const ADVISORY_LOCK: i64 = 0x0079_756E_6361_6D70;
@@ -75,7 +73,7 @@ pub async fn list_live(
 ) -> Result<Vec<Campaign>, StoreError> {
     let find = Entity::find()
         .apply_if(account, |find, account| {
-            find.filter(crate::compare::eq_unindexed(Column::Account, account.as_str()))
+            find.filter(crate::db::compare::eq_unindexed(Column::Account, account.as_str()))
         })
         // Must match the partial index's condition exactly.
         .filter(Expr::cust("finished_at IS NULL"))

@@ -3,18 +3,18 @@
 
 use std::collections::HashSet;
 
+use sea_orm::ActiveValue::Set;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
-    QueryOrder, QuerySelect,
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect,
 };
 use serde_json::Value;
 use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
 
 use super::number_state;
-use crate::{
-    StoreError, backend,
-    entity::{campaign_number, campaign_rejected},
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::campaigns::{campaign_number, campaign_rejected};
 
 /// One number of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]

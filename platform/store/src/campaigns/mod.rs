@@ -16,10 +16,6 @@ mod report;
 mod runs;
 mod settle;
 
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
-use yunling_domain::campaign::{CallResult, NumberResult, Rules};
-use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
-
 pub use control::{CampaignTransition, cancel, pause, resume, start};
 pub use define::{NewCampaign, insert};
 pub use feed::{DueNumber, upcoming};
@@ -32,31 +28,31 @@ pub use report::{
     HourlyStats, NumberFilter, NumberRow, NumberStatus, OutcomeCounts, hourly_stats, numbers,
     outcomes, rejected, user_data,
 };
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
 pub use settle::{CampaignCallEnd, record_result};
+use yunling_domain::campaign::{CallResult, NumberResult, Rules};
+use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
-use crate::{
-    Cursor, Page, PageRequest, StoreError, backend,
-    entity::campaign::{Column, Entity, Model},
-};
+use crate::db::backend;
+use crate::entity::campaigns::campaign::{Column, Entity, Model};
+use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// Cross-tenant operations.
 pub mod platform_side {
-    pub use super::{
-        feed::{
-            DialDetails, NewCampaignCall, add_caller_id_usage, caller_id_calls, caller_id_usage,
-            close, defer, dial_details, due, due_cutoff, has_due, insert_calls, list_live,
-            lock_callees, lock_running, mark_dispatched, past_calls, queued_counts,
-        },
-        lists::{loading_on_lost_nodes, loading_on_node},
-        purge::{finished_before, purge, purge_rows},
-        runs::{
-            NewRun, advance_schedule, begin_run, copy_entries, end_recurring, finish_copy,
-            has_unfinished_run, skip_occurrence,
-        },
-        settle::{
-            CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish,
-            has_unsettled, take_ended,
-        },
+    pub use super::feed::{
+        DialDetails, NewCampaignCall, add_caller_id_usage, caller_id_calls, caller_id_usage, close,
+        defer, dial_details, due, due_cutoff, has_due, insert_calls, list_live, lock_callees,
+        lock_running, mark_dispatched, past_calls, queued_counts,
+    };
+    pub use super::lists::{loading_on_lost_nodes, loading_on_node};
+    pub use super::purge::{finished_before, purge, purge_rows};
+    pub use super::runs::{
+        NewRun, advance_schedule, begin_run, copy_entries, end_recurring, finish_copy,
+        has_unfinished_run, skip_occurrence,
+    };
+    pub use super::settle::{
+        CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish, has_unsettled,
+        take_ended,
     };
 }
 

@@ -3,7 +3,9 @@
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::{AccountId, Micros, RequestId};
 
-use crate::{StoreError, backend, deliveries::DeliveryState};
+use crate::StoreError;
+use crate::db::backend;
+use crate::deliveries::DeliveryState;
 
 #[derive(FromQueryResult)]
 struct ExpiredRow {

@@ -1,17 +1,16 @@
 //! Changes a campaign's settings before it starts or while it is paused.
 
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use sea_orm::ActiveValue::Set;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::campaign::{Rule, Rules};
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::{CampaignState, CampaignTransition, define};
-use crate::{
-    StoreError, backend,
-    entity::{
-        campaign::{ActiveModel, Column, Entity},
-        campaign_line, request,
-    },
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::campaigns::campaign::{ActiveModel, Column, Entity};
+use crate::entity::campaigns::campaign_line;
+use crate::entity::requests::request;
 
 /// A campaign's new settings.
 #[derive(Debug, Clone, PartialEq, Eq)]

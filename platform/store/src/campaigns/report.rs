@@ -11,10 +11,9 @@ use yunling_domain::campaign::{CallResult, NumberResult};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
 use super::{number_state, undialled_results_sql};
-use crate::{
-    StoreError, backend, compare,
-    entity::{campaign_number, campaign_rejected},
-};
+use crate::StoreError;
+use crate::db::{backend, compare};
+use crate::entity::campaigns::{campaign_number, campaign_rejected};
 
 /// Totals of the calls made in one UTC hour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -172,7 +171,7 @@ pub async fn numbers(
     after: Option<u32>,
     limit: u64,
 ) -> Result<Vec<NumberRow>, StoreError> {
-    use campaign_number::Column;
+    use crate::entity::campaigns::campaign_number::Column;
 
     ensure_exists(connection, account, id).await?;
     let mut find = campaign_number::Entity::find().filter(Column::RequestId.eq(id.as_str()));

@@ -1,19 +1,19 @@
 //! Runs of recurring campaigns. Creating one takes several bulk transactions. After a crash between
 //! them, the feeder resumes the work.
 
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
-    QuerySelect, sea_query::Expr,
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
 };
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::define::{self, NewCampaign};
 use super::{Campaign, CampaignState};
-use crate::{
-    StoreError, backend,
-    entity::campaign::{self, Column, Entity},
-    requests,
-};
+use crate::db::backend;
+use crate::entity::campaigns::campaign;
+use crate::entity::campaigns::campaign::{Column, Entity};
+use crate::{StoreError, requests};
 
 /// A run to create.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,10 +6,9 @@ use yunling_domain::campaign::{CallResult, NumberResult, RetryCounts};
 use yunling_domain::{CallId, Micros, RequestId};
 
 use super::{CampaignState, call_state, number_state};
-use crate::{
-    StoreError,
-    backend::{self, with_read_timeout},
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::with_read_timeout;
 
 /// The result of an ended campaign call.
 #[derive(Debug, Clone, PartialEq, Eq)]

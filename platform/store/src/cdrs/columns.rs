@@ -3,7 +3,9 @@
 
 use sea_orm::{ConnectionTrait, DbBackend, QueryResult, Statement};
 
-use crate::{StoreError, calls::Cdr, entity::call::Model};
+use crate::StoreError;
+use crate::cdrs::calls::Cdr;
+use crate::entity::cdrs::call::Model;
 
 /// Columns of `"call" AS c`, in the order of [`Model`]'s fields. The media statistics are omitted
 /// to avoid parsing their JSON.

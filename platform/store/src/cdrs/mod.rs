@@ -6,23 +6,27 @@
 //! that limit, the search returns what it has found, with a cursor to resume from. No page is slow,
 //! and no total is computed.
 
+pub mod call_counts;
+pub mod calls;
 pub(crate) mod columns;
+pub mod export_schedules;
+pub mod exports;
 mod outcome;
 mod purge;
 mod sql_builder;
 mod user_data;
 
+pub use outcome::outcome;
 use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
-use yunling_domain::call_outcome::CallOutcome;
+use sql_builder::SqlBuilder;
 use yunling_domain::conversation::ByeType;
+use yunling_domain::records::call_outcome::CallOutcome;
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
+use self::calls::Cdr;
 use self::columns::COLUMNS;
-use crate::{Cursor, RequestKind, StoreError, TimeRange, calls::Cdr};
-use sql_builder::SqlBuilder;
-
-pub use outcome::outcome;
+use crate::{Cursor, RequestKind, StoreError, TimeRange};
 
 /// Retention operations.
 pub mod platform_side {

@@ -1,10 +1,10 @@
 //! A conversation's outcome, from its records and in SQL. A test checks that the two agree.
 
-use yunling_domain::call_outcome::{CallOutcome, LastLeg};
 use yunling_domain::conversation::ByeType;
+use yunling_domain::records::call_outcome::{CallOutcome, LastLeg};
 
 use crate::RequestKind;
-use crate::calls::Cdr;
+use crate::cdrs::calls::Cdr;
 
 /// Returns a conversation's outcome from its last leg.
 pub fn outcome(last: &Cdr) -> CallOutcome {

@@ -1,14 +1,13 @@
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
-    sea_query::{Expr, ExprTrait},
-};
+use sea_orm::sea_query::{Expr, ExprTrait};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
-use crate::{
-    Cursor, StoreError, backend, compare,
-    deliveries::DeliveryState,
-    entity::{call, click, conversation, delivery, sip_trace, talk},
-};
+use crate::db::{backend, compare};
+use crate::deliveries::DeliveryState;
+use crate::entity::cdrs::call;
+use crate::entity::conversations::{click, conversation, sip_trace, talk};
+use crate::entity::deliveries::delivery;
+use crate::{Cursor, StoreError};
 
 /// A call that is past its retention period.
 #[derive(Debug, Clone, PartialEq, Eq)]

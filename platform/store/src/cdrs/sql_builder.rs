@@ -4,10 +4,11 @@
 //! planner might choose that index, and lose the row order and with it the early exit.
 use sea_orm::{DbBackend, Statement, Value};
 use yunling_domain::AccountId;
-use yunling_domain::call_quality::Mos;
+use yunling_domain::records::call_quality::Mos;
 
 use super::{CdrFilter, LegGroup, SearchIndex, outcome, user_data};
-use crate::{Cursor, TimeRange, backend};
+use crate::db::backend;
+use crate::{Cursor, TimeRange};
 
 /// SQL text and its parameters.
 #[derive(Debug, Default)]
@@ -214,7 +215,7 @@ impl SqlBuilder {
         }
         let is_masked = group == LegGroup::Dialled && filter.masked_numbers;
         if is_masked && (filter.from_number.is_some() || filter.from_suffix.is_some()) {
-            self.push(&format!(" AND {}", crate::calls::caller_is_visible(alias)), []);
+            self.push(&format!(" AND {}", crate::cdrs::calls::caller_is_visible(alias)), []);
         }
         if is_masked && (filter.to_number.is_some() || filter.to_suffix.is_some()) {
             // A primary-key lookup in `click`.

@@ -5,8 +5,9 @@ use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::{AccountId, Micros, NodeNumber};
 
-use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// Ends the agent's open period and starts the next. The open period is the current state.
 pub async fn start_period(

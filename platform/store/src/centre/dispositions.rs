@@ -6,8 +6,9 @@ use sea_orm::{ConnectionTrait, Value};
 use yunling_domain::centre::Name;
 use yunling_domain::{AccountId, ConversationId, Micros};
 
-use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// Stands for a call without a queue, because a key cannot be null.
 const NO_VISIT: i32 = -1;

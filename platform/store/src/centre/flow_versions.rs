@@ -4,9 +4,10 @@ use sea_orm::ConnectionTrait;
 use serde_json::Value;
 use yunling_domain::{AccountId, Micros};
 
-use crate::backend::values;
-use crate::resources::NewResource;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::config::resources::NewResource;
+use crate::db::backend;
+use crate::db::backend::values;
 
 pub(crate) const KIND: &str = "flow";
 const MAX_VERSIONS: i64 = 50;

@@ -7,8 +7,9 @@ use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::Ticket;
 use yunling_domain::{AccountId, ConversationId, Micros, Number};
 
-use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// A queue call to dial. Its row stays until the customer answers or the tries are used up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

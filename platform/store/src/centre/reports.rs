@@ -7,8 +7,9 @@ use sea_orm::{ConnectionTrait, FromQueryResult};
 use serde_json::Value;
 use yunling_domain::{AccountId, Micros};
 
-use crate::backend::values;
-use crate::{Cursor, Page, PageRequest, StoreError, TimeRange, backend};
+use crate::db::backend;
+use crate::db::backend::values;
+use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
 const SHORT_WAIT_MS: i64 = 5_000;
 const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \

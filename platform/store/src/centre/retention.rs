@@ -3,8 +3,9 @@
 use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, Micros};
 
-use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// Deletes old queue visits, dispositions and agent periods and clears old voicemail callers, up to
 /// `limit` rows of each. Returns the number of rows changed. Voicemail audio expires with the

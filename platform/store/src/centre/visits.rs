@@ -5,8 +5,9 @@ use yunling_domain::centre::acd::Exit;
 use yunling_domain::conversation::centre::{Share, Visit};
 use yunling_domain::{AccountId, ConversationId, Micros};
 
-use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// `handled` is 0 for an agent who was never connected to the customer.
 const INSERT_SHARE: &str = "INSERT INTO visit_share (account, conversation_id, visit, agent, \

@@ -3,8 +3,9 @@
 use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, ConversationId, Micros, RecordingId};
 
-use crate::backend::values;
-use crate::{Cursor, Page, PageRequest, StoreError, backend};
+use crate::db::backend;
+use crate::db::backend::values;
+use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// The origin of a voicemail.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,13 +2,13 @@
 //! cost.
 use std::collections::{BTreeSet, HashSet};
 
-use sea_orm::{ConnectionTrait, EntityTrait, QueryFilter, Value, sea_query::Expr};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ConnectionTrait, EntityTrait, QueryFilter, Value};
 
 use super::deliverer::DeliveryAttempt;
-use crate::{
-    StoreError, backend,
-    entity::endpoint::{Column as Receiver, Entity as Receivers},
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::deliveries::endpoint::{Column as Receiver, Entity as Receivers};
 
 /// A callback that its receiver has acknowledged.
 #[derive(Debug, Clone)]

@@ -1,19 +1,18 @@
 use std::collections::HashSet;
 
+use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, PaginatorTrait, QueryFilter,
-    QueryOrder, QuerySelect, sea_query::Expr,
+    QueryOrder, QuerySelect,
 };
 use yunling_domain::{AccountId, Micros};
 
-use super::{Delivery, DeliveryState, acknowledge::insert_attempts};
-use crate::{
-    StoreError, backend,
-    entity::{
-        delivery::{Column, Entity},
-        delivery_attempt, endpoint,
-    },
-};
+use super::acknowledge::insert_attempts;
+use super::{Delivery, DeliveryState};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::deliveries::delivery::{Column, Entity};
+use crate::entity::deliveries::{delivery_attempt, endpoint};
 
 /// A query for due deliveries.
 #[derive(Debug, Clone)]
@@ -320,8 +319,9 @@ async fn record_receiver_failure(
     receiver: i64,
     attempt: &DeliveryAttempt,
 ) -> Result<(), StoreError> {
-    use endpoint::Column;
     use sea_orm::ExprTrait as _;
+
+    use crate::entity::deliveries::endpoint::Column;
     let error = attempt.error.clone();
     let error = error.or_else(|| attempt.status.map(|status| format!("HTTP {status}")));
     endpoint::Entity::update_many()

@@ -4,7 +4,8 @@
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::AccountId;
 
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
 
 /// Must match the condition of the index `delivery_failing`.
 pub(super) const FAILING: &str = "state <> 1 AND (state <> 0 OR tries > 0)";

@@ -1,17 +1,12 @@
 //! Holds back the pending deliveries of a disabled receiver or URL. They are read and updated in
 //! chunks, because a dead receiver may have millions of rows.
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
-    sea_query::{Expr, ExprTrait},
-};
-
+use sea_orm::sea_query::{Expr, ExprTrait};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use yunling_domain::Micros;
 
 use super::DeliveryState;
-use crate::{
-    Cursor, StoreError,
-    entity::delivery::{Column, Entity},
-};
+use crate::entity::deliveries::delivery::{Column, Entity};
+use crate::{Cursor, StoreError};
 
 /// Selects the pending deliveries of one receiver.
 #[derive(Debug, Clone, PartialEq, Eq)]

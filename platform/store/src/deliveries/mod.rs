@@ -3,29 +3,30 @@
 
 mod acknowledge;
 mod deliverer;
+pub mod endpoints;
 mod failing;
 mod hold_back;
 mod resend;
 mod url_source;
 
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult,
-    QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
-};
-use std::collections::{HashMap, hash_map::Entry};
-use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
 
 pub use failing::{FailingUrl, failing_urls};
 pub use resend::{Resend, resend_many, resend_one, resendable};
-pub use url_source::{UrlSource, set_url};
-
-use crate::{
-    Cursor, Page, PageRequest, StoreError, TimeRange, backend, compare, endpoints,
-    entity::{
-        delivery::{ActiveModel, Column, Entity, Model},
-        delivery_attempt,
-    },
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect,
 };
+pub use url_source::{UrlSource, set_url};
+use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
+
+use crate::db::{backend, compare};
+use crate::entity::deliveries::delivery::{ActiveModel, Column, Entity, Model};
+use crate::entity::deliveries::delivery_attempt;
+use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
 /// Cross-tenant operations for the deliverer.
 pub mod platform_side {

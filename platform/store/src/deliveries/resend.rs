@@ -1,15 +1,13 @@
+use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
     UpdateMany,
-    sea_query::{Expr, ExprTrait},
 };
 use yunling_domain::{AccountId, Micros};
 
 use super::{DeliveryFilter, DeliveryState};
-use crate::{
-    Cursor, StoreError,
-    entity::delivery::{Column, Entity},
-};
+use crate::entity::deliveries::delivery::{Column, Entity};
+use crate::{Cursor, StoreError};
 
 /// The deliveries to resend.
 #[derive(Debug, Clone)]

@@ -1,10 +1,12 @@
 //! Callbacks that follow their application's URL.
 
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::{AccountId, Micros};
 
-use crate::entity::delivery::{Column, Entity};
-use crate::{StoreError, endpoints};
+use crate::StoreError;
+use crate::deliveries::endpoints;
+use crate::entity::deliveries::delivery::{Column, Entity};
 
 /// The field of an application that a callback inherited its URL from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

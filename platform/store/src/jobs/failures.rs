@@ -1,14 +1,11 @@
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
-    sea_query::OnConflict,
-};
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter};
 use yunling_domain::Micros;
 
 use super::JobInfo;
-use crate::{
-    Cursor, Page, PageRequest, StoreError,
-    entity::job_failure::{ActiveModel, Column, Entity, Model},
-};
+use crate::entity::jobs::job_failure::{ActiveModel, Column, Entity, Model};
+use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// A job that has failed since its last success.
 #[derive(Debug, Clone, PartialEq)]

@@ -9,13 +9,12 @@ mod runs;
 mod schedules;
 mod stats;
 
-use serde_json::Value;
-
 pub use failures::{
     JobFailure, clear, count_dead_letters, find, get_dead_letter, list_dead_letters, put,
 };
 pub use runs::{Run, begin, count_running, end, for_dead_nodes, for_node};
 pub use schedules::{CronKind, CronSchedule, cron_schedules};
+use serde_json::Value;
 pub use stats::{JobOutcome, JobStats, queue_stats, record_outcome};
 
 /// A background job, identified by its queue and subject.

@@ -1,13 +1,13 @@
 use std::collections::BTreeMap;
 
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use sea_orm::ActiveValue::Set;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::Micros;
 
 use super::JobInfo;
-use crate::{
-    StoreError, backend,
-    entity::job_run::{ActiveModel, Column, Entity, Model},
-};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::jobs::job_run::{ActiveModel, Column, Entity, Model};
 
 /// A job run in progress.
 #[derive(Debug, Clone, PartialEq)]

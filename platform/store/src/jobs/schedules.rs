@@ -1,7 +1,8 @@
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::{AccountId, Micros};
 
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
 
 /// The kind of recurring work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,7 +3,9 @@ use std::collections::BTreeMap;
 use sea_orm::{ConnectionTrait, EntityTrait};
 use yunling_domain::Micros;
 
-use crate::{StoreError, backend, entity::job_figure::Entity};
+use crate::StoreError;
+use crate::db::backend;
+use crate::entity::jobs::job_figure::Entity;
 
 /// The result of one job run.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,8 +4,9 @@ use sea_orm::{
 };
 use sea_orm_migration::{MigrationTrait, MigratorTrait, SchemaManager};
 
-use crate::restore_target::{TABLE_COMMENT, TABLES};
-use crate::{StoreError, backend};
+use crate::StoreError;
+use crate::db::backend;
+use crate::db::restore_target::{TABLE_COMMENT, TABLES};
 
 mod m20261124_000001_foundation;
 mod m20261124_000002_trunk_states;

@@ -4,13 +4,12 @@ use std::time::Duration;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, TransactionTrait};
 use tokio::time::Instant;
 
-use super::{
-    Lane, Urgency,
-    operation::{Done, Operation},
-    queue::{Job, Queue, Ticket},
-    receipt::Receipt,
-};
-use crate::{StoreError, Unavailability, backend};
+use super::operation::{Done, Operation};
+use super::queue::{Job, Queue, Ticket};
+use super::receipt::Receipt;
+use super::{Lane, Urgency};
+use crate::db::backend;
+use crate::{StoreError, Unavailability};
 
 /// The most operations in one transaction.
 const MAX_OPERATIONS: usize = 256;

@@ -1,14 +1,13 @@
 //! Merges waiting writes of one type, so that they share their statements.
-use std::{any::type_name, time::Duration};
+use std::any::type_name;
+use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use sea_orm::DatabaseTransaction;
 use tokio::sync::oneshot;
 
-use super::{
-    Lane, Writer,
-    operation::{Done, Operation, enclosing_function, run_guarded},
-};
+use super::operation::{Done, Operation, enclosing_function, run_guarded};
+use super::{Lane, Writer};
 use crate::StoreError;
 
 /// The most writes in one group.

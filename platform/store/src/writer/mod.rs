@@ -10,19 +10,19 @@ mod queue;
 mod receipt;
 mod task;
 
-use std::{fmt, sync::Arc};
-
-use futures_util::future::BoxFuture;
-use sea_orm::DatabaseTransaction;
-use tokio::sync::oneshot;
+use std::fmt;
+use std::sync::Arc;
 
 pub use bulk::{BULK_ROWS, BulkStopped};
 pub(crate) use connector::Connector;
+use futures_util::future::BoxFuture;
 pub use merge::{Merge, Urgency};
 use operation::TypedOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;
+use sea_orm::DatabaseTransaction;
 pub(crate) use task::WriterTasks;
+use tokio::sync::oneshot;
 
 use crate::StoreError;
 

@@ -1,6 +1,9 @@
-use std::{any::Any, panic::AssertUnwindSafe, time::Duration};
+use std::any::Any;
+use std::panic::AssertUnwindSafe;
+use std::time::Duration;
 
-use futures_util::{FutureExt, future::BoxFuture};
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
 use sea_orm::DatabaseTransaction;
 use tokio::sync::oneshot;
 

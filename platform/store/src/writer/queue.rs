@@ -1,16 +1,15 @@
-use std::{any::Any, collections::VecDeque, sync::Arc, time::Duration};
+use std::any::Any;
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
-use tokio::{
-    sync::{Notify, OwnedSemaphorePermit, Semaphore, TryAcquireError},
-    time::Instant,
-};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, TryAcquireError};
+use tokio::time::Instant;
 
-use super::{
-    Lane, Merge, Urgency,
-    merge::{Group, MAX_GROUP_SIZE},
-    operation::Operation,
-};
+use super::merge::{Group, MAX_GROUP_SIZE};
+use super::operation::Operation;
+use super::{Lane, Merge, Urgency};
 use crate::StoreError;
 
 /// Live operations that run between two record operations while both lanes wait. A call's ending

@@ -5,7 +5,8 @@
 use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend};
 
 use crate::StoreError;
-use crate::backend::{self, values};
+use crate::db::backend;
+use crate::db::backend::values;
 
 /// The server's time in microseconds.
 const NOW: &str = "(extract(epoch FROM now()) * 1000000)::bigint";

@@ -1,17 +1,14 @@
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
+use std::time::Duration;
 
 use sea_orm::DatabaseConnection;
-use tokio::{
-    task::JoinHandle,
-    time::{Instant, sleep, timeout},
-};
+use tokio::task::JoinHandle;
+use tokio::time::{Instant, sleep, timeout};
 
-use super::{
-    Connector,
-    batch::{BatchRunner, ConnectionState, Unsettled},
-    queue::Queue,
-    receipt::Receipt,
-};
+use super::Connector;
+use super::batch::{BatchRunner, ConnectionState, Unsettled};
+use super::queue::Queue;
+use super::receipt::Receipt;
 use crate::{StoreError, Unavailability};
 
 /// The pause after a refusal: long enough not to spin, and short enough for a quick recovery.

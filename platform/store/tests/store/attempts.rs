@@ -1,22 +1,16 @@
 //! An attempt's lifecycle from the queue to its end, and recovery after a crash.
 use serde_json::json;
 use yunling_domain::{Micros, RequestId};
-use yunling_store::{
-    StoreError,
-    attempts::{
-        self, AttemptState, Invite,
-        platform_side::{
-            LostNode, OrphanScope, lost_nodes, orphans, purge_ended, release, renew_leases,
-            take_over, unfinished,
-        },
-    },
-    calls, conversations, requests,
+use yunling_store::attempts::platform_side::{
+    LostNode, OrphanScope, lost_nodes, orphans, purge_ended, release, renew_leases, take_over,
+    unfinished,
 };
+use yunling_store::attempts::{AttemptState, Invite};
+use yunling_store::cdrs::calls;
+use yunling_store::{StoreError, attempts, conversations, requests};
 
-use crate::{
-    database::{TestDatabase, execute, query_i64, write},
-    rows::{NOON, account, attempt, claim, claimed, ending, node, queue, request},
-};
+use crate::database::{TestDatabase, execute, query_i64, write};
+use crate::rows::{NOON, account, attempt, claim, claimed, ending, node, queue, request};
 
 fn invite(number: u32) -> Invite {
     Invite {

@@ -1,24 +1,18 @@
 //! Batches: visibility while loading, taking numbers, state changes and result counts.
 use yunling_domain::batch::{BatchOutcome, CANCELLED_RULE};
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros, RequestId};
-use yunling_store::{
-    PageRequest, RequestKind, Store, StoreError,
-    attempts::{self, AttemptLane, NewAttempt},
-    batches::{
-        self, BatchNumber, BatchProgress, BatchState, BatchTransition, NewBatch,
-        platform_side::{
-            LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
-            take_numbers,
-        },
-    },
-    deleted_accounts,
-    requests::{self, NewRequest, RequestState},
+use yunling_store::accounts::deleted_accounts;
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::batches::platform_side::{
+    LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
+    take_numbers,
 };
+use yunling_store::batches::{BatchNumber, BatchProgress, BatchState, BatchTransition, NewBatch};
+use yunling_store::requests::{NewRequest, RequestState};
+use yunling_store::{PageRequest, RequestKind, Store, StoreError, attempts, batches, requests};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, attempt, node, request},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, attempt, node, request};
 
 fn id(name: &str) -> RequestId {
     RequestId::new(format!("RQ{name}"))

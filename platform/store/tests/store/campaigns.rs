@@ -9,28 +9,25 @@ use yunling_domain::campaign::{
     Workdays, Zones,
 };
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
-use yunling_store::{
-    PageRequest, RequestKind, Store, StoreError,
-    attempts::{self, AttemptLane, NewAttempt},
-    campaigns::{
-        self, Campaign, CampaignCallEnd, CampaignState, CampaignTransition, ListCounts, ListMode,
-        NewCampaign, NewEntry,
-        platform_side::{
-            CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts,
-            begin_run, caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer,
-            dial_details, due, end_recurring, finish, finish_copy, finished_before, has_due,
-            has_unfinished_run, has_unsettled, insert_calls, list_live, loading_on_node,
-            lock_running, mark_dispatched, past_calls, purge, purge_rows, take_ended,
-        },
-    },
-    do_not_call::{self, DoNotCallEntry},
-    requests::{self, NewRequest},
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::campaigns::platform_side::{
+    CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts, begin_run,
+    caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer, dial_details, due,
+    end_recurring, finish, finish_copy, finished_before, has_due, has_unfinished_run,
+    has_unsettled, insert_calls, list_live, loading_on_node, lock_running, mark_dispatched,
+    past_calls, purge, purge_rows, take_ended,
 };
+use yunling_store::campaigns::{
+    Campaign, CampaignCallEnd, CampaignState, CampaignTransition, ListCounts, ListMode,
+    NewCampaign, NewEntry,
+};
+use yunling_store::compliance::do_not_call;
+use yunling_store::compliance::do_not_call::DoNotCallEntry;
+use yunling_store::requests::NewRequest;
+use yunling_store::{PageRequest, RequestKind, Store, StoreError, attempts, campaigns, requests};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, attempt, node, request},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, attempt, node, request};
 
 const CALLER_ID: &str = "+861080001001";
 

@@ -1,20 +1,14 @@
 //! Claiming attempts: selection, order and exclusivity.
 use std::collections::HashSet;
 
-use yunling_store::{
-    Store,
-    attempts::{
-        self, AttemptLane, AttemptState, NewAttempt,
-        platform_side::{
-            Backlog, ClaimRequest, ClaimedAttempts, claim_due, queue_lengths, read_backlog, release,
-        },
-    },
+use yunling_store::Store;
+use yunling_store::attempts::platform_side::{
+    Backlog, ClaimRequest, ClaimedAttempts, claim_due, queue_lengths, read_backlog, release,
 };
+use yunling_store::attempts::{self, AttemptLane, AttemptState, NewAttempt};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, attempt, claim, node, queue},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, attempt, claim, node, queue};
 
 async fn run_claim(store: &Store, wanted: ClaimRequest) -> ClaimedAttempts {
     write!(store, |tx| claim_due(tx, &wanted)).unwrap()

@@ -1,18 +1,18 @@
 //! Configuration documents, credentials, media and idempotency keys.
 use serde_json::json;
-use yunling_store::{
-    StoreError,
-    credentials::{self, Credential, CredentialKind},
-    idempotency::{self, IdempotencyKey, KeyState},
-    media_blobs::{self, MediaBlob},
-    resources::{self, NewResource},
-    trunk_states::{self, DrainingTrunk},
-};
+use yunling_store::StoreError;
+use yunling_store::accounts::credentials;
+use yunling_store::accounts::credentials::{Credential, CredentialKind};
+use yunling_store::cluster::trunk_states;
+use yunling_store::cluster::trunk_states::DrainingTrunk;
+use yunling_store::config::media_blobs::MediaBlob;
+use yunling_store::config::resources::NewResource;
+use yunling_store::config::{media_blobs, resources};
+use yunling_store::requests::idempotency;
+use yunling_store::requests::idempotency::{IdempotencyKey, KeyState};
 
-use crate::{
-    database::{TestDatabase, write},
-    rows::{NOON, account},
-};
+use crate::database::{TestDatabase, write};
+use crate::rows::{NOON, account};
 
 fn trunk(uri: &str) -> NewResource {
     NewResource {

@@ -2,20 +2,14 @@
 use serde_json::json;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{CallId, RecordingId};
-use yunling_store::{
-    Store, StoreError,
-    attempts::{
-        self, Attempt, AttemptState, Invite, NewAttempt,
-        platform_side::{OrphanScope, claim_due, orphans},
-    },
-    conversation_ends::{self, ConversationEnd},
-    deliveries,
-};
+use yunling_store::attempts::platform_side::{OrphanScope, claim_due, orphans};
+use yunling_store::attempts::{Attempt, AttemptState, Invite, NewAttempt};
+use yunling_store::conversations::conversation_ends;
+use yunling_store::conversations::conversation_ends::ConversationEnd;
+use yunling_store::{Store, StoreError, attempts, deliveries};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, claimed, ending, node},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, claimed, ending, node};
 
 fn invite() -> Invite {
     Invite {

@@ -3,7 +3,8 @@ use std::path::Path;
 
 use sea_orm::{ConnectionTrait, Statement};
 use tempfile::TempDir;
-use yunling_store::{OpenOptions, Store, StoreError, test_database};
+use yunling_store::db::test_database;
+use yunling_store::{OpenOptions, Store, StoreError};
 
 /// A database for one test. It is deleted on drop, or on PostgreSQL with the server.
 pub(crate) struct TestDatabase {

@@ -1,9 +1,7 @@
 //! Acknowledged writes survive `kill -9`.
-use std::{
-    collections::BTreeSet,
-    io::{BufRead, BufReader},
-    process::{Command, Stdio},
-};
+use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
 
 use sea_orm::ConnectionTrait;
 use yunling_store::{Lane, OpenOptions, Store};

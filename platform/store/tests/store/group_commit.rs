@@ -1,15 +1,14 @@
 //! Group commit: a successful operation returns after its commit, and a failed one is rolled back
 //! alone.
-use std::{
-    collections::BTreeSet,
-    sync::{
-        Arc, Mutex,
-        atomic::{AtomicUsize, Ordering},
-    },
-};
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 
-use futures_util::{FutureExt, future::BoxFuture};
-use proptest::{collection::vec, prelude::*, test_runner::Config};
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::test_runner::Config;
 use sea_orm::ConnectionTrait;
 use tokio::sync::Barrier;
 use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, OpenOptions, Store, StoreError};

@@ -3,12 +3,10 @@ use std::collections::HashSet;
 
 use chrono_tz::Tz;
 use yunling_domain::{IdKind, Micros};
-use yunling_store::ids::IdMint;
+use yunling_store::db::ids::IdMint;
 
-use crate::{
-    database::{TestDatabase, query_i64},
-    rows::{NOON, node},
-};
+use crate::database::{TestDatabase, query_i64};
+use crate::rows::{NOON, node};
 
 const ZONE: Tz = Tz::Asia__Shanghai;
 

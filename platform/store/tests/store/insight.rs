@@ -1,18 +1,18 @@
 //! Queries behind overviews and logs: call counts per quarter-hour, live calls, API requests and
 //! audit entries.
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::{
-    Cursor, PageRequest, TimeRange,
-    api_requests::{self, ApiRequest, ApiRequestFilter},
-    attempts::{self, AccountLoad, finish_attempt},
-    audit::{self, AuditEntry, AuditFilter},
-    call_counts::{self, CallCount, QUARTER_US, platform_side::roll_up},
-};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::{AuditEntry, AuditFilter};
+use yunling_store::attempts::{AccountLoad, finish_attempt};
+use yunling_store::cdrs::call_counts;
+use yunling_store::cdrs::call_counts::platform_side::roll_up;
+use yunling_store::cdrs::call_counts::{CallCount, QUARTER_US};
+use yunling_store::requests::api_requests;
+use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
+use yunling_store::{Cursor, PageRequest, TimeRange, attempts};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, attempt, claimed, ending, queue},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, attempt, claimed, ending, queue};
 
 #[tokio::test]
 async fn calls_are_counted_once_before_and_after_aggregation() {

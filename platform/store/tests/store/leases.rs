@@ -1,10 +1,9 @@
 //! A node number belongs to one live process.
-use yunling_store::{OpenOptions, Store, StoreError, lease::NodeLease};
+use yunling_store::cluster::lease::NodeLease;
+use yunling_store::{OpenOptions, Store, StoreError};
 
-use crate::{
-    database::{TestDatabase, execute, query_i64},
-    rows::{NOON, node},
-};
+use crate::database::{TestDatabase, execute, query_i64};
+use crate::rows::{NOON, node};
 
 #[tokio::test]
 async fn node_number_can_be_claimed_only_when_free() {

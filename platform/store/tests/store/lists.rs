@@ -1,17 +1,15 @@
 //! Paged lists: newest first, without gaps or duplicates, and limited to one account.
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
-use yunling_store::{
-    Cursor, Page, PageRequest, RequestKind, Store, TimeRange,
-    attempts::{self, AttemptEnding},
-    audit::{self, AuditEntry},
-    calls::{self, CallFilter},
-    requests::{self, RequestFilter},
-};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::attempts::AttemptEnding;
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::CallFilter;
+use yunling_store::requests::RequestFilter;
+use yunling_store::{Cursor, Page, PageRequest, RequestKind, Store, TimeRange, attempts, requests};
 
-use crate::{
-    database::{TestDatabase, write},
-    rows::{NOON, account, claimed, ending, request},
-};
+use crate::database::{TestDatabase, write};
+use crate::rows::{NOON, account, claimed, ending, request};
 
 /// Stores seven calls for account `a`, two per second, and one for `b`.
 async fn insert_calls(store: &Store) {

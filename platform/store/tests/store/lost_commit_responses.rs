@@ -1,15 +1,12 @@
 //! A writer gets the true outcome when its connection is cut during a commit. PostgreSQL only: a
 //! SQLite commit cannot lose its response.
-use std::sync::{
-    Arc,
-    atomic::{AtomicU8, Ordering},
-};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
 
-use tokio::{
-    io::{AsyncReadExt, AsyncWriteExt},
-    net::{TcpListener, TcpStream},
-};
-use yunling_store::{OpenOptions, Store, StoreError, Unavailability, test_database};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use yunling_store::db::test_database;
+use yunling_store::{OpenOptions, Store, StoreError, Unavailability};
 
 use crate::database::{execute, query_i64};
 

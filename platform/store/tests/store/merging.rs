@@ -2,15 +2,11 @@
 use futures_util::future::join_all;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::json;
-use yunling_store::{
-    DatabaseTransaction, Lane, Merge, StoreError, Urgency,
-    attempts::{self, AttemptState, DialProgress, Invite},
-};
+use yunling_store::attempts::{self, AttemptState, DialProgress, Invite};
+use yunling_store::{DatabaseTransaction, Lane, Merge, StoreError, Urgency};
 
-use crate::{
-    database::{TestDatabase, execute, query_i64, write},
-    rows::{NOON, account, claimed, ending, node},
-};
+use crate::database::{TestDatabase, execute, query_i64, write};
+use crate::rows::{NOON, account, claimed, ending, node};
 
 /// A write that inserts a number, or panics if it is negative. Its output is the size of its group.
 struct Mark(i64);

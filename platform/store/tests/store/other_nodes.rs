@@ -1,8 +1,10 @@
 //! Wake-ups between nodes that share a database. PostgreSQL only: SQLite has no notifications.
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::mpsc;
-use yunling_store::{NodeNotifier, OpenOptions, Store, WakeTarget, test_database};
+use yunling_store::db::test_database;
+use yunling_store::{NodeNotifier, OpenOptions, Store, WakeTarget};
 
 use crate::database::execute;
 

@@ -1,22 +1,14 @@
 //! The callback outbox: at-least-once delivery per endpoint, with every attempt stored.
 use yunling_domain::{ConversationId, Micros};
-use yunling_store::{
-    PageRequest, Store, StoreError,
-    deliveries::{
-        self, Delivery, DeliveryFilter, DeliveryState, NewDelivery,
-        platform_side::{
-            Acknowledged, DeliveryAttempt, DueQuery, FailureAction, PendingFilter, acknowledge,
-            claim, due, first_of_round, hold_back, list_pending, next_due_at, postpone,
-            record_failure,
-        },
-    },
-    endpoints,
+use yunling_store::deliveries::platform_side::{
+    Acknowledged, DeliveryAttempt, DueQuery, FailureAction, PendingFilter, acknowledge, claim, due,
+    first_of_round, hold_back, list_pending, next_due_at, postpone, record_failure,
 };
+use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, NewDelivery, endpoints};
+use yunling_store::{PageRequest, Store, StoreError, deliveries};
 
-use crate::{
-    database::{TestDatabase, query_i64, write},
-    rows::{NOON, account, delivery},
-};
+use crate::database::{TestDatabase, query_i64, write};
+use crate::rows::{NOON, account, delivery};
 
 const LIVE: &str = "http://127.0.0.1:9000/cdr";
 const DEAD: &str = "http://127.0.0.1:9001/dead";

@@ -3,16 +3,13 @@ use serde_json::json;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Micros, NodeNumber, RequestId,
 };
-use yunling_store::{
-    RequestKind, Store,
-    attempts::{
-        self, Attempt, AttemptEnding, AttemptLane, NewAttempt, platform_side::ClaimRequest,
-    },
-    calls::Cdr,
-    conversations::{EventLog, NewConversation},
-    deliveries::NewDelivery,
-    requests::{self, NewRequest},
-};
+use yunling_store::attempts::platform_side::ClaimRequest;
+use yunling_store::attempts::{Attempt, AttemptEnding, AttemptLane, NewAttempt};
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::{EventLog, NewConversation};
+use yunling_store::deliveries::NewDelivery;
+use yunling_store::requests::NewRequest;
+use yunling_store::{RequestKind, Store, attempts, requests};
 
 use crate::database::write;
 

@@ -1,12 +1,9 @@
 //! Opening and migrating a database, and the cases in which each is refused.
-use yunling_store::{
-    Migrate, MigrationBackups, OpenOptions, Store, StoreError, backup, test_database,
-};
+use yunling_store::db::{backup, test_database};
+use yunling_store::{Migrate, MigrationBackups, OpenOptions, Store, StoreError};
 
-use crate::{
-    database::{TestDatabase, execute, query_i64},
-    rows::NOON,
-};
+use crate::database::{TestDatabase, execute, query_i64};
+use crate::rows::NOON;
 
 #[tokio::test]
 async fn opening_twice_migrates_once() {
@@ -212,7 +209,7 @@ async fn a_restore_knows_every_table() {
                WHERE type = 'table' AND name NOT LIKE 'sqlite%' ORDER BY name";
     let pool = database.store.sqlite_pool().unwrap();
     let tables: Vec<String> = sqlx::query_scalar(sql).fetch_all(&pool).await.unwrap();
-    assert_eq!(tables, yunling_store::restore_target::TABLES);
+    assert_eq!(tables, yunling_store::db::restore_target::TABLES);
 }
 
 #[ignore = "needs PostgreSQL: the suite store_postgres runs it"]

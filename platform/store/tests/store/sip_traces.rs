@@ -1,8 +1,9 @@
 //! SIP traces and trace contexts.
 use yunling_domain::sip_trace::{Direction, SipMessage, SipTrace, Transport};
 use yunling_domain::{AccountId, CallId, ConversationId, Micros};
-use yunling_store::sip_traces::{self, NewSipTrace};
-use yunling_store::trace_contexts::platform_side::{get, insert, purge};
+use yunling_store::conversations::sip_traces;
+use yunling_store::conversations::sip_traces::NewSipTrace;
+use yunling_store::requests::trace_contexts::platform_side::{get, insert, purge};
 use yunling_store::{Lane, Store, StoreError};
 
 use crate::database::TestDatabase;

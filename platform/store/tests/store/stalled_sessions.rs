@@ -3,8 +3,9 @@ use std::time::Duration;
 
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{ConnectOptions as _, Executor as _, PgConnection};
-use yunling_store::cluster_state::ClusterState;
-use yunling_store::{OpenOptions, Store, test_database};
+use yunling_store::cluster::cluster_state::ClusterState;
+use yunling_store::db::test_database;
+use yunling_store::{OpenOptions, Store};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 

@@ -4,12 +4,13 @@
 use serde_json::{Value, json};
 
 use super::TIMEOUT;
-use super::conversations::{CDR_PATH, Conversation, ConversationWorld, STATUS_PATH};
-use super::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
+use super::audio::tone_prompts;
+use super::audio::tone_prompts::TonePrompt;
+use super::clients::conversations::{CDR_PATH, Conversation, ConversationWorld, STATUS_PATH};
 use super::node::merge;
+use super::phones::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
 use super::records::text;
 use super::tenant::APPID;
-use super::tone_prompts::{self, TonePrompt};
 use super::world::World;
 
 pub(crate) const HOTLINE: &str = "01080002000";
@@ -117,7 +118,7 @@ pub(crate) async fn start_configured(
         None => json!({ "queue": "support" }),
     };
     let world = ConversationWorld::start(
-        merged(super::campaign::any_hour_settings(), settings),
+        merged(super::clients::campaign::any_hour_settings(), settings),
         |document| {
             let account_document = &mut document["accounts"][0];
             let application = &mut account_document["applications"][0];
@@ -208,8 +209,9 @@ fn has(actual: &Value, expected: &Value) -> bool {
 
 /// The path of a report on the last hour. The default range, today, would fail at midnight.
 pub(crate) fn report_path(name: &str) -> String {
-    let since =
-        chrono::DateTime::from_timestamp_micros(super::rtp_endpoint::now_us() - 3_600_000_000);
+    let since = chrono::DateTime::from_timestamp_micros(
+        super::phones::rtp_endpoint::now_us() - 3_600_000_000,
+    );
     format!("/api/v1/reports/{name}?since={}", since.unwrap().format("%FT%TZ"))
 }
 

@@ -7,50 +7,22 @@
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-pub(crate) mod agent;
-pub(crate) mod api;
-pub(crate) mod audio_receiver;
-pub(crate) mod batch;
-pub(crate) mod bot;
-pub(crate) mod campaign;
-pub(crate) mod carrier;
-pub(crate) mod carrier_calls;
+pub(crate) mod audio;
 pub(crate) mod centre;
+pub(crate) mod clients;
 pub(crate) mod command;
-pub(crate) mod conversations;
 pub(crate) mod customer;
-pub(crate) mod deliveries;
 pub(crate) mod dev;
-pub(crate) mod disk;
-pub(crate) mod gateway;
-pub(crate) mod handsets;
-pub(crate) mod jitter_probe;
 pub(crate) mod legs;
-pub(crate) mod lock;
-pub(crate) mod media;
-pub(crate) mod nginx;
 pub(crate) mod node;
-pub(crate) mod operator;
-pub(crate) mod page;
-pub(crate) mod postgres;
+pub(crate) mod phones;
 pub(crate) mod process;
-pub(crate) mod received_audio;
 pub(crate) mod records;
 pub(crate) mod refused_start;
-pub(crate) mod relay;
 pub(crate) mod results;
 pub(crate) mod rng;
-pub(crate) mod round_trips;
-pub(crate) mod rtp_endpoint;
-pub(crate) mod sipp;
-pub(crate) mod softphone;
-pub(crate) mod sound;
-pub(crate) mod speech;
-pub(crate) mod states;
-pub(crate) mod steps;
-pub(crate) mod stereo;
+pub(crate) mod servers;
 pub(crate) mod tenant;
-pub(crate) mod tone_prompts;
 pub(crate) mod worker;
 pub(crate) mod world;
 

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use yunling_store::test_database;
+use yunling_store::db::test_database;
 
-use super::api::Api;
+use super::clients::api::Api;
 use super::ports::Ports;
 use super::process::Process;
 use super::{POLL_INTERVAL, TIMEOUT};

@@ -3,9 +3,9 @@
 
 use serde_json::Value;
 
-use super::api::SOFT_VERSION;
-use super::conversations::Conversation;
-use super::handsets::Handset;
+use super::clients::api::SOFT_VERSION;
+use super::clients::conversations::Conversation;
+use super::phones::handsets::Handset;
 use super::tenant::{ACCOUNT, APPID, CALLER_ID};
 
 /// The fields of the published status callback.

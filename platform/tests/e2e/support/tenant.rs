@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use serde_json::{Value, json};
 
-use super::media;
+use super::audio::media;
 
 /// The specification's sample account.
 pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 
 use serde_json::{Value, json};
 
-use super::api::Api;
-use super::carrier::Carrier;
+use super::clients::api::Api;
 use super::customer::CustomerServer;
 use super::node::Node;
+use super::phones::carrier::Carrier;
 use super::tenant;
 
 /// Everything that a call needs.

@@ -6,10 +6,10 @@ use super::{Call, FinalResponse, MediaError, milliseconds};
 use crate::commands::{Behaviour, RingMode};
 use crate::events::Event;
 use crate::handset::Scenario;
-use crate::message::Message;
+use crate::media::tone::Tone;
 use crate::network::{ALLOW, Network};
-use crate::tone::Tone;
-use crate::transaction::RetransmitTimer;
+use crate::sip::message::Message;
+use crate::sip::transaction::RetransmitTimer;
 
 impl Call {
     /// Handles a new INVITE by ignoring it, or by sending 100 and refusing it if it cannot be

@@ -6,7 +6,7 @@ use super::{Call, milliseconds};
 use crate::commands::Command;
 use crate::events::Event;
 use crate::network::Network;
-use crate::sdp::Direction;
+use crate::sip::sdp::Direction;
 use crate::status::{CallState, CallStatus};
 
 impl Call {

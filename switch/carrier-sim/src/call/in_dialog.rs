@@ -3,16 +3,15 @@
 use std::time::Instant;
 
 use super::{Call, FinalResponse, PendingRequest};
-use crate::address;
-use crate::dialog::Via;
 use crate::events::Event;
-use crate::message::Message;
+use crate::media::sounds;
 use crate::network::Network;
 use crate::options::DtmfMode;
-use crate::sdp;
-use crate::sounds;
-use crate::transaction::RetransmitTimer;
-use crate::transport::Route;
+use crate::sip::dialog::Via;
+use crate::sip::message::Message;
+use crate::sip::transaction::RetransmitTimer;
+use crate::sip::transport::Route;
+use crate::sip::{address, sdp};
 
 impl Call {
     pub(super) fn press(&mut self, network: &mut Network, now: Instant, key: char) {

@@ -9,21 +9,20 @@ mod reinvite;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use crate::address;
-use crate::audio_receiver::AudioReceiver;
-use crate::audio_sender::AudioSender;
-use crate::dialog::Dialog;
 use crate::events::{CallInfo, Event};
-use crate::g711::Law;
 use crate::handset::{Action, Handset, Scenario, VoiceActivity};
+use crate::media::audio_receiver::AudioReceiver;
+use crate::media::audio_sender::AudioSender;
+use crate::media::g711::Law;
 use crate::media::{Media, MediaEvent};
-use crate::message::Message;
 use crate::network::Network;
 use crate::rng::Rng;
 use crate::script::DtmfScript;
-use crate::sdp;
-use crate::transaction::{RetransmitTimer, TRANSACTION_TIMEOUT, TimerAction};
-use crate::transport::Route;
+use crate::sip::dialog::Dialog;
+use crate::sip::message::Message;
+use crate::sip::transaction::{RetransmitTimer, TRANSACTION_TIMEOUT, TimerAction};
+use crate::sip::transport::Route;
+use crate::sip::{address, sdp};
 
 /// How long an ended call still handles late retransmissions (timers I and K of RFC 3261).
 const LINGER: Duration = Duration::from_secs(5);

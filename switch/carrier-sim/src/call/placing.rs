@@ -6,15 +6,15 @@ use std::time::Instant;
 
 use super::{Call, LastAck, MediaError, PendingRequest, milliseconds};
 use crate::commands::Dial;
-use crate::dialog::{Dialog, Via};
 use crate::events::{CallInfo, Event};
 use crate::handset::Scenario;
-use crate::message::{Message, StartLine};
 use crate::network::{ALLOW, Network};
 use crate::rng::Rng;
-use crate::sdp;
-use crate::transaction::{RetransmitTimer, TimerAction};
-use crate::transport::Route;
+use crate::sip::dialog::{Dialog, Via};
+use crate::sip::message::{Message, StartLine};
+use crate::sip::sdp;
+use crate::sip::transaction::{RetransmitTimer, TimerAction};
+use crate::sip::transport::Route;
 
 /// The state that only a placed call has.
 pub(super) struct Placed {

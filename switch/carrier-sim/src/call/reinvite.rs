@@ -3,12 +3,13 @@
 use std::time::Instant;
 
 use super::{Call, LastAck};
-use crate::dialog::Via;
 use crate::events::Event;
-use crate::message::Message;
 use crate::network::Network;
-use crate::sdp::{self, Direction};
-use crate::transport::Route;
+use crate::sip::dialog::Via;
+use crate::sip::message::Message;
+use crate::sip::sdp;
+use crate::sip::sdp::Direction;
+use crate::sip::transport::Route;
 
 impl Call {
     pub(super) fn has_pending_reinvite(&self) -> bool {

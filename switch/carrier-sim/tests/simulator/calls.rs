@@ -4,12 +4,13 @@
 
 use std::net::UdpSocket;
 
-use crate::support::caller::{Caller, body};
-use crate::support::{Sim, TIMEOUT};
 use audio_codec::Decoder;
 use audio_codec::pcma::PcmaDecoder;
 use audio_codec::pcmu::PcmuDecoder;
 use serde_json::Value;
+
+use crate::support::caller::{Caller, body};
+use crate::support::{Sim, TIMEOUT};
 
 const A_LAW: (&str, &str) = ("8", "");
 const WITH_KEYS: (&str, &str) = ("8 101", "a=rtpmap:101 telephone-event/8000\r\n");

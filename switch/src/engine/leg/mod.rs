@@ -12,11 +12,16 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Instant;
 
+use devices::Devices;
 use futures_util::FutureExt as _;
+use phone::Phone;
+pub(super) use phone::PhoneDialogs;
+pub(super) use setup::Setup;
 use tokio::sync::mpsc;
 use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
+use webphone::Connecting;
 use yunling_switch_contract::{
     DialogState, DtmfSource, EventKind, HangUpReason, Media, MediaStats, Peer, PlayEnd,
     Termination, TerminationKind,
@@ -29,11 +34,6 @@ use crate::media::{Latching, MediaLeg, MediaParams, Phase};
 use crate::sdp::NegotiatedMedia;
 use crate::sip::call::{Call, Output, Purpose};
 use crate::sip::stack::{ConnectedServer, LostToken, Target};
-use devices::Devices;
-use phone::Phone;
-pub(super) use phone::PhoneDialogs;
-pub(super) use setup::Setup;
-use webphone::Connecting;
 
 pub(super) fn spawn(core: Arc<Core>, setup: Setup, receivers: LegReceivers, reporter: LegReporter) {
     let span = tracing::info_span!("leg", id = %reporter.leg, owner = reporter.owner.0);

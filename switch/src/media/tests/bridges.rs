@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 use yunling_switch_contract::{Codec, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Prompt};
 
 use super::super::handle::MediaLeg;
-use super::super::telephone_event::TelephoneEvents;
 use super::super::{MediaParams, g711};
 use super::rig::{Peer, ReceivedPacket, Rig, prompt, retry_if_paused};
+use crate::media::dtmf::telephone_event::TelephoneEvents;
 
 const EVENT_TYPE: u8 = 101;
 

@@ -3,8 +3,8 @@ use std::time::Instant;
 use yunling_switch_contract::{DtmfSource, EventKind, LegId};
 
 use super::super::MediaParams;
-use super::super::telephone_event::TelephoneEvents;
 use super::rig::{Peer, ReceivedPacket, Rig, TIMEOUT};
+use crate::media::dtmf::telephone_event::TelephoneEvents;
 
 const EVENT_TYPE: u8 = 101;
 

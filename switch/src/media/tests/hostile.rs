@@ -8,15 +8,15 @@ use yunling_fuzz::{Limits, Target};
 use yunling_switch_contract::{Codec, Event, EventSink, LegId, Owner, TrunkEvent};
 
 use super::super::events::LegEvents;
-use super::super::meter::Meter;
-use super::super::packet_batch::PacketBatch;
-use super::super::receiver::RtpReceiver;
-use super::super::rtcp;
-use super::super::rtcp_session::RtcpSession;
-use super::super::rtp::{self, Header};
-use super::super::sender::Sender;
-use super::super::socket::Datagram;
 use super::super::{MediaParams, Phase};
+use crate::media::mixer::packet_batch::PacketBatch;
+use crate::media::rtp::header::Header;
+use crate::media::rtp::receiver::RtpReceiver;
+use crate::media::rtp::rtcp_session::RtcpSession;
+use crate::media::rtp::sender::Sender;
+use crate::media::rtp::{header, rtcp};
+use crate::media::shard::meter::Meter;
+use crate::media::transport::socket::Datagram;
 
 /// Each packet of a fuzz input has a prefix: one byte for the port, then two for the length.
 const RTP_PORT: u8 = 0;
@@ -143,8 +143,8 @@ fn survives_arbitrary_packets_in_bounded_memory() {
                 let datagram = Datagram { bytes, from, arrived };
                 batch.reset(true);
                 receiver.on_datagram(datagram, &params, &events, &mut batch, &mut meter);
-                if let Some(packet) = rtp::parse(bytes) {
-                    assert!(packet.payload.len() + rtp::HEADER_LEN <= bytes.len());
+                if let Some(packet) = header::parse(bytes) {
+                    assert!(packet.payload.len() + header::HEADER_LEN <= bytes.len());
                 }
             }
         }

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use yunling_switch_contract::Codec;
 
 use super::super::MediaParams;
-use super::super::packet_batch::{PacketMeta, PayloadKind};
-use super::super::relay::{DATAGRAM_LEN, Outlet, Relay};
-use super::super::rtp;
-use super::super::sender::Sender;
+use crate::media::mixer::packet_batch::{PacketMeta, PayloadKind};
+use crate::media::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use crate::media::rtp::header;
+use crate::media::rtp::sender::Sender;
 
 const SILENCE: u8 = Codec::Pcma.silence();
 
@@ -47,7 +47,7 @@ fn relayed(mut packets: Vec<Arrival>, ptime_ms: u8, telephone_event: Option<u8>)
     let params = &MediaParams { ptime_ms, telephone_event, ..super::hostile::hostile_params() };
     let (mut relay, mut sent, start) = (Relay::new(), Vec::new(), Instant::now());
     let send = &mut |datagram: &[u8]| {
-        let packet = rtp::parse(datagram).unwrap();
+        let packet = header::parse(datagram).unwrap();
         sent.push((packet.sequence, packet.timestamp, packet.payload.to_vec()));
         true
     };

@@ -7,17 +7,17 @@ use yunling_fuzz::{Limits, Target};
 use yunling_switch_contract::{Codec, DtmfSource, EventKind, LegId, Owner};
 
 use super::super::events::LegEvents;
-use super::super::meter::Meter;
-use super::super::packet_batch::{PacketBatch, PayloadKind};
-use super::super::receiver::RtpReceiver;
-use super::super::relay::{DATAGRAM_LEN, Outlet, Relay};
-use super::super::rtp;
-use super::super::sender::Sender;
-use super::super::socket::Datagram;
-use super::super::telephone_event;
 use super::super::{MediaParams, Phase};
 use super::hostile::{self, EventCounter};
 use super::rig::{Peer, ReceivedPacket, Rig, TIMEOUT, retry_if_paused};
+use crate::media::dtmf::telephone_event;
+use crate::media::mixer::packet_batch::{PacketBatch, PayloadKind};
+use crate::media::mixer::relay::{DATAGRAM_LEN, Outlet, Relay};
+use crate::media::rtp::header;
+use crate::media::rtp::receiver::RtpReceiver;
+use crate::media::rtp::sender::Sender;
+use crate::media::shard::meter::Meter;
+use crate::media::transport::socket::Datagram;
 
 const OUR_SSRC: u32 = 0x0102_0304;
 const LISTENER_EVENT_TYPE: u8 = 96;
@@ -77,7 +77,7 @@ fn relayed_output_is_well_formed_for_any_input() {
             receiver.on_datagram(datagram, &speaker, &events, &mut batch, &mut meter);
             let send = &mut |datagram: &[u8]| {
                 relayed += 1;
-                let packet = rtp::parse(datagram).expect("it is RTP");
+                let packet = header::parse(datagram).expect("it is RTP");
                 assert_eq!(packet.ssrc, OUR_SSRC);
                 if Some(packet.payload_type) == telephone_event {
                     assert!(packet.payload.len() == 4 && packet.payload[0] < 16);

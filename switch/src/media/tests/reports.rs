@@ -3,9 +3,10 @@ use std::net::SocketAddr;
 use yunling_switch_contract::EventKind;
 
 use super::super::MediaParams;
-use super::super::reception::ReportBlock;
-use super::super::rtcp::{self, PeerReport, Report, SenderInfo, SinceSenderReport};
 use super::rig::{Peer, Rig, recv};
+use crate::media::rtp::reception::ReportBlock;
+use crate::media::rtp::rtcp;
+use crate::media::rtp::rtcp::{PeerReport, Report, SenderInfo, SinceSenderReport};
 
 const EVENT_TYPE: u8 = 101;
 const SILENCE: [u8; 160] = [0xD5; 160];

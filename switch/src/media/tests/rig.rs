@@ -10,8 +10,9 @@ use yunling_switch_contract::{
     Codec, Event, EventKind, EventSink, LegId, Owner, PlayEnd, PlayId, PlayItem, Prompt, TrunkEvent,
 };
 
-use super::super::rtp::{self, Header};
 use super::super::{MediaConfig, MediaLeg, MediaParams, MediaPlane, Phase};
+use crate::media::rtp::header;
+use crate::media::rtp::header::Header;
 
 /// Far longer than any operation takes. Only a failing test reaches it.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(20);
@@ -184,7 +185,7 @@ impl Peer {
     pub(super) fn try_receive(&self) -> Option<ReceivedPacket> {
         let mut buffer = [0; 2_000];
         let length = recv(&self.rtp, &mut buffer).ok()?;
-        let packet = rtp::parse(&buffer[..length]).expect("it is RTP");
+        let packet = header::parse(&buffer[..length]).expect("it is RTP");
         Some(ReceivedPacket {
             header: Header {
                 marker: packet.marker,

@@ -4,9 +4,9 @@ use proptest::prelude::*;
 use yunling_switch_contract::{Codec, LegId};
 
 use super::super::g711;
-use super::super::jitter_buffer::JitterBuffer;
-use super::super::packet_batch::{PacketMeta, PayloadKind};
-use super::super::stereo::StereoMixer;
+use crate::media::mixer::jitter_buffer::JitterBuffer;
+use crate::media::mixer::packet_batch::{PacketMeta, PayloadKind};
+use crate::media::recordings::stereo::StereoMixer;
 
 const MS: i64 = 8;
 const SECOND: i64 = 8_000;

@@ -5,8 +5,7 @@ use yunling_switch_contract::{
     EventKind, LegId, MediaStats, Owner, PlayEnd, PlayId, PlayItem, PlayMode,
 };
 
-use super::super::plane::COMMAND_QUEUE_CAPACITY;
-use super::super::plane::MediaOpenError;
+use super::super::plane::{COMMAND_QUEUE_CAPACITY, MediaOpenError};
 use super::rig::{GATE_MARK, PANIC_MARK, Rig, free_ports, prompt};
 
 #[tokio::test]

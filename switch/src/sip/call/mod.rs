@@ -27,19 +27,8 @@ mod uas;
 use std::net::IpAddr;
 use std::time::Instant;
 
-use bytes::Bytes;
-use yunling_switch_contract::{HangUpReason, Termination, TerminationKind};
-
-use super::authorizer::Authorizer;
-use super::dialog::Dialog;
-use super::fields::session_expires::delta_seconds;
-use super::fields::{Reason, UriParts, options};
-use super::invite::Invite;
-use super::stack::{Message, Method, StartLine, Target};
-use super::timers::Timers;
-use super::transaction::ClientTransaction;
-use crate::sdp::{NegotiatedMedia, Session};
 use background_requests::BackgroundRequests;
+use bytes::Bytes;
 use established::identity::IdentityUpdate;
 use established::probe::Probe;
 use established::refreshing::{Refresh, Reinvite};
@@ -56,6 +45,17 @@ use uas::ringing::Ringing;
 pub(crate) use uas::screening::{Status, screen};
 use uas::transaction::FinishedInvite;
 pub(crate) use uas::transaction::InviteServer;
+use yunling_switch_contract::{HangUpReason, Termination, TerminationKind};
+
+use super::authorizer::Authorizer;
+use super::dialog::Dialog;
+use super::fields::session_expires::delta_seconds;
+use super::fields::{Reason, UriParts, options};
+use super::invite::Invite;
+use super::stack::{Message, Method, StartLine, Target};
+use super::timers::Timers;
+use super::transaction::ClientTransaction;
+use crate::sdp::{NegotiatedMedia, Session};
 
 /// The SIP state machine of one call.
 #[derive(Debug)]

@@ -40,33 +40,32 @@ mod tls;
 mod verifier;
 mod websockets;
 
-#[cfg(test)]
-pub(crate) use dns::DnsLookups;
-pub(crate) use flood::Source as FloodSource;
-pub(crate) use message::{Message, Method, StartLine, reason_phrase};
-pub(crate) use observer::{MessageObserver, MessagePath};
-pub(crate) use server_selection::ConnectedServer;
-pub(crate) use target::Target;
-
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use datagrams::Datagrams;
+#[cfg(test)]
+pub(crate) use dns::DnsLookups;
+use failed_targets::FailedTargets;
+use flood::FloodGuard;
+pub(crate) use flood::Source as FloodSource;
+pub(crate) use message::{Message, Method, StartLine, reason_phrase};
+use observer::ObserverSlot;
+pub(crate) use observer::{MessageObserver, MessagePath};
 use parking_lot::Mutex;
+use resolver::Resolver;
 use rsipstack::sip::SipMessage;
+pub(crate) use server_selection::ConnectedServer;
+use streams::{Connection, StreamTimeouts, Streams};
+pub(crate) use target::Target;
+use tls::{TlsClient, TlsServer};
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{Peer, Transport};
 
 use super::timers::Timers;
 use crate::config::{FloodLimits, SipListen, StartError, TlsIdentity};
 use crate::supervision::TaskSupervisor;
-use datagrams::Datagrams;
-use failed_targets::FailedTargets;
-use flood::FloodGuard;
-use observer::ObserverSlot;
-use resolver::Resolver;
-use streams::{Connection, StreamTimeouts, Streams};
-use tls::{TlsClient, TlsServer};
 
 /// The recipient that an incoming message matched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

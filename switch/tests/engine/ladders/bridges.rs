@@ -6,8 +6,8 @@ use yunling_switch_contract::{
     Command, Engine as _, HangUpReason, LegId, Owner, Recording, RecordingId,
 };
 
-use super::phone::{PCMA, PCMU, Phone};
-use super::rig::{Rig, peer, wait_for};
+use super::support::phone::{PCMA, PCMU, Phone};
+use super::support::rig::{Rig, peer, wait_for};
 
 /// Silence in A-law.
 const SILENCE: u8 = 0xD5;

@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use super::carrier::Step::{Recv, Respond, RespondSdp};
-use super::carrier::{AUDIO, Carrier};
-use super::rig::{Rig, config, over_tcp, peer};
 use yunling_switch_contract::{Command, Engine, HangUpReason, LegId, Peer};
+
+use super::support::carrier::Step::{Recv, Respond, RespondSdp};
+use super::support::carrier::{AUDIO, Carrier};
+use super::support::rig::{Rig, config, over_tcp, peer};
 
 const CALLS: usize = 400;
 

@@ -1,9 +1,10 @@
 //! Set-up of outbound calls that are answered.
 
-use super::carrier::Step::{Check, Recv, Respond, RespondSdp};
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, over_tcp, peer, with_password};
 use yunling_switch_contract::HangUpReason;
+
+use super::support::carrier::Step::{Check, Recv, Respond, RespondSdp};
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, over_tcp, peer, with_password};
 
 /// Dials, plays a prompt after the answer, and hangs up when it finishes.
 async fn run_notice(steps: &[Step], expected: &[&str], use_password: bool) {

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use yunling_switch_contract::HangUpReason;
 
-use super::rig::{Rig, config, wait_for};
-use super::scripted_peer::SDP;
 use super::sip_phones::{dial, place_call};
-use super::user_agent::UserAgent;
+use super::support::rig::{Rig, config, wait_for};
+use super::support::scripted_peer::SDP;
+use super::support::user_agent::UserAgent;
 
 fn registered(mut phone: UserAgent) -> UserAgent {
     phone.register("1001@Acme", "secret", "", 200);

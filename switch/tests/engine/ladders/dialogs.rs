@@ -1,11 +1,12 @@
 //! Requests from the peer during an answered call.
 
-use super::carrier::Step::{
+use yunling_switch_contract::HangUpReason;
+
+use super::support::carrier::Step::{
     Check, CheckStatus, Recv, RecvStatus, Respond, RespondSdp, Send, SendBody,
 };
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, peer};
-use yunling_switch_contract::HangUpReason;
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, peer};
 
 const ANSWERED: [Step; 3] = [Recv("INVITE"), RespondSdp("200 OK", AUDIO), Recv("ACK")];
 const OUR_BYE: [Step; 2] = [Recv("BYE"), Respond("200 OK", "")];

@@ -1,13 +1,14 @@
 //! Reliable provisional responses (RFC 3262) and other early-dialog behaviour.
 
-use super::carrier::Step::{
+use yunling_switch_contract::{HangUpReason, Peer, ReliableProvisionals};
+
+use super::support::carrier::Step::{
     Check, CheckStatus, Recv, Respond, RespondFull, RespondToInvite, RespondToInviteFull,
     RespondToInviteSdp, SendBody,
 };
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, peer};
-use super::scripted_peer::ScriptedPeer;
-use yunling_switch_contract::{HangUpReason, Peer, ReliableProvisionals};
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, peer};
+use super::support::scripted_peer::ScriptedPeer;
 
 const OUR_BYE: [Step; 2] = [Recv("BYE"), Respond("200 OK", "")];
 

@@ -5,12 +5,13 @@ use std::net::{TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::carrier::Step::{Check, Recv, Respond};
-use super::carrier::{Carrier, Step, free_port};
-use super::rig::{Events, Rig, config, listen, over_tcp, peer, timers, with_password};
-use super::scripted_tcp_peer::ScriptedTcpPeer;
 use yunling_switch::{Switch, SwitchConfig};
 use yunling_switch_contract::{Engine, HangUpReason, Peer, Transport};
+
+use super::support::carrier::Step::{Check, Recv, Respond};
+use super::support::carrier::{Carrier, Step, free_port};
+use super::support::rig::{Events, Rig, config, listen, over_tcp, peer, timers, with_password};
+use super::support::scripted_tcp_peer::ScriptedTcpPeer;
 
 async fn run_failing_call(steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
     let carrier = Carrier::start(steps).await;

@@ -1,11 +1,12 @@
 //! Local hang-up at every stage of a call.
 
-use super::carrier::Step::{Check, Recv, Respond};
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, over_tcp, peer};
-use super::scripted_peer::{SDP, ScriptedPeer};
-use super::scripted_tcp_peer::ScriptedTcpPeer;
 use yunling_switch_contract::HangUpReason;
+
+use super::support::carrier::Step::{Check, Recv, Respond};
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, over_tcp, peer};
+use super::support::scripted_peer::{SDP, ScriptedPeer};
+use super::support::scripted_tcp_peer::ScriptedTcpPeer;
 
 /// Dials, and hangs up at the event that starts with `line`.
 async fn hang_up_at(steps: &[Step], line: &str, reason: HangUpReason, expected: &[&str]) {

@@ -6,9 +6,9 @@ use yunling_switch_contract::{
     Command, Engine, HangUpReason, Owner, Recording, RecordingId, Source, TrunkPlan,
 };
 
-use super::rig::{Rig, config, peer, wait_for};
-use super::scripted_peer::SDP;
-use super::user_agent::{UserAgent, header};
+use super::support::rig::{Rig, config, peer, wait_for};
+use super::support::scripted_peer::SDP;
+use super::support::user_agent::{UserAgent, header};
 
 pub(crate) fn trunk(name: &str, port: u16) -> TrunkPlan {
     TrunkPlan {

@@ -3,11 +3,12 @@
 use std::net::UdpSocket;
 use std::time::Duration;
 
-use super::carrier::Step::{Check, Recv, Respond, RespondSdp};
-use super::carrier::{AUDIO, Carrier, Step, free_port};
-use super::rig::{Rig, config, listen, peer, with_password};
 use yunling_switch::SwitchConfig;
 use yunling_switch_contract::{Command, Engine, Orphan, Owner, Peer, Transport};
+
+use super::support::carrier::Step::{Check, Recv, Respond, RespondSdp};
+use super::support::carrier::{AUDIO, Carrier, Step, free_port};
+use super::support::rig::{Rig, config, listen, peer, with_password};
 
 /// Uses a fixed port, so that a restarted engine can bind it again.
 fn config_at_port(port: u16) -> SwitchConfig {
@@ -200,7 +201,7 @@ async fn an_inbound_call_is_ended_whether_answered_or_ringing() {
             tokio::runtime::Runtime::new().unwrap().block_on(async {
                 let rig = Rig::with(config_at_port(port)).await;
                 let mut carrier = super::inbound::carrier(&rig);
-                carrier.send("INVITE", 1, "", super::scripted_peer::SDP);
+                carrier.send("INVITE", 1, "", super::support::scripted_peer::SDP);
                 (carrier, rig.incoming().dialog)
             })
         };
@@ -213,7 +214,8 @@ async fn an_inbound_call_is_ended_whether_answered_or_ringing() {
             rig.until("Reaped Ended").await;
         } else {
             carrier.respond(&bye, "481 No Such Call", "");
-            carrier.to = super::user_agent::header(&carrier.expect(503, "1 INVITE"), "To").into();
+            carrier.to =
+                super::support::user_agent::header(&carrier.expect(503, "1 INVITE"), "To").into();
             carrier.send("ACK", 1, "", "");
             rig.until("Reaped NeverAnswered").await;
         }

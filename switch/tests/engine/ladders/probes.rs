@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use yunling_switch_contract::TrunkEventKind;
 
-use super::carrier::Carrier;
-use super::carrier::Step::{Check, Respond};
-use super::rig::{Rig, over_tcp, peer};
-use super::trunk_rig::{fast_timers, probed_trunk};
+use super::support::carrier::Carrier;
+use super::support::carrier::Step::{Check, Respond};
+use super::support::rig::{Rig, over_tcp, peer};
+use super::support::trunk_rig::{fast_timers, probed_trunk};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn any_response_but_408_and_503_means_alive() {
@@ -51,7 +51,7 @@ async fn any_response_but_408_and_503_means_alive() {
 async fn failed_probes_are_counted_and_reported_with_a_reason() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::with(fast_timers()).await;
-    let mut refusing = over_tcp(peer(super::carrier::free_port()));
+    let mut refusing = over_tcp(peer(super::support::carrier::free_port()));
     refusing.name = "refusing".into();
     rig.set_trunks(&[
         probed_trunk(peer(silent.local_addr().unwrap().port())),

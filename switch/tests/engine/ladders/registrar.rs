@@ -5,9 +5,9 @@ use std::time::Duration;
 use md5::{Digest as _, Md5};
 use yunling_switch_contract::Engine;
 
-use super::rig::{Rig, config, wait_for};
 use super::sip_phones::{dial, phone_id};
-use super::user_agent::{URI, UserAgent, header, unused_address};
+use super::support::rig::{Rig, config, wait_for};
+use super::support::user_agent::{URI, UserAgent, header, unused_address};
 
 impl UserAgent {
     /// Sends a request, and again with CSeq 2 and credentials. Returns the Authorization line.

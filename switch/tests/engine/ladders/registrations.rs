@@ -1,11 +1,11 @@
 //! Trunk registration, with sipp as the registrar.
 
-use super::carrier::Step::{Check, Recv, Respond};
-use super::carrier::{Carrier, Step};
-use super::rig::{Rig, over_tcp, peer, with_password};
-use super::scripted_peer::ScriptedPeer;
-use super::scripted_tcp_peer::ScriptedTcpPeer;
-use super::trunk_rig::{fast_timers, registering_trunk};
+use super::support::carrier::Step::{Check, Recv, Respond};
+use super::support::carrier::{Carrier, Step};
+use super::support::rig::{Rig, over_tcp, peer, with_password};
+use super::support::scripted_peer::ScriptedPeer;
+use super::support::scripted_tcp_peer::ScriptedTcpPeer;
+use super::support::trunk_rig::{fast_timers, registering_trunk};
 
 const CHALLENGE: &str = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n1\", qop=\"auth\"\n";
 

@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use super::carrier::Step::{
+use yunling_switch_contract::{Peer, SessionTimer};
+
+use super::support::carrier::Step::{
     Check, CheckReinvite, CheckStatus, Pause, Recv, RecvStatus, Respond, RespondFull, RespondSdp,
     Send, SendBody,
 };
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, config, peer, with_password};
-use yunling_switch_contract::{Peer, SessionTimer};
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, config, peer, with_password};
 
 const WE_REFRESH: &str = "Require: timer\nSession-Expires: 90;refresher=uac\n";
 const PEER_REFRESHES: &str = "Require: timer\nSession-Expires: 90;refresher=uas\n";

@@ -7,9 +7,9 @@ use yunling_switch_contract::{
 };
 
 use super::inbound::carrier;
-use super::rig::Rig;
-use super::scripted_peer::{SDP, TIMEOUT};
-use super::user_agent::{UserAgent, header, unused_address};
+use super::support::rig::Rig;
+use super::support::scripted_peer::{SDP, TIMEOUT};
+use super::support::user_agent::{UserAgent, header, unused_address};
 
 pub(crate) fn phone_id() -> PhoneId {
     PhoneId { account: "Acme".into(), user: "1001".into() }

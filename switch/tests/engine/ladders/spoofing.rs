@@ -4,9 +4,10 @@
 use std::net::UdpSocket;
 use std::time::Duration;
 
-use super::rig::{Rig, config, peer, with_password};
-use super::scripted_peer::ScriptedPeer;
 use yunling_switch_contract::{Command, Engine as _, HangUpReason};
+
+use super::support::rig::{Rig, config, peer, with_password};
+use super::support::scripted_peer::ScriptedPeer;
 
 const CHALLENGE: &str =
     "Proxy-Authenticate: Digest realm=\"r\", nonce=\"chosen\", algorithm=MD5\r\n";

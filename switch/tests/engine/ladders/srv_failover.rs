@@ -5,11 +5,11 @@ use std::net::UdpSocket;
 use yunling_switch::SwitchConfig;
 use yunling_switch_contract::{HangUpReason, LegId, Peer, Transport};
 
-use super::carrier::Step::{Check, Recv, Respond, RespondSdp};
-use super::carrier::{AUDIO, Carrier, Step, free_port};
-use super::name_server::NameServer;
-use super::rig::Rig;
-use super::trunk_rig::{fast_timers, probed_trunk, registering_trunk};
+use super::support::carrier::Step::{Check, Recv, Respond, RespondSdp};
+use super::support::carrier::{AUDIO, Carrier, Step, free_port};
+use super::support::name_server::NameServer;
+use super::support::rig::Rig;
+use super::support::trunk_rig::{fast_timers, probed_trunk, registering_trunk};
 
 const CALL: [Step; 5] = [
     Check("INVITE", "^INVITE sip:13800138000@carrier.test"),

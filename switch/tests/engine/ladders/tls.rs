@@ -9,17 +9,16 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::crypto::aws_lc_rs as provider;
 use tokio_rustls::rustls::pki_types::ServerName;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
-use tokio_rustls::rustls::{ClientConnection, StreamOwned};
+use tokio_rustls::rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 use yunling_switch::{SwitchConfig, TlsIdentity};
 use yunling_switch_contract::{HangUpReason, Peer, TlsTrust, Transport};
 
-use super::carrier::Step::{Check, Pause, Recv, RecvStatus, Respond, RespondSdp, Send};
-use super::carrier::{AUDIO, Carrier, Step};
-use super::rig::{Rig, config, listen};
-use super::tls_relay::{Identity, TlsRelay};
-use super::trunk_rig::{fast_timers, registering_trunk};
-use super::user_agent::{UserAgent, unused_address};
+use super::support::carrier::Step::{Check, Pause, Recv, RecvStatus, Respond, RespondSdp, Send};
+use super::support::carrier::{AUDIO, Carrier, Step};
+use super::support::rig::{Rig, config, listen};
+use super::support::tls_relay::{Identity, TlsRelay};
+use super::support::trunk_rig::{fast_timers, registering_trunk};
+use super::support::user_agent::{UserAgent, unused_address};
 
 const ADDRESS: &str = "127.0.0.1";
 
@@ -247,7 +246,7 @@ async fn a_tls_listener_serves_peers() {
     }
     let connect = || {
         let stream = std::net::TcpStream::connect(rig.switch.addresses()[2].1).unwrap();
-        stream.set_read_timeout(Some(super::scripted_peer::TIMEOUT)).unwrap();
+        stream.set_read_timeout(Some(super::support::scripted_peer::TIMEOUT)).unwrap();
         let client = ClientConnection::new(Arc::new(config.clone()), name.clone()).unwrap();
         UserAgent::new(StreamOwned::new(client, stream), unused_address())
     };
@@ -275,7 +274,7 @@ async fn a_tls_listener_needs_a_usable_certificate() {
     for (tls, prefix) in rows {
         let sip_listen = vec![listen(Transport::Tls, "127.0.0.1:0")];
         let config = SwitchConfig { sip_listen, tls, ..fast_timers() };
-        let events = Arc::new(super::rig::Events::default());
+        let events = Arc::new(super::support::rig::Events::default());
         let started = yunling_switch::Switch::start(config, events).await;
         let error = started.err().map(|error| error.to_string()).unwrap_or_default();
         assert!(error.starts_with(prefix), "{prefix}: {error:?}");

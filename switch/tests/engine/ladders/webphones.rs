@@ -11,11 +11,11 @@ use str0m::rtp::RtpWrite;
 use str0m::{Candidate, Event, Input, Output, Rtc};
 use yunling_switch_contract::{Command, Engine, HangUpReason, LegId, WebSocket, WebSocketInput};
 
-use super::phone::{PCMA, Phone};
-use super::rig::{Rig, peer, wait_for};
-use super::scripted_peer::{SDP, TIMEOUT};
 use super::sip_phones::{dial, phone_id};
-use super::user_agent::{UserAgent, unused_address};
+use super::support::phone::{PCMA, Phone};
+use super::support::rig::{Rig, peer, wait_for};
+use super::support::scripted_peer::{SDP, TIMEOUT};
+use super::support::user_agent::{UserAgent, unused_address};
 
 struct Socket(Box<dyn WebSocketInput>, mpsc::Receiver<String>);
 
@@ -159,7 +159,7 @@ async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_whose_media_never_connects_fails_however_often_it_reconnects() {
-    let mut config = super::rig::config();
+    let mut config = super::support::rig::config();
     config.timers.second = Duration::from_millis(200);
     let rig = Rig::with(config).await;
     let mut page = open(&rig, "a");
@@ -201,7 +201,7 @@ async fn a_bye_before_the_media_connects_ends_no_answered_call() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_silent_holding_page_is_probed() {
-    let mut config = super::rig::config();
+    let mut config = super::support::rig::config();
     config.rtp.silence_timeout = Duration::from_millis(300);
     let rig = Rig::with(config).await;
     let mut page = open(&rig, "a");
@@ -254,7 +254,7 @@ async fn a_socket_is_limited_to_its_phone_and_to_encrypted_media() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_ice_candidate_has_the_configured_address() {
-    let mut config = super::rig::config();
+    let mut config = super::support::rig::config();
     config.phones.webrtc_address = Some([127, 0, 0, 9].into());
     let rig = Rig::with(config).await;
     let mut page = open(&rig, "page");

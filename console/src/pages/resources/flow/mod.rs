@@ -7,8 +7,11 @@ mod labels;
 mod simulator;
 mod versions;
 
+use diagram::Highlights;
+use draft::Draft;
 use leptos::prelude::*;
 use serde_json::{Value, json};
+pub use versions::view as versions;
 
 use super::kinds::ResourceKind;
 use super::{Resource, WriteResult, plan};
@@ -18,10 +21,6 @@ use crate::components::{
 };
 use crate::forms::{self, SchemaForm};
 use crate::lang::t;
-use diagram::Highlights;
-use draft::Draft;
-
-pub use versions::view as versions;
 
 /// Edits a stored flow.
 pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {

@@ -1,10 +1,11 @@
 //! Access tokens: JWTs (RFC 7519) that always use HMAC-SHA-256, whatever their header claims (RFC
 //! 8725 §3.1). Keys and the time are passed in.
 
-use super::signing_keys::AccessTokenKey;
 use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey, Header, Validation};
 use serde::{Deserialize, Serialize};
 use yunling_domain::Micros;
+
+use super::signing_keys::AccessTokenKey;
 
 /// A token's lifetime.
 pub(super) const TTL_S: i64 = 600;
@@ -99,10 +100,11 @@ pub(super) fn verify(
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use base64::Engine as _;
     use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
     use serde_json::{Value, json};
+
+    use super::*;
 
     const NOW: Micros = Micros(1_795_500_000_000_000);
 

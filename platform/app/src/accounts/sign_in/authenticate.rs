@@ -1,15 +1,17 @@
 //! Authenticates access tokens.
 
+use std::sync::Arc;
+
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{SESSION_ENDED, UNAUTHORIZED};
+use yunling_store::StoreError;
+use yunling_store::accounts::sessions::platform_side;
+
 use super::access_token::{self, TokenError};
 use super::{end, signing_keys};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::{App, AppError};
-use std::sync::Arc;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{SESSION_ENDED, UNAUTHORIZED};
-use yunling_store::StoreError;
-use yunling_store::sessions::platform_side;
 
 /// Returns the token's user, as currently configured.
 ///

@@ -1,11 +1,13 @@
-use super::signing_keys::KeySet;
-use super::throttle::Throttle;
-use arc_swap::ArcSwap;
-use parking_lot::{Mutex, MutexGuard};
 use std::collections::HashMap;
 use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use yunling_domain::Micros;
+
+use super::signing_keys::KeySet;
+use super::throttle::Throttle;
 
 /// How long a live session is cached. A session ended on another node is noticed within this time;
 /// one ended on this node, at once.

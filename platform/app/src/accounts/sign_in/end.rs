@@ -1,12 +1,14 @@
 //! Sign-out.
 
-use crate::auth::SignedIn;
-use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::sessions::{self, Session};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::sessions::Session;
+use yunling_store::accounts::{audit, sessions};
 use yunling_store::{Lane, StoreError};
+
+use crate::auth::SignedIn;
+use crate::{App, AppError};
 
 /// Ends one of the caller's sessions. Its access tokens stop working at once on this node, and
 /// within a second on others.

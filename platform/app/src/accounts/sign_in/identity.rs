@@ -1,11 +1,12 @@
 //! The user identity from an OpenID Connect provider's ID token and UserInfo response.
 
-use crate::AppError;
-use crate::config::documents::Email;
-use crate::config::settings::OidcProvider;
 use serde::Deserialize;
 use serde_json::Value;
 use yunling_domain::error_code::PROVIDER_REFUSED;
+
+use crate::AppError;
+use crate::config::documents::Email;
+use crate::config::settings::OidcProvider;
 
 /// Limit on `sub` (OpenID Connect Core 1.0 §2).
 const MAX_SUBJECT_BYTES: usize = 255;

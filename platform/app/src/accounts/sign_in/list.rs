@@ -1,6 +1,8 @@
+use yunling_store::accounts::sessions;
+use yunling_store::accounts::sessions::Session;
+
 use crate::auth::SignedIn;
 use crate::{App, AppError};
-use yunling_store::sessions::{self, Session};
 
 /// Lists the caller's active sessions, newest first.
 ///

@@ -1,8 +1,9 @@
+use yunling_domain::AccountId;
+use yunling_store::accounts::user_auth;
+
 use crate::auth::{Scope, Scopes, SignedIn};
 use crate::config::documents::Role;
 use crate::{App, AppError};
-use yunling_domain::AccountId;
-use yunling_store::user_auth;
 
 /// A signed-in user's profile, as shown in the console.
 #[derive(Debug, Clone, PartialEq, Eq)]

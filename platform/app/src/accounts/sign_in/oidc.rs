@@ -3,12 +3,6 @@
 //! users can sign in, matched by the address that the provider has verified. The first sign-in
 //! binds the user to the provider's subject. The caller does the network I/O.
 
-use super::identity::{Identity, UserClaims, provider_refused};
-use super::{ClientInfo, SessionTokens, active_user, open_session};
-use crate::accounts::users::{is_creator_authorised, join_invited};
-use crate::config::settings::OidcProvider;
-use crate::secrets::{PlainSecret, SealedValue};
-use crate::{App, AppError};
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
@@ -19,10 +13,18 @@ use serde_json::{Value, json};
 use yunling_domain::Micros;
 use yunling_domain::error_code::{CHOOSE_ACCOUNT, INTERNAL, PROVIDER_REFUSED};
 use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::invitations::Invitation;
-use yunling_store::invitations::platform_side::find_by_email;
-use yunling_store::user_identities::{self, Binding, UserIdentity};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::invitations::Invitation;
+use yunling_store::accounts::invitations::platform_side::find_by_email;
+use yunling_store::accounts::user_identities::{Binding, UserIdentity};
+use yunling_store::accounts::{audit, user_identities};
+
+use super::identity::{Identity, UserClaims, provider_refused};
+use super::{ClientInfo, SessionTokens, active_user, open_session};
+use crate::accounts::users::{is_creator_authorised, join_invited};
+use crate::config::settings::OidcProvider;
+use crate::secrets::{PlainSecret, SealedValue};
+use crate::{App, AppError};
 
 /// How long a user may spend at the provider.
 const SIGN_IN_TIMEOUT_MS: i64 = 600_000;

@@ -1,21 +1,24 @@
 //! Opens a session, for any authentication method.
 
+use std::sync::Arc;
+
+use serde_json::json;
+use yunling_domain::Micros;
+use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED};
+use yunling_store::Lane;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::sessions::Session;
+use yunling_store::accounts::user_auth::UserAuthState;
+use yunling_store::accounts::{audit, sessions, user_auth};
+use yunling_store::config::resources;
+
 use super::access_token::{self, TokenHolder};
 use super::refresh_token::{self, RefreshToken};
-use super::signing_keys;
-use super::{Me, active_user, end_session, me};
+use super::{Me, active_user, end_session, me, signing_keys};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use serde_json::json;
-use std::sync::Arc;
-use yunling_domain::Micros;
-use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::sessions::{self, Session};
-use yunling_store::user_auth::{self, UserAuthState};
-use yunling_store::{Lane, resources};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// A session ends if it is not refreshed for this long.

@@ -1,5 +1,15 @@
 //! Sign-in with email and password.
 
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use serde_json::json;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS};
+use yunling_store::Lane;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+
 use super::open::open_session;
 use super::throttle::{PER_MAILBOX, PER_NETWORK, PER_USER, ThrottleRule};
 use super::{ClientInfo, SessionTokens, second_factor};
@@ -8,13 +18,6 @@ use crate::config::directory::User;
 use crate::config::documents::Email;
 use crate::secrets::{PasswordHash, PlainSecret};
 use crate::{App, AppError};
-use serde_json::json;
-use std::net::IpAddr;
-use std::sync::Arc;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS};
-use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
 
 /// The maximum length of an email address.
 const MAX_EMAIL_CHARS: usize = 254;

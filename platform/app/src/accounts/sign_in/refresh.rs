@@ -1,5 +1,10 @@
 //! Exchanges a refresh token for the next pair of tokens.
 
+use yunling_domain::error_code::SESSION_ENDED;
+use yunling_store::Lane;
+use yunling_store::accounts::sessions;
+use yunling_store::accounts::sessions::platform_side;
+
 use super::SessionTokens;
 use super::end::force_end;
 use super::open::{issue_tokens, session_expiry, stored_hash};
@@ -7,9 +12,6 @@ use super::refresh_token::{self, RefreshToken, TokenStatus, token_status};
 use crate::auth::SignedIn;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use yunling_domain::error_code::SESSION_ENDED;
-use yunling_store::Lane;
-use yunling_store::sessions::{self, platform_side};
 
 /// The loser of two concurrent refreshes reads the session again.
 const MAX_ATTEMPTS: u32 = 3;

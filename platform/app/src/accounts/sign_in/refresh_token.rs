@@ -4,14 +4,15 @@
 //! 9700 §4.14.2). The signature distinguishes such a token from a forged one, which ends no
 //! session.
 
-use crate::App;
-use crate::ports::Random;
-use crate::secrets::PlainSecret;
 use aws_lc_rs::hmac;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
 use yunling_domain::Micros;
-use yunling_store::sessions::Session;
+use yunling_store::accounts::sessions::Session;
+
+use crate::App;
+use crate::ports::Random;
+use crate::secrets::PlainSecret;
 
 /// Lets people and secret scanners recognise a refresh token.
 const PREFIX: &str = "ylr_";

@@ -1,5 +1,15 @@
 //! Two-factor authentication: an authenticator app, and recovery codes in case it is lost.
 
+use serde_json::json;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{
+    CONFLICT, INTERNAL, SECOND_FACTOR_REQUIRED, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS,
+};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::user_auth::UserAuthState;
+use yunling_store::accounts::{audit, user_auth};
+use yunling_store::{Lane, StoreError};
+
 use super::password::confirm as confirm_password;
 use super::throttle::PER_SECOND_FACTOR;
 use super::{ClientInfo, totp};
@@ -7,14 +17,6 @@ use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{
-    CONFLICT, INTERNAL, SECOND_FACTOR_REQUIRED, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS,
-};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::user_auth::{self, UserAuthState};
-use yunling_store::{Lane, StoreError};
 
 /// The length of SHA-1's output (RFC 4226 §4).
 const SECRET_BYTES: usize = 20;

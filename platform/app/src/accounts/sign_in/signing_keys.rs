@@ -1,12 +1,15 @@
 //! The 256-bit keys that sign access tokens, stored sealed in the database. A key signs for a week,
 //! and is deleted once all its tokens have expired.
 
+use std::sync::Arc;
+
+use yunling_domain::Micros;
+use yunling_store::Lane;
+use yunling_store::accounts::signing_keys;
+
 use super::access_token::TTL_S;
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
-use std::sync::Arc;
-use yunling_domain::Micros;
-use yunling_store::{Lane, signing_keys};
 
 const ROTATION_INTERVAL_MS: i64 = 7 * 24 * 3_600 * 1_000;
 /// Tolerance between the clocks of two nodes.

@@ -1,12 +1,13 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::*;
-use crate::auth::{ManageUsers, ReadCalls, SignedIn};
-use crate::fakes::{ACCOUNT, TENANT, World};
-use crate::secrets::PlainSecret;
 use yunling_domain::error_code::{
     ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED, CONFLICT, NOT_FOUND, SCOPE_MISSING,
     SECOND_FACTOR_REQUIRED, SESSION_ENDED, SIGN_IN_REFUSED, TOO_MANY_SIGN_INS, UNAUTHORIZED,
 };
+
+use super::*;
+use crate::auth::{ManageUsers, ReadCalls, SignedIn};
+use crate::fakes::{ACCOUNT, TENANT, World};
+use crate::secrets::PlainSecret;
 
 /// A sub-account, users of every kind, and one user in two accounts.
 const USERS: &str = r#"
@@ -322,7 +323,8 @@ async fn throttles_known_and_unknown_users_alike() {
     let page = yunling_store::PageRequest { limit: 50, after: None };
     let account = yunling_domain::AccountId::new(ACCOUNT);
     let (reader, all_time) = (world.app.store().reader(), yunling_store::TimeRange::default());
-    let audit = yunling_store::audit::list(reader, &account, all_time, &page).await.unwrap();
+    let audit =
+        yunling_store::accounts::audit::list(reader, &account, all_time, &page).await.unwrap();
     let actions: Vec<_> = audit.rows.into_iter().map(|row| row.action).collect();
     assert_eq!(actions.iter().filter(|action| *action == "session.refuse").count(), 5);
     assert_eq!(actions.iter().filter(|action| *action == "session.begin").count(), 2);

@@ -2,6 +2,7 @@
 //! There is no lockout, and a success resets the count. The time is passed in.
 
 use std::collections::HashMap;
+
 use yunling_domain::Micros;
 
 /// A key's count is reset after this long without an attempt.

@@ -1,5 +1,10 @@
 //! Accepts an invitation or password reset link, and signs the user in.
 
+use serde_json::json;
+use yunling_domain::error_code::{CONFLICT, INVITATION_INVALID};
+use yunling_store::accounts::invitations::platform_side::find_by_token;
+use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
+
 use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc, user_doc, user_not_found};
 use super::invite::role_name;
 use super::permissions::is_creator_authorised;
@@ -9,10 +14,6 @@ use crate::config::yaml::Parsed;
 use crate::requests::fields::bad_field;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::error_code::{CONFLICT, INVITATION_INVALID};
-use yunling_store::invitations::platform_side::find_by_token;
-use yunling_store::invitations::{Invitation, InvitationPurpose};
 
 /// The details shown to the holder of a link.
 #[derive(Debug, Clone, PartialEq, Eq)]

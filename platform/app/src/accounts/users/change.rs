@@ -1,10 +1,11 @@
+use serde_json::json;
+
 use super::edit::{Edit, EditTarget, edit, user_doc, user_not_found};
 use super::permissions::{ensure_can_change, ensure_can_grant};
 use crate::auth::{Granted, ManageUsers};
 use crate::config::documents::{Role, fields};
 use crate::requests::fields::bad_field;
 use crate::{App, AppError};
-use serde_json::json;
 
 /// Changes to a user. A `None` field stays unchanged.
 #[derive(Debug, Clone, Default)]

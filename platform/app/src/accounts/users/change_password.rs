@@ -1,9 +1,10 @@
+use serde_json::json;
+
 use super::edit::{Edit, EditTarget, NewPassword, edit, user_not_found};
 use crate::accounts::sign_in::{ClientInfo, confirm_password};
 use crate::auth::SignedIn;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use serde_json::json;
 
 /// Changes the caller's password and ends their other sessions.
 ///

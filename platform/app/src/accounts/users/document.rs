@@ -1,5 +1,9 @@
 //! Applies the rules of `users::change` to users that are edited as documents.
 
+use serde_json::Value;
+use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
+use yunling_store::config::resources;
+
 use super::edit::{KIND, user_doc, user_not_found, user_of_row};
 use super::permissions::{ensure_admin_remains, ensure_can_change, ensure_can_grant};
 use crate::auth::Scopes;
@@ -7,9 +11,6 @@ use crate::config::documents;
 use crate::config::documents::UserDoc;
 use crate::config::stored::StoredDoc;
 use crate::{App, AppError};
-use serde_json::Value;
-use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
-use yunling_store::resources;
 
 /// Checks that these scopes may replace a user's document. Call it as part of a plan: the rows read
 /// here must be unchanged when the plan is applied.

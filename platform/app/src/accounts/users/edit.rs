@@ -1,5 +1,14 @@
 //! Changes one user in a transaction that sees all of the account's users.
 
+use serde_json::Value;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{INVITATION_INVALID, NOT_FOUND};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::{audit, invitations};
+use yunling_store::config::resources;
+use yunling_store::config::resources::{NewResource, Resource};
+use yunling_store::{DatabaseTransaction, Lane, StoreError};
+
 use super::permissions::ensure_admin_remains;
 use super::revocation::{UserTransition, revoke_stale_access};
 use crate::config::documents::{ResourceKind, SecretName, UserDoc};
@@ -7,12 +16,6 @@ use crate::config::quota::{MAX_PER_KIND, limit_reached};
 use crate::config::stored::{Owner, StoredDoc, StoredSecret};
 use crate::secrets::{Fingerprint, PasswordHash, PlainSecret};
 use crate::{App, AppError};
-use serde_json::Value;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{INVITATION_INVALID, NOT_FOUND};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::resources::{self, NewResource, Resource};
-use yunling_store::{DatabaseTransaction, Lane, StoreError, invitations};
 
 pub(super) const KIND: &str = ResourceKind::User.as_str();
 

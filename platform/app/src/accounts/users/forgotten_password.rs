@@ -1,5 +1,11 @@
 //! Self-service password reset by an emailed link.
 
+use yunling_domain::error_code::MAIL_NOT_SET_UP;
+use yunling_domain::{AccountId, Lang};
+use yunling_store::accounts::invitations::InvitationPurpose;
+use yunling_store::accounts::{audit, invitations};
+use yunling_store::{Lane, StoreError};
+
 use super::link::build_link;
 use super::mail_link::send_link;
 use crate::accounts::sign_in::{ClientInfo, active_user, throttle_link_request};
@@ -7,10 +13,6 @@ use crate::config::directory::User;
 use crate::config::documents::Email;
 use crate::requests::fields::bad_field;
 use crate::{App, AppError};
-use yunling_domain::error_code::MAIL_NOT_SET_UP;
-use yunling_domain::{AccountId, Lang};
-use yunling_store::invitations::{self, InvitationPurpose};
-use yunling_store::{Lane, StoreError, audit};
 
 /// Emails a reset link for each account in which this address may sign in. Operators get none: they
 /// can act in every account, so one mailbox would open them all.

@@ -1,5 +1,14 @@
 //! Invitation and password reset links that an administrator creates.
 
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use yunling_domain::Micros;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+use yunling_store::Lane;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
+use yunling_store::accounts::{audit, invitations};
+
 use super::edit::user_not_found;
 use super::link::build_link;
 use super::permissions::{ensure_can_change, ensure_can_grant};
@@ -10,13 +19,6 @@ use crate::config::yaml::Text;
 use crate::requests::fields::bad_field;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
-use serde::{Deserialize, Serialize};
-use serde_json::json;
-use yunling_domain::Micros;
-use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
-use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::invitations::{self, Invitation, InvitationPurpose};
 
 /// The operation names under which idempotency keys are stored.
 const INVITE_ROUTE: &str = "inviteUser";

@@ -1,15 +1,16 @@
 //! Builds invitation and password reset links.
 
-use super::invite::{IssuedLink, role_name};
-use crate::App;
-use crate::config::documents::Role;
-use crate::secrets::PlainSecret;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
 use serde_json::json;
 use yunling_domain::AccountId;
-use yunling_store::audit::AuditEntry;
-use yunling_store::invitations::{Invitation, InvitationPurpose};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
+
+use super::invite::{IssuedLink, role_name};
+use crate::App;
+use crate::config::documents::Role;
+use crate::secrets::PlainSecret;
 
 /// Lets people and secret scanners recognise a link's token.
 const PREFIX: &str = "yli_";

@@ -1,12 +1,15 @@
+use std::collections::HashMap;
+
+use yunling_domain::Micros;
+use yunling_store::accounts::invitations::InvitationPurpose;
+use yunling_store::accounts::{invitations, user_auth};
+use yunling_store::config::resources;
+
 use super::edit::user_doc;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::documents::{ResourceKind, Role, SecretName};
 use crate::config::stored::StoredDoc;
 use crate::{App, AppError};
-use std::collections::HashMap;
-use yunling_domain::Micros;
-use yunling_store::invitations::{self, InvitationPurpose};
-use yunling_store::{resources, user_auth};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UserState {

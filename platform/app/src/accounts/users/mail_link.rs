@@ -1,6 +1,9 @@
 //! Emails links to their recipients, if mail is configured. The creator receives the link either
 //! way.
 
+use yunling_domain::{AccountId, Lang};
+use yunling_store::accounts::invitations::InvitationPurpose;
+
 use super::invite::IssuedLink;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::directory::Account;
@@ -8,8 +11,6 @@ use crate::ports::OutgoingEmail;
 use crate::requests::idempotency::IdempotentOutcome;
 use crate::secrets::PlainSecret;
 use crate::{App, mail};
-use yunling_domain::{AccountId, Lang};
-use yunling_store::invitations::InvitationPurpose;
 
 /// Emails a link in the language of its creator's request. A replayed request sends nothing. The
 /// email is stored before this returns.

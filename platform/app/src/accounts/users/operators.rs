@@ -1,14 +1,15 @@
 //! Creates the first operator and resets an operator's password, without a signed-in user.
 
+use serde_json::json;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+
 use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc};
 use crate::auth::Operator;
 use crate::config::documents::{Email, Role, UserDoc};
 use crate::config::yaml::Parsed;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 
 /// Whether an enabled operator has a password or can use single sign-on.
 pub fn an_operator_can_sign_in(app: &App) -> bool {

@@ -1,13 +1,15 @@
 //! Pure permission rules for managing users.
 
+use std::sync::Arc;
+
+use yunling_domain::error_code::{BAD_PARAMETER, LAST_ADMIN, SCOPE_MISSING};
+use yunling_store::accounts::invitations::Invitation;
+
 use super::invite::role_name;
 use crate::AppError;
 use crate::auth::{ManageUsers, Scope, Scopes, SignedIn};
 use crate::config::directory::{Directory, User};
 use crate::config::documents::{Role, UserDoc};
-use std::sync::Arc;
-use yunling_domain::error_code::{BAD_PARAMETER, LAST_ADMIN, SCOPE_MISSING};
-use yunling_store::invitations::Invitation;
 
 /// Checks that these scopes may grant this role.
 ///
@@ -90,8 +92,9 @@ pub(super) fn ensure_admin_remains(before: &[UserDoc], after: &[UserDoc]) -> Res
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use yunling_domain::ErrorCode;
+
+    use super::*;
 
     #[test]
     fn a_role_grants_only_roles_that_it_covers() {

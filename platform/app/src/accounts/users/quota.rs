@@ -1,8 +1,10 @@
+use yunling_domain::AccountId;
+use yunling_store::accounts::invitations;
+use yunling_store::config::resources;
+
 use crate::config::documents::ResourceKind;
 use crate::config::quota::{MAX_PER_KIND, limit_reached};
 use crate::{App, AppError};
-use yunling_domain::AccountId;
-use yunling_store::{invitations, resources};
 
 /// Checks that an invitation fits the account's user limit. Pending invitations count, because each
 /// must be able to become a user and all are listed at once. Inviting an address again takes no

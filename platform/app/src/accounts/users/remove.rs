@@ -1,10 +1,11 @@
+use serde_json::json;
+use yunling_domain::error_code::CONFLICT;
+
 use super::edit::{Edit, EditTarget, edit, user_doc, user_not_found};
 use super::permissions::ensure_can_change;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::stored::Owner;
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::error_code::CONFLICT;
 
 /// Removes a user from the account and ends their sessions.
 ///

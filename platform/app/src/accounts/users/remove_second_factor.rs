@@ -1,10 +1,11 @@
+use yunling_domain::AccountId;
+use yunling_domain::error_code::NOT_FOUND;
+
 use super::edit::user_not_found;
 use super::permissions::ensure_can_change;
 use crate::accounts::sign_in::drop_second_factor;
 use crate::auth::{Granted, ManageUsers, Operator};
 use crate::{App, AppError};
-use yunling_domain::AccountId;
-use yunling_domain::error_code::NOT_FOUND;
 
 /// Removes a user's lost second factor. They sign in with only their password until they set up
 /// another.

@@ -1,15 +1,16 @@
 //! Revokes what any change to a user makes stale: links, sessions and an earlier user's sign-in
 //! state. Otherwise a removed user could use them to get back in.
 
+use yunling_domain::{AccountId, Micros};
+use yunling_store::accounts::{invitations, sessions, user_auth, user_identities};
+use yunling_store::config::resources;
+use yunling_store::config::resources::NewResource;
+use yunling_store::{DatabaseTransaction, StoreError};
+
 use super::edit::{KIND, stored_doc, user_doc};
 use super::permissions::grantable_roles;
 use crate::config::documents::Role;
 use crate::config::stored::StoredDoc;
-use yunling_domain::{AccountId, Micros};
-use yunling_store::resources::{self, NewResource};
-use yunling_store::{
-    DatabaseTransaction, StoreError, invitations, sessions, user_auth, user_identities,
-};
 
 /// A user's document before and after a change. `None` if the user does not exist.
 pub(super) struct UserTransition<'a> {

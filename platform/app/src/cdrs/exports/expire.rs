@@ -1,10 +1,12 @@
+use std::sync::Arc;
+
+use yunling_domain::{AccountId, Micros};
+use yunling_store::cdrs::exports::{Export, ExportFormat, platform_side};
+use yunling_store::{Lane, StoreError};
+
 use super::file;
 use crate::ports::ObjectError;
 use crate::{App, cdrs};
-use std::sync::Arc;
-use yunling_domain::{AccountId, Micros};
-use yunling_store::exports::{Export, ExportFormat, platform_side};
-use yunling_store::{Lane, StoreError};
 
 /// Exports per query or write.
 const CHUNK_SIZE: u64 = 200;

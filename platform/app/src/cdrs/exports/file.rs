@@ -1,20 +1,22 @@
 //! Writes one slice of an export that has a file.
 
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+use yunling_domain::Micros;
+use yunling_store::cdrs::exports::{
+    Export, ExportFormat, ExportState, LeaseHolder, Progress, platform_side,
+};
+use yunling_store::{Cursor, StoreError};
+
 use super::format::{FormatWriter, OutputFile};
 use super::link;
 use super::pages::PageReader;
 use super::worker::{self, ExportPace, SliceError, SliceOutcome};
 use crate::ports::ObjectError;
 use crate::{App, background};
-use serde::{Deserialize, Serialize};
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::time::Instant;
-use yunling_domain::Micros;
-use yunling_store::exports::{
-    Export, ExportFormat, ExportState, LeaseHolder, Progress, platform_side,
-};
-use yunling_store::{Cursor, StoreError};
 
 /// The state from which a worker resumes. It is stored, so it must stay compatible with older rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

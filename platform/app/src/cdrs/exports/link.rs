@@ -1,11 +1,11 @@
 //! Signed links to finished exports, which allow a download without credentials until they expire.
 
+use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState};
+
+use super::{format, order};
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::signed_link;
 use crate::{App, AppError};
-use yunling_store::exports::{Export, ExportFormat, ExportState};
-
-use super::{format, order};
 
 /// The label from which the signing key is derived.
 const KEY_PURPOSE: &str = "export links";

@@ -21,9 +21,6 @@ mod schedule;
 mod stalls;
 mod worker;
 
-use stalls::StallTracker;
-use tokio::sync::Semaphore;
-
 pub use expire::expire;
 pub use link::{check as check_link, for_caller as link_for};
 pub use open::{Download, find_by_link, open, open_for_caller};
@@ -34,6 +31,8 @@ pub use schedule::{
     ExportScheduleRequest, MAX_SCHEDULES, add as add_schedule, delete as delete_schedule, fire_due,
     list as list_schedules,
 };
+use stalls::StallTracker;
+use tokio::sync::Semaphore;
 pub use worker::{ExportPace, QUEUE, write_due};
 
 /// Limit on the exports that a node writes at once, which leaves disk and CPU for calls.

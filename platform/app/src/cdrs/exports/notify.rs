@@ -1,17 +1,16 @@
 //! The `cdr.export` callback (an addition), which reports that an export is ready or has failed.
 
-use crate::auth::{Granted, Scope, ScopeKind};
-use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};
 use yunling_domain::{IdKind, Micros};
-use yunling_store::deliveries::NewDelivery;
-use yunling_store::deliveries::UrlSource;
-use yunling_store::exports::platform_side::ExportEnd;
-use yunling_store::exports::{Export, ExportFormat, Progress};
+use yunling_store::cdrs::exports::platform_side::ExportEnd;
+use yunling_store::cdrs::exports::{Export, ExportFormat, Progress};
+use yunling_store::deliveries::{NewDelivery, UrlSource};
 
 use super::order::ExportRequest;
 use super::push;
+use crate::auth::{Granted, Scope, ScopeKind};
+use crate::{App, AppError};
 
 /// The field's name in the API.
 const FIELD: &str = "notifyApplication";

@@ -1,18 +1,20 @@
 //! Opens finished exports for download.
 
-use super::{file, format, link, order};
-use crate::auth::{Granted, ScopeKind};
-use crate::ports::ObjectError;
-use crate::recordings::range::{NotSatisfiable, resolve_range};
-use crate::{App, AppError};
 use std::io::{ErrorKind, SeekFrom};
 use std::pin::Pin;
+
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
 use yunling_domain::Lang;
 use yunling_domain::error_code::{
     EXPORT_DELETED, EXPORT_NOT_READY, RANGE_NOT_SATISFIABLE, RECORDING_STORE_UNAVAILABLE,
 };
-use yunling_store::exports::{Export, ExportFormat, ExportState, platform_side};
+use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState, platform_side};
+
+use super::{file, format, link, order};
+use crate::auth::{Granted, ScopeKind};
+use crate::ports::ObjectError;
+use crate::recordings::range::{NotSatisfiable, resolve_range};
+use crate::{App, AppError};
 
 pub struct Download {
     pub name: String,

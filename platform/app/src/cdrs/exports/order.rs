@@ -1,16 +1,17 @@
-use crate::auth::{Granted, Scope, ScopeKind};
-use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
-use crate::{App, AppError, cdrs};
 use serde_json::json;
 use yunling_domain::error_code::{NOT_FOUND, SCOPE_MISSING, TOO_MANY_EXPORTS};
 use yunling_domain::{ApplicationId, IdKind};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::cdrs::CdrFilter;
-use yunling_store::exports::{self, Export, ExportFormat, NewExport};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::cdrs::exports::{Export, ExportFormat, NewExport};
+use yunling_store::cdrs::{CdrFilter, exports};
 use yunling_store::{Lane, Page, PageRequest};
 
 use super::notify;
+use crate::auth::{Granted, Scope, ScopeKind};
 use crate::cdrs::compose::Visibility;
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
+use crate::{App, AppError, cdrs};
 
 /// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "createCdrExport";

@@ -1,16 +1,17 @@
 //! Reads an export's records page by page.
 
+use tokio::sync::mpsc;
+use yunling_domain::records::cdr::CdrObject;
+use yunling_domain::{AccountId, Micros};
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::cdrs::exports::NewExport;
+use yunling_store::cdrs::{self, SearchPage, SearchWindow};
+use yunling_store::{Cursor, StoreError};
+
 use super::worker::ExportPace;
 use crate::App;
 use crate::background::BackgroundError;
 use crate::cdrs::compose::{self, CdrDetails, Visibility};
-use tokio::sync::mpsc;
-use yunling_domain::cdr::CdrObject;
-use yunling_domain::{AccountId, Micros};
-use yunling_store::calls::Cdr;
-use yunling_store::cdrs::{self, SearchPage, SearchWindow};
-use yunling_store::exports::NewExport;
-use yunling_store::{Cursor, StoreError};
 
 pub(super) struct RecordPage {
     rows: Vec<Cdr>,

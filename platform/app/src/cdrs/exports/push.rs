@@ -1,17 +1,18 @@
 //! Pushes a range of records again, with up to 500 in each callback (RESOLUTIONS, CDR push,
 //! re-push, batch push, query).
 
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use yunling_domain::records::cdr::CdrObject;
+use yunling_domain::{AccountId, ApplicationId, Micros};
+use yunling_store::cdrs::exports::{Export, LeaseHolder, Progress, platform_side};
+use yunling_store::deliveries::{self, DeliveryState, NewDelivery, UrlSource};
+use yunling_store::{Cursor, Lane, StoreError};
+
 use super::pages::PageReader;
 use super::worker::{self, ExportPace, SliceError, SliceOutcome};
 use crate::App;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use yunling_domain::cdr::CdrObject;
-use yunling_domain::{AccountId, ApplicationId, Micros};
-use yunling_store::deliveries::UrlSource;
-use yunling_store::deliveries::{self, DeliveryState, NewDelivery};
-use yunling_store::exports::{Export, LeaseHolder, Progress, platform_side};
-use yunling_store::{Cursor, Lane, StoreError};
 
 /// Limit on the records in one callback.
 pub(crate) const MAX_RECORDS: usize = 500;

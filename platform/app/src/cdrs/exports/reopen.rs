@@ -1,8 +1,9 @@
-use super::QUEUE;
 use yunling_domain::Micros;
-use yunling_store::exports::platform_side;
+use yunling_store::cdrs::exports::platform_side;
 use yunling_store::jobs::JobInfo;
 use yunling_store::{ConnectionTrait, StoreError};
+
+use super::QUEUE;
 
 /// Makes an export due again when an operator retries it. Ignores other kinds of work.
 pub(crate) async fn reopen(

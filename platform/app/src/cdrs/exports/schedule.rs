@@ -1,20 +1,22 @@
 //! Recurring exports. Each covers the calls that started since the previous one.
 
+use serde_json::json;
+use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND, TOO_MANY_EXPORTS};
+use yunling_domain::time::cron::Cron;
+use yunling_domain::time::parse_zone;
+use yunling_domain::{IdKind, Micros};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::cdrs::export_schedules::{ExportSchedule, platform_side};
+use yunling_store::cdrs::exports::NewExport;
+use yunling_store::cdrs::{CdrFilter, export_schedules};
+use yunling_store::{Lane, StoreError, TimeRange};
+
 use super::notify;
 use super::order::ExportRequest;
 use crate::auth::{Granted, ScopeKind};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::cron::Cron;
-use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND, TOO_MANY_EXPORTS};
-use yunling_domain::time::parse_zone;
-use yunling_domain::{IdKind, Micros};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::cdrs::CdrFilter;
-use yunling_store::export_schedules::{self, ExportSchedule, platform_side};
-use yunling_store::exports::NewExport;
-use yunling_store::{Lane, StoreError, TimeRange};
 
 /// The operation name under which idempotency keys are stored.
 const ROUTE: &str = "createCdrExportSchedule";

@@ -1,10 +1,11 @@
 //! Tracks how long exports have made no progress. An export's age does not show this: a large one
 //! takes days, and waits for other exports and for its receiver.
 
-use parking_lot::Mutex;
 use std::collections::HashMap;
+
+use parking_lot::Mutex;
 use yunling_domain::Micros;
-use yunling_store::exports::Progress;
+use yunling_store::cdrs::exports::Progress;
 
 /// An entry is dropped this long after its stall began.
 const ENTRY_TTL_MS: i64 = 7 * 24 * 3_600 * 1_000;

@@ -1,18 +1,19 @@
 //! Claims due exports and runs one time slice of each.
 
-use super::{file, notify, push};
-use crate::App;
-use crate::jobs::{self, AttemptError, JobError};
-use serde_json::json;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
+
+use serde_json::json;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs;
-use yunling_store::exports::platform_side::{self, ExportEnd};
-use yunling_store::exports::{Export, ExportFormat, LeaseHolder, Progress};
+use yunling_store::cdrs::exports::platform_side::ExportEnd;
+use yunling_store::cdrs::exports::{Export, ExportFormat, LeaseHolder, Progress, platform_side};
 use yunling_store::jobs::JobInfo;
-use yunling_store::{Lane, StoreError, attempts, deliveries};
+use yunling_store::{Lane, StoreError, attempts, cdrs, deliveries};
+
+use super::{file, notify, push};
+use crate::App;
+use crate::jobs::{self, AttemptError, JobError};
 
 /// How long a silent worker is assumed to be alive.
 const LEASE_MS: i64 = 30_000;

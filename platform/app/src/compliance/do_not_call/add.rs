@@ -1,11 +1,14 @@
 //! Adds a number to the account's do-not-call list.
 
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::compliance::do_not_call;
+use yunling_store::compliance::do_not_call::DoNotCallEntry;
+use yunling_store::{Lane, StoreError};
+
 use super::{clean_note, parse_number};
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::do_not_call::{self, DoNotCallEntry};
-use yunling_store::{Lane, StoreError};
 
 /// Adds a number and returns whether it is new. An existing entry is unchanged. Once this returns,
 /// the account dials the number only for calls that the callee requests.

@@ -1,10 +1,12 @@
 //! Reads the account's do-not-call list.
 
+use yunling_store::compliance::do_not_call;
+use yunling_store::compliance::do_not_call::DoNotCallEntry;
+use yunling_store::{Page, PageRequest};
+
 use super::parse_number;
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
-use yunling_store::do_not_call::{self, DoNotCallEntry};
-use yunling_store::{Page, PageRequest};
 
 /// Returns one page of the list, newest first, optionally filtered to one `number`.
 ///

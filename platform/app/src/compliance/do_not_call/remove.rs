@@ -1,11 +1,14 @@
 //! Removes a number from the account's do-not-call list.
 
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::compliance::do_not_call;
+use yunling_store::{Lane, StoreError};
+
 use super::parse_number;
 use crate::auth::{Granted, SendNotices};
 use crate::{App, AppError};
-use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::{Lane, StoreError, do_not_call};
 
 /// Removes a number. Campaign rows that were closed because it was listed stay closed.
 ///

@@ -1,9 +1,10 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+use yunling_domain::error_code::{BAD_NUMBER, NOT_FOUND};
+use yunling_store::PageRequest;
+
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::fakes::World;
-use yunling_domain::error_code::{BAD_NUMBER, NOT_FOUND};
-use yunling_store::PageRequest;
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 

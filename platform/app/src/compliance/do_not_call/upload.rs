@@ -1,16 +1,19 @@
 //! Adds the numbers of a CSV, text or .xlsx file to the account's do-not-call list.
 
+use std::collections::HashSet;
+
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
+use yunling_domain::{Micros, Number, csv, numbers};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::compliance::do_not_call;
+use yunling_store::compliance::do_not_call::DoNotCallEntry;
+use yunling_store::{BULK_ROWS, Lane, StoreError};
+
 use super::clean_note;
 use crate::auth::{Granted, SendNotices};
 use crate::requests::list_text::{ImportPreview, ListFile, PREVIEW_REASONS, PREVIEW_ROWS};
 use crate::{App, AppError, background};
-use std::collections::HashSet;
-use yunling_domain::csv;
-use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
-use yunling_domain::{Micros, Number, numbers};
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::do_not_call::{self, DoNotCallEntry};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 /// How many rejected rows are reported individually.
 const MAX_REASONS: usize = 10_000;

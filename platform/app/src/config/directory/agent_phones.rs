@@ -1,8 +1,9 @@
 //! Maps PSTN numbers to agents (RESOLUTIONS, click-to-dial from a CRM page: an agent who is
 //! "offline on duty" is reached on the bound number).
 
-use crate::config::documents::{AgentDoc, AgentNumber};
 use std::collections::HashMap;
+
+use crate::config::documents::{AgentDoc, AgentNumber};
 
 /// An account's agents, keyed by `pstn_number` in stored form.
 #[derive(Debug, Default)]

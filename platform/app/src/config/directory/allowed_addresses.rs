@@ -1,11 +1,13 @@
 //! The IP address allow list of an API key.
 
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use yunling_domain::error_code::{ADDRESS_NOT_ALLOWED, BAD_PARAMETER};
+
 use super::Directory;
 use crate::AppError;
 use crate::config::settings::Cidr;
-use std::net::IpAddr;
-use std::sync::Arc;
-use yunling_domain::error_code::{ADDRESS_NOT_ALLOWED, BAD_PARAMETER};
 
 /// The API field name.
 const FIELD: &str = "allowedAddresses";

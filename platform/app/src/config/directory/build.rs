@@ -2,6 +2,19 @@
 //! damaged, or sealed under a lost key) is logged and skipped, so that one tenant's fault never
 //! stops the others.
 
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
+use yunling_domain::centre::Routing;
+use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
+use yunling_domain::speech::Pronunciations;
+use yunling_domain::time::calendar::Calendar;
+use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
+use yunling_store::cluster::trunk_states::DrainingTrunk;
+
 use super::{
     Account, AgentPhones, Application, Credential, Directory, MediaRef, RegisterAs, Trunk,
     TrunkLogin, User,
@@ -13,17 +26,6 @@ use crate::config::documents::{
 };
 use crate::config::stored::{StoredDoc, StoredSecret, seal_context};
 use crate::secrets::{Keyring, PlainSecret, TokenHash, WebhookSecret};
-use serde::de::DeserializeOwned;
-use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::Arc;
-use yunling_domain::calendar::Calendar;
-use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
-use yunling_domain::centre::Routing;
-use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
-use yunling_domain::speech::Pronunciations;
-use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
-use yunling_store::trunk_states::DrainingTrunk;
 
 /// The default interval between a trunk's keep-alive probes.
 const DEFAULT_PROBE_S: u32 = 30;

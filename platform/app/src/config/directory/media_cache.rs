@@ -1,6 +1,8 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
-use yunling_store::{Store, StoreError, media_blobs};
+
+use yunling_store::config::media_blobs;
+use yunling_store::{Store, StoreError};
 
 /// Audio ready to send, in both G.711 encodings.
 #[derive(Clone, PartialEq, Eq)]

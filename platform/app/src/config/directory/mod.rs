@@ -10,6 +10,9 @@ mod media_cache;
 mod model;
 mod read;
 
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+
 pub use agent_phones::AgentPhones;
 pub use allowed_addresses::AllowedAddresses;
 pub use centre::{AgentSecrets, InboundNumber, compile};
@@ -18,14 +21,11 @@ pub use model::{
     Account, Application, Credential, CredentialKind, MediaRef, RegisterAs, Trunk, TrunkLogin, User,
 };
 pub(crate) use read::{current_rows, read, stored_version};
+use yunling_domain::policy::RouteTable;
+use yunling_domain::{AccountId, ApplicationId, Number};
+use yunling_store::cluster::trunk_states::DrainingTrunk;
 
 use crate::secrets::TokenHash;
-use std::collections::{BTreeMap, HashMap};
-use std::sync::Arc;
-use yunling_domain::Number;
-use yunling_domain::policy::RouteTable;
-use yunling_domain::{AccountId, ApplicationId};
-use yunling_store::trunk_states::DrainingTrunk;
 
 /// A snapshot of the configuration.
 #[derive(Debug, Default)]

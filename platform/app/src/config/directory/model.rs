@@ -1,3 +1,13 @@
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::fmt;
+use std::sync::Arc;
+
+use yunling_domain::admission::Limits;
+use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
+use yunling_domain::policy::CallerIdFacts;
+use yunling_domain::speech::Pronunciations;
+use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
+
 use super::{AgentPhones, AllowedAddresses};
 use crate::config::documents::{
     CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, SrtpName, TlsDoc, TrunkTransport,
@@ -5,14 +15,6 @@ use crate::config::documents::{
 use crate::config::scope::Scope;
 use crate::config::settings::Cidr;
 use crate::secrets::{PasswordHash, PlainSecret, WebhookSecret};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::fmt;
-use std::sync::Arc;
-use yunling_domain::admission::Limits;
-use yunling_domain::campaign::{CallerIdRules, Caps, ContentTemplate};
-use yunling_domain::policy::CallerIdFacts;
-use yunling_domain::speech::Pronunciations;
-use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
 
 /// A tenant.
 #[derive(Debug)]

@@ -1,5 +1,12 @@
 //! Loads a snapshot's inputs from the database.
 
+use std::collections::BTreeSet;
+
+use yunling_store::StoreError;
+use yunling_store::accounts::credentials;
+use yunling_store::cluster::trunk_states;
+use yunling_store::config::resources;
+
 use super::build::{BuildInputs, build};
 use super::centre::Revisions;
 use super::{AllowedAddresses, Credential, CredentialKind, Directory};
@@ -7,8 +14,6 @@ use crate::App;
 use crate::config::scope::Scope;
 use crate::config::stored::StoredDoc;
 use crate::secrets::TokenHash;
-use std::collections::BTreeSet;
-use yunling_store::{StoreError, credentials, resources, trunk_states};
 
 pub(crate) async fn stored_version(app: &App) -> Result<i64, StoreError> {
     resources::config_version(app.store().reader()).await

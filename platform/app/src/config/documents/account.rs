@@ -1,3 +1,5 @@
+use std::path::PathBuf;
+
 use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use super::{
@@ -6,7 +8,6 @@ use super::{
 };
 use crate::config::yaml::{Parsed, Text, Zone};
 use crate::secrets::PlainSecret;
-use std::path::PathBuf;
 
 document! {
     /// A tenant. Only `sid` is required. A token is generated if none is given.

@@ -1,11 +1,13 @@
+use std::path::PathBuf;
+
+use aws_lc_rs::digest::{Context, SHA256};
+use yunling_assets::LevelMode;
+use yunling_domain::NumberClass;
+
 use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use super::{CallbackUrl, MediaName, Positive, Sid, WebOrigin};
 use crate::config::yaml::{Parsed, Text};
-use aws_lc_rs::digest::{Context, SHA256};
-use std::path::PathBuf;
-use yunling_assets::LevelMode;
-use yunling_domain::NumberClass;
 
 document! {
     /// An application. Only `sid` is required. A signing secret is generated if none is given.

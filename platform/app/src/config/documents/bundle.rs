@@ -2,25 +2,26 @@
 //! them to the admin API as one JSON object. Secrets are in plain text, so it is sent only over TLS
 //! or the local socket.
 
-use super::Fields;
-use super::account::token_problem;
-use super::agent::NO_SIP_PASSWORD;
-use super::application::is_sha256;
-use super::load::{MAX_MEDIA_BYTES, fields, sha256_hex};
-use super::user::password_problem;
-use super::{
-    AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
-    FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
-    PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
-    Sid, TrunkDoc, UserDoc,
-};
-use crate::secrets::{PlainSecret, WebhookSecret};
+use std::sync::Arc;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::sync::Arc;
+
+use super::account::token_problem;
+use super::application::is_sha256;
+use super::centre::agent::NO_SIP_PASSWORD;
+use super::load::{MAX_MEDIA_BYTES, fields, sha256_hex};
+use super::user::password_problem;
+use super::{
+    AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
+    Fields, FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
+    PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
+    Sid, TrunkDoc, UserDoc,
+};
+use crate::secrets::{PlainSecret, WebhookSecret};
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -280,9 +281,10 @@ fn decode_blob(text: &str, doc: &Fields) -> Result<Arc<[u8]>, String> {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use serde_json::json;
+
     use super::*;
     use crate::config::documents::read;
-    use serde_json::json;
 
     #[test]
     fn bundle_is_validated_like_a_file() {

@@ -1,10 +1,12 @@
+use std::fmt;
+use std::str::FromStr;
+
+use yunling_domain::{Number, NumberClass};
+
 use super::document::Reference;
 use super::schema::document;
 use super::{Name, ResourceKind, Sid};
 use crate::config::yaml::Parsed;
-use std::fmt;
-use std::str::FromStr;
-use yunling_domain::{Number, NumberClass};
 
 document! {
     /// A caller ID that an account can use.

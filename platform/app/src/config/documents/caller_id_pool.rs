@@ -1,8 +1,9 @@
+use yunling_domain::campaign::{CallerIdRules, RestRule};
+
 use super::document::{Reference, field_problem, first_duplicate};
 use super::schema::document;
 use super::{Document, LineNumber, Name, ResourceKind, Within};
 use crate::config::yaml::{FieldPath, Parsed, Text};
-use yunling_domain::campaign::{CallerIdRules, RestRule};
 
 document! {
     /// A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.

@@ -1,8 +1,9 @@
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
 use super::ResourceKind;
 use super::schema::HasSchema;
 use crate::config::yaml::FieldPath;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 /// The kind and key of a resource that a document depends on. Trunks belong to the platform; all
 /// other kinds belong to the same account.

@@ -1,12 +1,12 @@
-use super::Fields;
-use super::{
-    AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, FlowDoc,
-    InboundNumberDoc, MediaDoc, MessageTemplateDoc, PronunciationDoc, QueueDoc, Reference,
-    ResourceKind, RouteDoc, ScheduleDoc, TrunkDoc, UserDoc,
-};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_yaml::{Mapping, Value};
+
+use super::{
+    AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, Fields, FlowDoc,
+    InboundNumberDoc, MediaDoc, MessageTemplateDoc, PronunciationDoc, QueueDoc, Reference,
+    ResourceKind, RouteDoc, ScheduleDoc, TrunkDoc, UserDoc,
+};
 
 /// Returns a stored document's references. An unreadable document has none.
 pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> {

@@ -2,26 +2,27 @@
 //! the file, and separates each resource from its children. All errors in a file are reported
 //! together.
 
-use super::Fields;
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
 use super::account::token_problem;
-use super::agent::NO_SIP_PASSWORD;
 use super::application::is_sha256;
+use super::centre::agent::NO_SIP_PASSWORD;
 use super::resource::ResourceId;
 use super::secret_source::{LoadContext, ResolvedSecret, SecretField, SecretSource};
 use super::user::{OperatorDoc, password_problem};
 use super::{
-    AccountDoc, AgentDoc, ApplicationDoc, CaCertificates, CallerIdDoc, Document, MediaDoc,
+    AccountDoc, AgentDoc, ApplicationDoc, CaCertificates, CallerIdDoc, Document, Fields, MediaDoc,
     MediaFile, Name, Origin, Resource, ResourceKind, Role, RouteDoc, SecretName, TlsDoc, TrunkDoc,
     UserDoc,
 };
 use crate::config::yaml;
 use crate::config::yaml::{FieldPath, FileError, FileErrors, Parsed};
 use crate::secrets::{PlainSecret, WebhookSecret};
-use serde::{Deserialize, Serialize};
-use serde_json::Value;
-use std::collections::HashMap;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 pub(super) const MAX_MEDIA_BYTES: u64 = 32 * 1024 * 1024;
 

@@ -1,6 +1,7 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::*;
 use serde_json::json;
+
+use super::*;
 
 fn read_in(dir: &Path, text: &str) -> Result<DocumentFile, FileErrors> {
     let env = |name: &str| (name == "TOKEN").then(|| "fedcba9876543210fedcba9876543210".to_owned());

@@ -1,9 +1,11 @@
-use super::document::field_problem;
-use super::schema::document;
-use super::{Document, Name, Reference, ResourceKind, say};
-use crate::config::yaml::{FieldPath, Parsed, Text};
 use yunling_domain::Lang;
 use yunling_domain::campaign::ContentTemplate;
+
+use super::centre::say;
+use super::document::field_problem;
+use super::schema::document;
+use super::{Document, Name, Reference, ResourceKind};
+use crate::config::yaml::{FieldPath, Parsed, Text};
 
 document! {
     /// A saved text. Notifications, batches and campaigns use it with the content type `template`.

@@ -1,8 +1,10 @@
-use super::Fields;
-use crate::secrets::PlainSecret;
-use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::Fields;
+use crate::secrets::PlainSecret;
 
 /// The kind of a resource. Kinds are applied in declaration order, so referenced kinds come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

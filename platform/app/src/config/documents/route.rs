@@ -1,8 +1,9 @@
+use yunling_domain::numbers::Prefix;
+
 use super::document::{Reference, field_problem, first_duplicate};
 use super::schema::document;
 use super::{Document, Name, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed};
-use yunling_domain::numbers::Prefix;
 
 document! {
     /// A platform-wide route, which selects trunks by number prefix.

@@ -1,6 +1,15 @@
 //! OpenAPI 3.0 schemas for documents. They are generated from the same declarations as the serde
 //! impls, so the two cannot differ.
 
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use chrono::NaiveDate;
+use serde_json::{Map, Value, json};
+use yunling_domain::campaign::TimeOfDay;
+use yunling_domain::numbers::Prefix;
+use yunling_domain::{Lang, NumberFormat};
+
 use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, CaCertificates, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, DtmfKey, Email,
@@ -10,13 +19,6 @@ use super::{
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
-use chrono::NaiveDate;
-use serde_json::{Map, Value, json};
-use std::collections::BTreeMap;
-use std::path::PathBuf;
-use yunling_domain::campaign::TimeOfDay;
-use yunling_domain::numbers::Prefix;
-use yunling_domain::{Lang, NumberFormat};
 
 /// The schemas of documents and their parts, by name.
 pub type Schemas = BTreeMap<String, Value>;

@@ -1,10 +1,12 @@
 //! The ways a document can supply a secret: inline, in a file, in the environment, or in redacted
 //! form.
 
-use crate::secrets::PlainSecret;
-use serde::de::{self, Deserialize, Deserializer, MapAccess, Visitor};
 use std::fmt;
 use std::path::{Path, PathBuf};
+
+use serde::de::{self, Deserialize, Deserializer, MapAccess, Visitor};
+
+use crate::secrets::PlainSecret;
 
 /// The value of an inline secret field.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -78,7 +80,7 @@ impl<'de> Visitor<'de> for SecretVisitor {
 /// A secret's three alternative fields, such as `token`, `token_file` and `token_env`. At most one
 /// may be set.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct SecretSource<'a> {
+pub(crate) struct SecretSource<'a> {
     /// The field name without `_file` or `_env`.
     pub(super) field: &'static str,
     pub(super) inline: Option<&'a SecretField>,

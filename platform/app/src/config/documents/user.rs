@@ -1,10 +1,12 @@
+use std::path::PathBuf;
+
+use serde::Deserialize;
+
 use super::Email;
 use super::schema::document;
 use super::secret_source::{SecretField, SecretSource};
 use crate::config::yaml::{Parsed, Text};
 use crate::secrets::PlainSecret;
-use serde::Deserialize;
-use std::path::PathBuf;
 
 document! {
     /// A console user.

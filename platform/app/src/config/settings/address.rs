@@ -1,11 +1,13 @@
 //! The address types of `yunling.yaml`.
 
-use crate::config::yaml::Parsed;
-use ipnet::IpNet;
-use serde::{Deserialize, Deserializer};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::str::FromStr;
+
+use ipnet::IpNet;
+use serde::{Deserialize, Deserializer};
+
+use crate::config::yaml::Parsed;
 
 /// A range of addresses, `10.0.0.0/8` or `fd00::/8`; a bare address is a range of one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

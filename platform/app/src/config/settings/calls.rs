@@ -1,10 +1,12 @@
-use crate::config::documents::AreaCode;
-use crate::config::yaml::Parsed;
-use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use yunling_domain::calendar::Calendar;
+
+use serde::Deserialize;
 use yunling_domain::campaign::TimeOfDay;
+use yunling_domain::time::calendar::Calendar;
+
+use crate::config::documents::AreaCode;
+use crate::config::yaml::Parsed;
 
 /// `calls:` — timers and limits of calls (RESOLUTIONS.md, "Voice surface" and "Why a leg failed").
 #[derive(Debug, Clone, Deserialize)]

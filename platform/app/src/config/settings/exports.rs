@@ -1,5 +1,6 @@
-use serde::Deserialize;
 use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
 
 /// The default export directory, under `data_dir`.
 pub(super) const DEFAULT_FOLDER: &str = "exports";

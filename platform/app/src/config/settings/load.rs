@@ -1,9 +1,10 @@
 //! Loads `yunling.yaml`, resolves its paths and validates its values.
 
+use std::path::{Path, PathBuf};
+
 use super::{Mail, OidcProvider, Settings, SipListen, SipTransport, exports, recordings};
 use crate::config::yaml;
 use crate::config::yaml::{FieldPath, FileError, Parsed};
-use std::path::{Path, PathBuf};
 
 impl Settings {
     /// Loads a settings file. Relative paths are resolved against the file's directory.

@@ -1,9 +1,11 @@
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use serde::Deserialize;
+
 use crate::config::documents::Email;
 use crate::config::yaml::{Parsed, Text};
 use crate::secrets::PlainSecret;
-use serde::Deserialize;
-use std::path::{Path, PathBuf};
-use std::str::FromStr;
 
 /// `mail:` — the server that sends invitations and password reset links.
 #[derive(Debug, Clone, Deserialize)]

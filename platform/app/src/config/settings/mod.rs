@@ -16,6 +16,9 @@ mod sip_trace;
 mod speech;
 mod telemetry;
 
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::path::PathBuf;
+
 pub use address::{Cidr, PortRange, SipListen, SipTransport};
 pub use calls::{Calls, CampaignHours, QueueMaxWait};
 pub use exports::Exports;
@@ -25,16 +28,14 @@ pub use oidc::OidcProvider;
 pub use phones::{IceServer, Phones};
 pub use recordings::{ObjectStore, Recordings, StoreKind};
 pub use request_log::RequestLogRule;
+use serde::Deserialize;
 pub use sip_trace::{KeepPolicy, SipTraceRule};
 pub use speech::Speech;
 pub use telemetry::Telemetry;
-
-use super::yaml::{Parsed, Zone};
-use serde::Deserialize;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::path::PathBuf;
 use yunling_domain::{Micros, NodeNumber};
 use yunling_store::{Migrate, MigrationBackups, OpenOptions};
+
+use super::yaml::{Parsed, Zone};
 
 /// The subdirectory of `data_dir` for database backups taken before migrations.
 pub const BACKUPS_DIR: &str = "backups";

@@ -1,7 +1,9 @@
+use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
+
 use crate::config::yaml::{Parsed, Text};
 use crate::secrets::PlainSecret;
-use serde::Deserialize;
-use std::path::{Path, PathBuf};
 
 /// An entry of `oidc:` — an OpenID Connect identity provider.
 #[derive(Debug, Clone, Deserialize)]

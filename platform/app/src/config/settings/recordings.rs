@@ -1,7 +1,9 @@
+use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
+
 use crate::config::yaml::Parsed;
 use crate::secrets::PlainSecret;
-use serde::Deserialize;
-use std::path::{Path, PathBuf};
 
 /// The default recording directory, under `data_dir`.
 pub(super) const DEFAULT_FOLDER: &str = "recordings";
@@ -200,8 +202,9 @@ impl ObjectStore {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use crate::config::settings::{Settings, StoreKind};
     use std::path::Path;
+
+    use crate::config::settings::{Settings, StoreKind};
 
     const MINIMAL: &str = "node: \"10000\"\ndata_dir: ./data\ndatabase: { url: \"sqlite://x.db\" }\n\
         http: { listen: \"127.0.0.1:8080\" }\nsip: { listen: [\"udp:127.0.0.1:5060\"] }\n\

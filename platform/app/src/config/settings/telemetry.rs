@@ -1,5 +1,6 @@
-use crate::config::yaml::Parsed;
 use serde::Deserialize;
+
+use crate::config::yaml::Parsed;
 
 /// `telemetry:` — traces for an OpenTelemetry collector.
 #[derive(Debug, Clone, Deserialize)]

@@ -6,12 +6,12 @@ mod outline;
 mod path;
 mod scalar;
 
+use std::fmt;
+
 pub use outline::Outline;
 pub use path::{FieldPath, Step};
 pub use scalar::{Parsed, Text, Zone};
-
 use serde::de::DeserializeOwned;
-use std::fmt;
 
 /// An error at a location in a file. Displays as `tenant.yaml:7:12
 /// accounts[0].caller_ids[0].number: expected …`.
@@ -151,9 +151,11 @@ fn looks_like_path(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
-    use serde::Deserialize;
     use std::collections::BTreeMap;
+
+    use serde::Deserialize;
+
+    use super::*;
 
     #[derive(Debug, Deserialize)]
     #[serde(deny_unknown_fields)]

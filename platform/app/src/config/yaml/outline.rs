@@ -3,10 +3,12 @@
 //! serde_yaml has no usable limits: it scans the whole text first, at a cost quadratic in the depth,
 //! and copies a value for every alias.
 
-use super::{FieldPath, FileError, Step};
-use libyaml_safer::{EventData, Mark, Parser};
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use libyaml_safer::{EventData, Mark, Parser};
+
+use super::{FieldPath, FileError, Step};
 
 /// Maximum nesting of lists and maps.
 const MAX_DEPTH: usize = 64;
@@ -226,8 +228,9 @@ impl Scan {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use crate::config::yaml::parse;
     use serde_json::{Value, json};
+
+    use crate::config::yaml::parse;
 
     fn nested(depth: usize, inside: &str) -> String {
         format!("{}{inside}{}", "[".repeat(depth), "]".repeat(depth))

@@ -1,15 +1,17 @@
 //! The details of an ended conversation, from which its records are written.
 
-use crate::recordings::RecordingSummary;
 use std::sync::Arc;
-use yunling_domain::call_cause::CallCause;
-use yunling_domain::call_quality::Mos;
+
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
+use yunling_domain::records::call_cause::CallCause;
+use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
 use yunling_store::centre::dispositions::Dispositions;
+
+use crate::recordings::RecordingSummary;
 
 /// An ended conversation.
 #[derive(Debug, Clone)]

@@ -6,22 +6,23 @@ mod facts;
 mod multi_leg;
 mod notice;
 
-pub use facts::{ConversationFacts, LegRecord, role_of};
-
-use crate::requests::cache::request_of;
-use crate::{App, trace_context};
 use end::EndWrite;
+pub use facts::{ConversationFacts, LegRecord, role_of};
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::callback::duration_s;
 use yunling_domain::campaign::CallResult;
 use yunling_domain::conversation::Summary;
 use yunling_domain::event::ConversationEvent;
 use yunling_store::attempts::{AttemptEnding, NewAttempt};
-use yunling_store::calls::Cdr;
-use yunling_store::conversation_ends::ConversationEnd;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::conversations::{EventLog, NewConversation};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{Lane, RequestKind, StoreError, Urgency, campaigns, requests};
+
+use crate::App;
+use crate::requests::cache::request_of;
+use crate::requests::trace_context;
 
 /// The width of a CDR's callee column.
 const MAX_CALLEE_CHARS: usize = 32;

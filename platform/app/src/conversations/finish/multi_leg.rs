@@ -1,16 +1,17 @@
 //! The end of a multi-leg conversation: its `byeType`, agents, masking and CDR callback.
 
+use yunling_domain::conversation::{CdrCallback, CdrFacts, Ending, Role};
+use yunling_domain::numbers::masked;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::conversation_ends::ConversationEnd;
+use yunling_store::deliveries::{NewDelivery, UrlSource};
+use yunling_store::requests::NewRequest;
+
 use super::{ConversationFacts, LegRecord, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
 use crate::cdrs::compose::leg_facts;
 use crate::compliance::number_privacy::national;
-use yunling_domain::conversation::{CdrCallback, CdrFacts, Ending, Role};
-use yunling_domain::numbers::masked;
-use yunling_store::calls::Cdr;
-use yunling_store::conversation_ends::ConversationEnd;
-use yunling_store::deliveries::{NewDelivery, UrlSource};
-use yunling_store::requests::NewRequest;
 
 pub(super) fn records(
     app: &App,

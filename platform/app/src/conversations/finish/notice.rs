@@ -1,16 +1,17 @@
 //! The end of a notice: its result callback, and its result in a batch or campaign.
 
-use super::{ConversationFacts, Records, RequestResult, base_cdr};
-use crate::App;
-use crate::callbacks::urls;
 use yunling_domain::batch::{BatchOutcome, NumberResult};
 use yunling_domain::callback::{ResultCallback, ResultFacts, ResultKind};
 use yunling_domain::campaign::{CallFacts, CallResult, CallerIdRules};
 use yunling_domain::policy::Rule;
-use yunling_store::calls::Cdr;
+use yunling_store::cdrs::calls::Cdr;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 use yunling_store::requests::NewRequest;
 use yunling_store::{RequestKind, StoreError, campaigns};
+
+use super::{ConversationFacts, Records, RequestResult, base_cdr};
+use crate::App;
+use crate::callbacks::urls;
 
 pub(super) async fn records(
     app: &App,

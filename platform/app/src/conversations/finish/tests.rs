@@ -1,21 +1,24 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+use std::sync::atomic::Ordering;
+
+use serde_json::{Value, json};
+use yunling_domain::conversation::Party;
+use yunling_domain::event::EventBody;
+use yunling_domain::records::call_cause::CallCause;
+use yunling_domain::{AccountId, Fault, Micros, Termination};
+use yunling_store::attempts::Attempt;
+use yunling_store::cdrs::calls::CallFilter;
+use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
+use yunling_store::requests::RequestState;
+use yunling_store::{PageRequest, attempts};
+
 use super::*;
 use crate::auth::{ReadCalls, ReadDeliveries, ResendDeliveries};
 use crate::cdrs::get_call::CallView;
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::notices::submit::{AcceptedCall, NoticeRequest, RequestMetadata};
-use crate::{callbacks, cdrs, notices};
-use serde_json::{Value, json};
-use std::sync::atomic::Ordering;
-use yunling_domain::call_cause::CallCause;
-use yunling_domain::conversation::Party;
-use yunling_domain::event::EventBody;
-use yunling_domain::{AccountId, Fault, Micros, Termination};
-use yunling_store::attempts::Attempt;
-use yunling_store::calls::CallFilter;
-use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
-use yunling_store::requests::RequestState;
-use yunling_store::{PageRequest, attempts};
+use crate::outbound::notices;
+use crate::outbound::notices::submit::{AcceptedCall, NoticeRequest, RequestMetadata};
+use crate::{callbacks, cdrs};
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 
@@ -26,10 +29,14 @@ async fn submit(world: &World, extra_fields: Value) -> (AcceptedCall, Attempt) {
     });
     body.as_object_mut().unwrap().extend(extra_fields.as_object().unwrap().clone());
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).unwrap();
-    let accepted =
-        crate::notices::submit(&world.app, &world.caller(), &request, RequestMetadata::default())
-            .await
-            .unwrap();
+    let accepted = crate::outbound::notices::submit(
+        &world.app,
+        &world.caller(),
+        &request,
+        RequestMetadata::default(),
+    )
+    .await
+    .unwrap();
     let account = AccountId::new(ACCOUNT);
     let attempt = attempts::for_call(world.app.store().reader(), &account, &accepted.call_id)
         .await
@@ -204,11 +211,15 @@ async fn other_accounts_cannot_read_or_resend() {
     let one = callbacks::resend(app, &world.caller(), Resend::One(id), None).await.unwrap();
     assert_eq!(one.outcome, 1);
     let account = AccountId::new(ACCOUNT);
-    let entries =
-        yunling_store::audit::list(app.store().reader(), &account, Default::default(), &PAGE)
-            .await
-            .unwrap()
-            .rows;
+    let entries = yunling_store::accounts::audit::list(
+        app.store().reader(),
+        &account,
+        Default::default(),
+        &PAGE,
+    )
+    .await
+    .unwrap()
+    .rows;
     assert_eq!(
         (entries[0].action.as_str(), &entries[0].detail["resent"]),
         ("delivery.resend", &json!(1))

@@ -1,7 +1,5 @@
 //! Timeline entries.
 
-use super::leg::Leg;
-use crate::conversations::follow::StopReason;
 use serde_json::{Value, json};
 use yunling_domain::Micros;
 use yunling_domain::event::ConversationEvent;
@@ -9,6 +7,9 @@ use yunling_domain::i18n::{self, LocalisedText};
 use yunling_store::RequestKind;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
+
+use super::leg::Leg;
+use crate::conversations::follow::StopReason;
 
 /// The first sequence number for media quality entries, above that of any conversation event.
 const QUALITY_SEQ_BASE: u32 = 50_000;

@@ -1,9 +1,10 @@
 //! Reads a conversation's event log from memory, the database or another node.
 
-use crate::App;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::{StoreError, attempts, conversations};
+
+use crate::App;
 
 /// A conversation's events so far.
 pub(crate) struct EventLogSnapshot {

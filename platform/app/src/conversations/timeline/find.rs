@@ -1,11 +1,13 @@
 //! Resolves an ID to a conversation.
 
-use crate::auth::{Granted, ReadCalls};
-use crate::{App, AppError};
 use yunling_domain::error_code::{MANY_CONVERSATIONS, NOT_FOUND};
 use yunling_domain::{CallId, ConversationId, RequestId};
-use yunling_store::calls::{self, CallFilter};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::CallFilter;
 use yunling_store::{PageRequest, RequestKind, attempts, requests};
+
+use crate::auth::{Granted, ReadCalls};
+use crate::{App, AppError};
 
 /// Resolves a conversation, call or request ID to a conversation ID. A conversation ID is returned
 /// without checking that it exists.

@@ -1,16 +1,18 @@
 //! Streams a conversation's timeline: past events, then live events, then callback results.
 
+use std::collections::{HashSet, VecDeque};
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+use yunling_store::conversations::conversation_starts;
+use yunling_store::{RequestKind, StoreError};
+
 use super::entry::Entry;
 use super::find::{find, not_found};
 use super::post_call::PostCall;
 use crate::auth::{Granted, ReadCalls};
-use crate::conversations;
 use crate::conversations::follow::FollowEvent;
-use crate::{App, AppError};
-use std::collections::{HashSet, VecDeque};
-use std::time::Duration;
-use tokio::time::{Instant, sleep};
-use yunling_store::{RequestKind, StoreError, conversation_starts};
+use crate::{App, AppError, conversations};
 
 /// How long a stream waits for the first attempt of the last callback.
 const CALLBACK_TIMEOUT: Duration = Duration::from_secs(3);

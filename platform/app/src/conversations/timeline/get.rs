@@ -1,5 +1,15 @@
 //! Reads the whole timeline of a waiting, live or ended conversation.
 
+use yunling_domain::i18n::LocalisedText;
+use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
+use yunling_store::attempts::{self, Attempt};
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::recordings::Recording;
+use yunling_store::deliveries::Delivery;
+use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::requests::{self, NewRequest};
+use yunling_store::{RequestKind, StoreError};
+
 use super::entry::Entry;
 use super::event_log::read_event_log;
 use super::find::{find, not_found};
@@ -10,15 +20,6 @@ use crate::cdrs::compose::callee_answered;
 use crate::compliance::number_privacy;
 use crate::requests::click_spec::ClickSpec;
 use crate::{App, AppError};
-use yunling_domain::i18n::LocalisedText;
-use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
-use yunling_store::attempts::{self, Attempt};
-use yunling_store::calls::Cdr;
-use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
-use yunling_store::recordings::Recording;
-use yunling_store::requests::{self, NewRequest};
-use yunling_store::{RequestKind, StoreError};
 
 #[derive(Debug, Clone)]
 pub struct Timeline {

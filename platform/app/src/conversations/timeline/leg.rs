@@ -1,14 +1,15 @@
 //! The timeline's view of one waiting, live or ended leg.
 
-use crate::compliance::number_privacy;
 use serde_json::Value;
-use yunling_domain::call_quality::Mos;
 use yunling_domain::i18n::{FailedCall, LocalisedText, describe_failure};
+use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{CallId, Micros};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{Attempt, AttemptState};
-use yunling_store::calls::Cdr;
-use yunling_store::conversation_starts::ConversationStart;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::conversation_starts::ConversationStart;
+
+use crate::compliance::number_privacy;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Leg {
@@ -184,8 +185,9 @@ fn round_to_tenths(value: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn quality_is_computed_from_media_stats() {

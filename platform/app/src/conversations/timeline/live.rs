@@ -1,15 +1,17 @@
 //! Lists an account's live conversations on all nodes.
 
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
+use yunling_store::RequestKind;
+use yunling_store::attempts::{self, Attempt};
+use yunling_store::requests::{self, Request};
+
 use super::get::{furthest_state, parties};
 use super::leg::Leg;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::{App, AppError};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
-use yunling_store::RequestKind;
-use yunling_store::attempts::{self, Attempt};
-use yunling_store::requests::{self, Request};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct LiveConversation {

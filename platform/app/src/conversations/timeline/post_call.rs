@@ -1,15 +1,18 @@
 //! A conversation's post-call data: CDRs, recordings and callback deliveries.
 
+use yunling_domain::ConversationId;
+use yunling_store::StoreError;
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::Cdr;
+use yunling_store::conversations::recordings;
+use yunling_store::conversations::recordings::Recording;
+use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::{self, Delivery, DeliveryState};
+
 use super::entry::Entry;
 use super::leg::Leg;
 use crate::App;
 use crate::auth::{Granted, ReadCalls, Scope};
-use yunling_domain::ConversationId;
-use yunling_store::StoreError;
-use yunling_store::calls::{self, Cdr};
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
-use yunling_store::deliveries::{self, Delivery, DeliveryState};
-use yunling_store::recordings::{self, Recording};
 
 /// The post-call data that the client may see.
 pub(super) struct PostCall {

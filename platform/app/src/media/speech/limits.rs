@@ -1,13 +1,15 @@
 //! Limits on use of the provider: each account's characters per minute, and the node's slots.
 
-use crate::AppError;
-use crate::config::directory::Account;
-use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
+
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use yunling_domain::error_code::SPEECH_AT_LIMIT;
 use yunling_domain::{AccountId, Micros};
+
+use crate::AppError;
+use crate::config::directory::Account;
 
 const MINUTE_US: i64 = 60_000_000;
 

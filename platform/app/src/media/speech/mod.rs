@@ -7,16 +7,13 @@ mod synthesis;
 #[cfg(test)]
 mod tests;
 
-pub use limits::Urgency;
-pub use prefetch::prefetch_prompts;
-pub use synthesis::{Synthesis, decode, test_text};
-
-use crate::auth::{Granted, WriteMedia};
-use crate::config::directory::{Account, Audio};
-use crate::{App, AppError};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
+
+pub use limits::Urgency;
+pub use prefetch::prefetch_prompts;
+pub use synthesis::{Synthesis, decode, test_text};
 use tokio::time::Instant;
 use yunling_assets::preview_wav;
 use yunling_domain::campaign::{ContentTemplate, Variables};
@@ -26,6 +23,10 @@ use yunling_domain::error_code::{
     TEXT_REJECTED, UNSPEAKABLE,
 };
 use yunling_domain::{Lang, speech};
+
+use crate::auth::{Granted, WriteMedia};
+use crate::config::directory::{Account, Audio};
+use crate::{App, AppError};
 
 /// The initial delay between retries of a failing provider.
 const INITIAL_BACKOFF: Duration = Duration::from_millis(500);

@@ -1,12 +1,14 @@
 //! Synthesises the fixed texts of flows and queues before a caller needs them.
 
-use super::{Urgency, synthesis, to_script};
-use crate::App;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
+
 use yunling_domain::campaign::Variables;
 use yunling_domain::error_code::TEXT_REJECTED;
+
+use super::{Urgency, synthesis, to_script};
+use crate::App;
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(15);
 

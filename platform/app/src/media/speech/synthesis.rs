@@ -1,21 +1,23 @@
 //! Gets one text from the cache or the provider. Calls that need the same text share one request.
 
-use super::health::ProviderHealth;
-use super::limits::{Limits, Urgency};
-use crate::config::directory::{Account, Audio, MediaCache};
-use crate::config::settings;
-use crate::ports::{SynthesisError, Synthesiser};
-use crate::{App, AppError, background};
-use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tracing::Instrument as _;
 use yunling_assets::{ImportOptions, ImportWarning, LevelMode};
 use yunling_domain::Lang;
 use yunling_domain::error_code::{SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, TEXT_REJECTED};
+
+use super::health::ProviderHealth;
+use super::limits::{Limits, Urgency};
+use crate::config::directory::{Account, Audio, MediaCache};
+use crate::config::settings;
+use crate::ports::{SynthesisError, Synthesiser};
+use crate::{App, AppError, background};
 
 /// The maximum length of one text's audio.
 const MAX_AUDIO_S: u64 = 300;

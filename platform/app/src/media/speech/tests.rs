@@ -1,10 +1,11 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+use parking_lot::Mutex;
+use yunling_domain::AccountId;
+
 use super::*;
 use crate::fakes::{ACCOUNT, World, tone_wav};
 use crate::ports::{SynthesisError, SynthesisFuture, Synthesiser};
-use parking_lot::Mutex;
-use yunling_domain::AccountId;
 
 /// Never responds to "hang", rejects "reject", and fails the first time on "flaky".
 #[derive(Default)]

@@ -1,16 +1,17 @@
 //! Computes a plan from the stored documents and the files. Pure: secret fingerprints come from a
 //! function, and the database is a slice.
 
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use serde::{Deserialize, Serialize};
+
 use super::merge::merge;
 use super::plan::{Action, Plan, Problem, Put, SecretChange, SecretEffect, Step, Write};
 use super::secret_rule::{Fingerprints, SecretAction, decide_secret, secrets_of};
 use super::{consistency, references};
-use crate::config::documents::Fields;
-use crate::config::documents::{DocumentFile, Resource, ResourceKind, SecretName};
+use crate::config::documents::{DocumentFile, Fields, Resource, ResourceKind, SecretName};
 use crate::config::stored::{Applied, CONSOLE, Owner, StoredDoc};
 use crate::secrets::{Fingerprint, PlainSecret};
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, HashMap, HashSet};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]

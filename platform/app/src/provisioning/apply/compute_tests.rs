@@ -1,10 +1,12 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
+use std::path::Path;
+
+use serde_json::{Value, json};
+use yunling_domain::Micros;
+
 use super::*;
 use crate::config::documents::read;
 use crate::config::stored::{SealedSecret, StoredSecret};
-use serde_json::{Value, json};
-use std::path::Path;
-use yunling_domain::Micros;
 
 const NO_FORCE: PlanOptions = PlanOptions { force: false, prune: false };
 const FORCE: PlanOptions = PlanOptions { force: true, prune: false };

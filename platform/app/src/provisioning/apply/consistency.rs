@@ -1,12 +1,13 @@
 //! Rules across documents: application sids and inbound numbers are unique on the platform, and
 //! routing has no loop. A document that breaks one cannot be created or changed, but still loads.
 
+use std::collections::{HashMap, VecDeque};
+
 use super::compute::ResourceId;
 use super::plan::{Action, Problem, Step, Write};
 use super::references::{self, Configuration};
 use crate::config::documents::{FlowDoc, ResourceKind, fields, immediate_hops};
 use crate::config::stored::StoredDoc;
-use std::collections::{HashMap, VecDeque};
 
 /// Returns the rule violations of created and changed documents.
 pub(super) fn check_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {

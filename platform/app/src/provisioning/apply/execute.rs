@@ -1,5 +1,16 @@
 //! Builds a plan from the database and executes it in one transaction.
 
+use yunling_domain::{AccountId, Micros};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::accounts::credentials::Credential;
+use yunling_store::accounts::{audit, credentials};
+use yunling_store::cluster::trunk_states;
+use yunling_store::config::resources::NewResource;
+use yunling_store::config::{media_blobs, resources};
+use yunling_store::requests::idempotency;
+use yunling_store::requests::idempotency::{KeyState, StoredResponse};
+use yunling_store::{DatabaseTransaction, Lane, StoreError};
+
 use super::compute::{PlanOptions, compute, compute_removal};
 use super::plan::{Action, Plan, Problem, Put, Step, Write};
 use super::report::{ApplyReport, GeneratedSecret};
@@ -9,17 +20,8 @@ use crate::auth::Operator;
 use crate::config::directory::current_rows;
 use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName};
 use crate::config::stored::{SealedSecret, StoredSecret, seal_context};
-use crate::media;
 use crate::secrets::{ApiKey, PasswordHash, PlainSecret, WebhookSecret};
-use crate::{App, AppError};
-use yunling_domain::{AccountId, Micros};
-use yunling_store::audit::AuditEntry;
-use yunling_store::credentials::Credential;
-use yunling_store::idempotency::{self, KeyState, StoredResponse};
-use yunling_store::resources::NewResource;
-use yunling_store::{
-    DatabaseTransaction, Lane, StoreError, audit, credentials, media_blobs, resources, trunk_states,
-};
+use crate::{App, AppError, media};
 
 /// A concurrent change between planning and committing forces another try.
 const MAX_TRIES: u32 = 5;

@@ -1,8 +1,9 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::*;
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use yunling_domain::{AccountId, ApplicationId};
 use yunling_store::{PageRequest, TimeRange};
+
+use super::*;
+use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 
 #[tokio::test]
 async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {

@@ -1,8 +1,9 @@
 //! A pure three-way merge of one document: the version last applied (`base`), the stored version
 //! (`stored`) and the file's current version (`file`).
 
-use crate::config::documents::Fields;
 use serde_json::Value;
+
+use crate::config::documents::Fields;
 
 /// One field that a merge sets, changes or removes.
 #[derive(Debug, Clone, PartialEq, serde::Serialize)]
@@ -140,8 +141,9 @@ fn merge_value(
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn fields(value: Value) -> Fields {
         value.as_object().unwrap().clone()

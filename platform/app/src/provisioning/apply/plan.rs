@@ -1,12 +1,14 @@
 //! The plan of an apply, which is printed as text or returned as JSON.
 
+use std::sync::Arc;
+
+use serde::Serialize;
+use yunling_store::config::media_blobs::MediaBlob;
+
 use super::merge::{FieldChange, FieldConflict};
 use crate::config::documents::{Origin, ResourceKind, SecretName};
 use crate::config::stored::StoredDoc;
 use crate::secrets::{Fingerprint, PlainSecret};
-use serde::Serialize;
-use std::sync::Arc;
-use yunling_store::media_blobs::MediaBlob;
 
 /// The changes that an apply would make.
 #[derive(Debug, Serialize)]

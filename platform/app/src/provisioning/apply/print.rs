@@ -1,8 +1,10 @@
 //! Formats a plan as text.
 
-use super::plan::{Action, Plan, SecretEffect, Step};
-use serde_json::Value;
 use std::fmt;
+
+use serde_json::Value;
+
+use super::plan::{Action, Plan, SecretEffect, Step};
 
 impl fmt::Display for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

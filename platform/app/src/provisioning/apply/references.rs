@@ -1,10 +1,11 @@
 //! Finds references that would dangle once a plan is executed.
 
+use std::collections::{BTreeMap, HashMap};
+
 use super::compute::ResourceId;
 use super::plan::{Problem, Step, Write};
 use crate::config::documents::{DocumentFile, ResourceKind, references};
 use crate::config::stored::StoredDoc;
-use std::collections::{BTreeMap, HashMap};
 
 /// Returns the references that this plan breaks. Those already broken do not block an unrelated
 /// change.

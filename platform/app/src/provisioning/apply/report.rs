@@ -1,11 +1,12 @@
 //! The result of an apply, including the secrets that it generated.
 
-use super::plan::Plan;
-use crate::config::documents::{ResourceKind, SecretName};
-use crate::secrets::PlainSecret;
 use std::fmt::{self, Write as _};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+
+use super::plan::Plan;
+use crate::config::documents::{ResourceKind, SecretName};
+use crate::secrets::PlainSecret;
 
 #[derive(Debug)]
 pub struct ApplyReport {

@@ -1,11 +1,12 @@
 //! Without a text-to-speech provider, a flow or queue cannot be saved with a `text`.
 
+use serde_json::Value;
+
 use super::plan::{Action, Problem, Step, Write};
 use crate::App;
 use crate::config::documents::Fields;
 use crate::config::yaml::FieldPath;
 use crate::media::speech;
-use serde_json::Value;
 
 /// Returns a problem for each created or changed document that needs the missing provider.
 pub(super) fn check_changed_texts(app: &App, steps: &[Step]) -> Vec<Problem> {

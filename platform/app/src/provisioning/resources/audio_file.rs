@@ -1,11 +1,12 @@
 //! Loads the audio file that a media document identifies by its hash.
 
+use serde_json::Value;
+use yunling_domain::error_code::BAD_PARAMETER;
+use yunling_store::config::{media_blobs, resources};
+
 use crate::config::documents::{MediaDoc, Resource, ResourceKind};
 use crate::media::import::UploadPermit;
 use crate::{App, AppError, media};
-use serde_json::Value;
-use yunling_domain::error_code::BAD_PARAMETER;
-use yunling_store::{media_blobs, resources};
 
 /// Loads the original file if it must be imported again at another loudness. In that case, returns
 /// an upload permit to hold until the import is done.

@@ -1,13 +1,14 @@
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use yunling_domain::AccountId;
+use yunling_domain::error_code::BAD_PARAMETER;
+
 use super::put::put_idempotent;
 use super::{PutOutcome, ResourceEditor, SubmittedDocument, concurrent_change, get};
 use crate::config::documents::ResourceKind;
 use crate::requests::condition::Precondition;
 use crate::requests::idempotency::{Idempotency, find_response};
 use crate::{App, AppError};
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
-use yunling_domain::AccountId;
-use yunling_domain::error_code::BAD_PARAMETER;
 
 /// The result of a POST.
 #[derive(Debug)]

@@ -1,10 +1,11 @@
+use yunling_domain::error_code::{CONFLICT, RESOURCE_IN_USE};
+
 use super::{Area, MAX_TRIES, ResourceEditor, concurrent_change, permissions};
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::provisioning::apply;
 use crate::requests::condition::Precondition;
 use crate::{App, AppError};
-use yunling_domain::error_code::{CONFLICT, RESOURCE_IN_USE};
 
 /// Deletes a resource and its children: an application's media library, or all of an account's
 /// resources.

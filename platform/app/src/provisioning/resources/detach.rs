@@ -1,14 +1,17 @@
+use serde_json::json;
+use yunling_domain::AccountId;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::config::resources;
+use yunling_store::config::resources::NewResource;
+use yunling_store::{Lane, StoreError};
+
 use super::view::parse_stored;
 use super::{ResourceEditor, ResourceView, get, permissions};
 use crate::accounts::users;
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::{App, AppError};
-use serde_json::json;
-use yunling_domain::AccountId;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::resources::{self, NewResource};
-use yunling_store::{Lane, StoreError};
 
 /// Transfers a resource from its file set to the console, so that `--prune` leaves it. A file that
 /// still lists it takes it back when applied.

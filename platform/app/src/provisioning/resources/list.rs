@@ -1,8 +1,10 @@
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::config::resources;
+use yunling_store::{Page, PageRequest};
+
 use super::{Area, ResourceReader, ResourceView, sub_accounts};
 use crate::config::documents::ResourceKind;
 use crate::{App, AppError};
-use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::{Page, PageRequest, resources};
 
 /// Returns a page of one kind of resource, ordered by key. Resources that this release cannot read
 /// are skipped.

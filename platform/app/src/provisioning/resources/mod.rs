@@ -17,6 +17,8 @@ mod submitted;
 mod view;
 mod yaml;
 
+use std::sync::Arc;
+
 pub use create::{CreateOutcome, create};
 pub use delete::delete;
 pub use detach::detach;
@@ -25,6 +27,8 @@ pub use list::list;
 pub use put::{PutOutcome, plan, put};
 pub use submitted::SubmittedDocument;
 pub use view::ResourceView;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+use yunling_store::config::resources::Resource;
 
 use crate::auth::{
     Granted, ManageAccounts, ManageUsers, Operator, ReadMedia, ReadSettings, ScopeKind, Scopes,
@@ -32,9 +36,6 @@ use crate::auth::{
 };
 use crate::config::documents::ResourceKind;
 use crate::{App, AppError};
-use std::sync::Arc;
-use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
-use yunling_store::resources::Resource;
 
 /// A concurrent change between the read and the write forces another try.
 const MAX_TRIES: u32 = 5;
@@ -181,7 +182,8 @@ impl ResourceReader {
         }
         let account = self.account_of(kind, key);
         let reader = app.store().reader();
-        let row = yunling_store::resources::get(reader, kind.as_str(), account, key).await?;
+        let row =
+            yunling_store::config::resources::get(reader, kind.as_str(), account, key).await?;
         match &row {
             // Not `Ok(None)`, or a PUT would take the account over.
             Some(row)

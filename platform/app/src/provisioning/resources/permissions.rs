@@ -1,13 +1,14 @@
 //! The settings in an account's documents that only the operator may change: those that cost money
 //! or assign a number. docs/reference/resources.md has the table.
 
+use serde_json::Value;
+use yunling_domain::error_code::OPERATORS_SETTING;
+use yunling_domain::policy::voice_destinations;
+
 use super::{ResourceEditor, ResourceView, sub_accounts};
 use crate::config::documents::ResourceKind;
 use crate::provisioning::apply::{Action, FieldChange, Step, Write};
 use crate::{App, AppError};
-use serde_json::Value;
-use yunling_domain::error_code::OPERATORS_SETTING;
-use yunling_domain::policy::voice_destinations;
 
 /// Fields that only the operator may change. Any editor may send them back unchanged.
 const fn operator_only_fields(kind: ResourceKind) -> &'static [&'static str] {

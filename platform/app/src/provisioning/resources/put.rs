@@ -1,3 +1,7 @@
+use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
+use yunling_store::StoreError;
+use yunling_store::requests::idempotency::{KeyState, StoredResponse, lookup};
+
 use super::{
     Area, MAX_TRIES, ResourceEditor, ResourceView, SubmittedDocument, audio_file,
     concurrent_change, get, permissions, quota,
@@ -10,9 +14,6 @@ use crate::provisioning::apply::{Action, ApplyError, Plan, PlanOptions, Step};
 use crate::requests::condition::Precondition;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};
-use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
-use yunling_store::StoreError;
-use yunling_store::idempotency::{KeyState, StoredResponse, lookup};
 
 /// The result of a PUT.
 #[derive(Debug)]

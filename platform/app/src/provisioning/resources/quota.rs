@@ -1,11 +1,12 @@
 //! Limits on creating resources.
 
+use yunling_domain::AccountId;
+use yunling_store::accounts::credentials;
+
 use super::ResourceEditor;
 use crate::config::documents::ResourceKind;
 use crate::config::quota::{check_quota, limit_reached};
 use crate::{App, AppError};
-use yunling_domain::AccountId;
-use yunling_store::credentials;
 
 /// Bounded because each sub-account can create as many resources as its parent.
 const MAX_SUB_ACCOUNTS: u64 = 100;

@@ -1,16 +1,17 @@
 //! A parent account's access to sub-accounts: only its own, and never with higher limits than it
 //! has.
 
-use super::{ResourceEditor, ResourceReader, ResourceView};
-use crate::config::documents::Fields;
-use crate::config::documents::ResourceKind;
-use crate::provisioning::apply::{Action, FieldChange, Step};
-use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::error_code::{NOT_FOUND, OPERATORS_SETTING};
 use yunling_domain::{AccountId, Micros};
-use yunling_store::resources::{self, Resource};
+use yunling_store::config::resources;
+use yunling_store::config::resources::Resource;
 use yunling_store::{Cursor, MAX_PAGE_SIZE, Page, PageRequest};
+
+use super::{ResourceEditor, ResourceReader, ResourceView};
+use crate::config::documents::{Fields, ResourceKind};
+use crate::provisioning::apply::{Action, FieldChange, Step};
+use crate::{App, AppError};
 
 /// The field that makes an account a sub-account.
 pub(super) const PARENT: &str = "parent";

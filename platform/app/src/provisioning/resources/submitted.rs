@@ -1,12 +1,13 @@
 //! Parses a document submitted through the API, with the same checks as a file.
 
+use serde_json::{Map, Value, json};
+use yunling_domain::error_code::BAD_PARAMETER;
+
 use super::{Area, ResourceEditor, ResourceView, sub_accounts};
 use crate::AppError;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, read_submitted};
 use crate::config::stored::CONSOLE;
 use crate::config::yaml::{FileError, FileErrors};
-use serde_json::{Map, Value, json};
-use yunling_domain::error_code::BAD_PARAMETER;
 
 #[derive(Debug, Clone)]
 pub enum SubmittedDocument {

@@ -1,12 +1,13 @@
-use crate::AppError;
-use crate::config::documents::Fields;
-use crate::config::documents::{ResourceKind, SecretName};
-use crate::config::stored::StoredDoc;
-use crate::secrets::Fingerprint;
 use std::collections::BTreeMap;
+
 use yunling_domain::Micros;
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::resources::Resource;
+use yunling_store::config::resources::Resource;
+
+use crate::AppError;
+use crate::config::documents::{Fields, ResourceKind, SecretName};
+use crate::config::stored::StoredDoc;
+use crate::secrets::Fingerprint;
 
 /// A resource as the API shows it.
 #[derive(Debug, Clone, PartialEq)]

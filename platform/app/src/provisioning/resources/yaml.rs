@@ -1,11 +1,12 @@
 //! Exports a resource as a file for `apply`.
 
+use serde_yaml::{Mapping, Value};
+use yunling_domain::error_code::INTERNAL;
+
 use super::ResourceView;
 use crate::AppError;
 use crate::config::documents::{ResourceKind, to_ordered_mapping};
 use crate::config::stored::CONSOLE;
-use serde_yaml::{Mapping, Value};
-use yunling_domain::error_code::INTERNAL;
 
 impl ResourceView {
     /// Returns the file, with a comment that names the resource's owner. Applying it unchanged does

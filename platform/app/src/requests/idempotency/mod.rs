@@ -5,15 +5,15 @@ mod once;
 
 pub use once::IdempotentOutcome;
 pub(crate) use once::IdempotentRequest;
-
-use crate::{App, AppError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{
     BAD_IDEMPOTENCY_KEY, IDEMPOTENCY_CONFLICT, IDEMPOTENCY_IN_PROGRESS, INTERNAL,
 };
-use yunling_store::idempotency::{IdempotencyKey, KeyState, StoredResponse, lookup};
+use yunling_store::requests::idempotency::{IdempotencyKey, KeyState, StoredResponse, lookup};
+
+use crate::{App, AppError};
 
 const MAX_KEY_CHARS: usize = 255;
 /// Every API responds to an accepted request with 200.

@@ -1,17 +1,19 @@
 //! Idempotent admin API requests. A repeat with the same `Idempotency-Key` gets exactly the first
 //! response, including its secrets, so all of these responses are stored sealed.
 
+use std::pin::Pin;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::INTERNAL;
+use yunling_store::requests::idempotency::{KeyState, store_response};
+use yunling_store::{DatabaseTransaction, Lane, StoreError};
+
 use super::{Idempotency, competing_response, find_response, sha256};
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use std::pin::Pin;
-use yunling_domain::AccountId;
-use yunling_domain::error_code::INTERNAL;
-use yunling_store::idempotency::{KeyState, store_response};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
 
 /// The result of an idempotent request.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -159,11 +161,12 @@ impl IdempotentRequest {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use yunling_domain::error_code::{IDEMPOTENCY_CONFLICT, NOT_FOUND};
+    use yunling_store::requests::idempotency::lookup;
+
     use super::*;
     use crate::auth::{ManageKeys, Operator};
     use crate::fakes::{ACCOUNT, World};
-    use yunling_domain::error_code::{IDEMPOTENCY_CONFLICT, NOT_FOUND};
-    use yunling_store::idempotency::lookup;
 
     fn request_by(world: &World, actor: &str) -> IdempotentRequest {
         let caller =

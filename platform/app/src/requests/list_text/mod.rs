@@ -6,15 +6,16 @@ mod preview;
 mod properties;
 mod workbook;
 
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
 pub use preview::ImportPreview;
 pub(crate) use preview::{PREVIEW_REASONS, PREVIEW_ROWS};
+use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::multipart;
 use crate::AppError;
-use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
-use std::borrow::Cow;
-use std::sync::Arc;
-use yunling_domain::error_code::BAD_PARAMETER;
 
 /// An uploaded list.
 #[derive(Debug, Clone)]

@@ -1,15 +1,17 @@
 //! No row of a list disappears, and the cost of reading one is linear in its rows.
 
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::ListFile;
-use super::workbook::tests::workbook;
+use std::collections::HashSet;
+
 use encoding_rs::GB18030;
 use proptest::prelude::*;
 use proptest::sample::select;
-use std::collections::HashSet;
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, ContentTemplate, Roster, read_roster};
 use yunling_domain::csv::do_not_call;
+
+use super::ListFile;
+use super::workbook::tests::workbook;
 
 fn roster(file: &ListFile) -> Roster {
     let amount = ContentTemplate {

@@ -1,8 +1,9 @@
 //! Converts an .xlsx workbook to CSV, one line per row, so that line numbers are row numbers.
 
-use calamine::{DataRef, Reader, Xlsx, XlsxError};
 use std::fmt::Display;
 use std::io::{self, Cursor, Read};
+
+use calamine::{DataRef, Reader, Xlsx, XlsxError};
 use yunling_domain::csv::push_record;
 
 const MAX_UNPACKED_MIB: u64 = 128;
@@ -112,9 +113,11 @@ fn cell_text(value: &DataRef<'_>) -> String {
 #[cfg(test)]
 pub(super) mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
     use std::io::Write;
+
     use yunling_fuzz::{Limits, Target};
+
+    use super::*;
 
     pub(in crate::requests::list_text) fn workbook(sheets: &[&[u8]]) -> Vec<u8> {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));

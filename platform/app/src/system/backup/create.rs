@@ -6,7 +6,8 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use yunling_domain::Micros;
-use yunling_store::{Store, backup};
+use yunling_store::Store;
+use yunling_store::db::backup;
 
 use super::archive::{self, ArchiveWriter, TempArchive};
 use super::files::{self, SECRETS};

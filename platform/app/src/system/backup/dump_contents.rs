@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use yunling_store::restore_target::{JOB_SCHEMA, TABLES};
+use yunling_store::db::restore_target::{JOB_SCHEMA, TABLES};
 
 /// Returns the entries of `pg_restore --list --verbose` to restore, in the form that `--use-list`
 /// reads.

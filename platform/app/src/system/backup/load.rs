@@ -9,7 +9,7 @@ use std::process::Stdio;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use yunling_domain::{Micros, NodeNumber};
-use yunling_store::restore_target;
+use yunling_store::db::restore_target;
 
 use super::pg_tools::{self, DatabaseAddress};
 use super::{BackupError, dump_contents};

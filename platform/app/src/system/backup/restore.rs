@@ -5,13 +5,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use yunling_domain::{Micros, NodeNumber};
-use yunling_store::{Lane, OpenOptions, SchemaState, Store, backup, lease, restore_target};
+use yunling_store::cluster::lease;
+use yunling_store::db::{backup, restore_target};
+use yunling_store::{Lane, OpenOptions, SchemaState, Store};
 
-use super::archive;
 use super::files::RESTORING;
 use super::load::PendingLoad;
 use super::mover::Mover;
-use super::{BackupError, DatabaseKind, Manifest, Progress};
+use super::{BackupError, DatabaseKind, Manifest, Progress, archive};
 use crate::config::settings::Settings;
 use crate::secrets::Keyring;
 

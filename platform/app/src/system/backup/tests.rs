@@ -246,10 +246,15 @@ async fn a_running_node_is_neither_restored_over_nor_disturbed() {
     let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
     let node = settings.node.0;
     let until = NOW.plus_ms(1_000);
-    let lease =
-        yunling_store::lease::NodeLease::claim(&store, node, &settings.data_dir, NOW, until)
-            .await
-            .unwrap();
+    let lease = yunling_store::cluster::lease::NodeLease::claim(
+        &store,
+        node,
+        &settings.data_dir,
+        NOW,
+        until,
+    )
+    .await
+    .unwrap();
     let refused = rig.restore("data", true).await.unwrap_err();
     assert!(matches!(refused, BackupError::Running(_)), "{refused}");
     lease.release().await.unwrap();

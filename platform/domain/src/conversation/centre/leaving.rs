@@ -5,13 +5,13 @@ use std::sync::Arc;
 use super::members::{EventSubject, Member, MemberRole};
 use super::{AgentEvent, Centre, Effect, LegRole, Stage, Subtype, Visit};
 use crate::EndKind;
-use crate::call_cause::CallCause;
 use crate::centre::acd::{AcdRequest, Exit, Release};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
 use crate::conversation::leg::Leg;
 use crate::conversation::{HangUpReason, LegOutcome, Party, Segment, Timer};
 use crate::policy::Rule;
+use crate::records::call_cause::CallCause;
 
 impl Centre {
     /// Removes a member and decides how the call continues.

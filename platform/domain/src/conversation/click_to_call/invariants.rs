@@ -7,9 +7,8 @@ use proptest::prelude::*;
 use proptest::test_runner::TestCaseError;
 
 use super::*;
-use crate::Micros;
 use crate::conversation::*;
-use crate::{EndKind, Termination};
+use crate::{EndKind, Micros, Termination};
 
 /// Checks a conversation from its inputs and outputs alone.
 struct Observer {

@@ -5,6 +5,7 @@
 mod call_setup;
 mod plan;
 
+use call_setup::{CallSetup, SetupProgress};
 pub use plan::{Addition, Plan, RecordMode, Ringback, Voices};
 
 use super::core::{Core, Event};
@@ -14,7 +15,6 @@ use super::{
     Segment, Summary, Timer,
 };
 use crate::event::EventBody;
-use call_setup::{CallSetup, SetupProgress};
 
 /// How long before the time limit the parties are warned (RESOLUTIONS, lastMinVoice).
 const LAST_MINUTE_S: u32 = 60;

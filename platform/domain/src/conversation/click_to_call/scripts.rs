@@ -3,9 +3,8 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 use super::*;
-use crate::Micros;
 use crate::conversation::*;
-use crate::{EndKind, Termination};
+use crate::{EndKind, Micros, Termination};
 
 struct Script {
     name: &'static str,

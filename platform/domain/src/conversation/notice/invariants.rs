@@ -10,7 +10,7 @@ use crate::Micros;
 use crate::contents::KeyRule;
 use crate::conversation::*;
 use crate::event::EventBody;
-use crate::termination::{EndKind, Termination};
+use crate::records::termination::{EndKind, Termination};
 
 /// Checks a conversation from its inputs and outputs alone.
 struct Observer {

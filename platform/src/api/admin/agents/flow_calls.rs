@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use poem::web::Data;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
+use yunling_app::App;
 use yunling_app::auth::Dial;
-use yunling_app::{App, agents};
+use yunling_app::centre::agents;
 use yunling_domain::centre::operation::Params;
 
 use crate::api::admin::Problem;
-use crate::api::admin::body::JsonBody;
-use crate::api::admin::caller::Caller;
-use crate::api::admin::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::common::body::JsonBody;
+use crate::api::admin::common::caller::Caller;
+use crate::api::admin::common::idempotent::{IdempotentResponse, request_key};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 

@@ -9,15 +9,16 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::types::ToJSON;
 use poem_openapi::{Object, OpenApi};
+use yunling_app::App;
 use yunling_app::auth::{Dial, ReadCalls};
-use yunling_app::{App, agents};
+use yunling_app::centre::agents;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Params;
 
-use super::query::format_time;
+use super::common::query::format_time;
 use crate::api::admin::Problem;
-use crate::api::admin::body::JsonBody;
-use crate::api::admin::caller::{Caller, UserCaller};
+use crate::api::admin::common::body::JsonBody;
+use crate::api::admin::common::caller::{Caller, UserCaller};
 use crate::api::tags::Tags;
 
 /// An agent's live state.

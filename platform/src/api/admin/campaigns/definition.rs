@@ -2,12 +2,12 @@
 
 use poem_openapi::{Enum, Object};
 use yunling_app::AppError;
-use yunling_app::campaigns::get::CampaignView;
-use yunling_app::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
+use yunling_app::outbound::campaigns::get::CampaignView;
+use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};
 
-use crate::api::admin::query::{format_time, time_range};
+use crate::api::admin::common::query::{format_time, time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]

@@ -14,9 +14,9 @@ use poem_openapi::payload::{Binary, Json};
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
-use yunling_app::campaigns::change::{self, CampaignAction};
-use yunling_app::campaigns::{
-    create, get, list, plan, preview_list, preview_message, redefine, report, upload_list,
+use yunling_app::outbound::campaigns::change::CampaignAction;
+use yunling_app::outbound::campaigns::{
+    change, create, get, list, plan, preview_list, preview_message, redefine, report, upload_list,
 };
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
@@ -30,17 +30,17 @@ use self::view::{
     CampaignReport, CampaignSummary, UploadedList,
 };
 use super::Problem;
-use super::body::JsonBody;
-use super::caller::Caller;
-use super::cdr_conditions::validate_search_text;
-use super::csv_body::CsvBody;
-use super::csv_file::CsvFile;
-use super::idempotent::{IdempotentResponse, request_key};
-use super::list_preview::ListPreview;
+use super::cdrs::conditions::validate_search_text;
+use super::common::body::JsonBody;
+use super::common::caller::Caller;
+use super::common::csv_body::CsvBody;
+use super::common::csv_file::CsvFile;
+use super::common::idempotent::{IdempotentResponse, request_key};
+use super::common::list_preview::ListPreview;
+use super::common::query::page;
+use super::common::spelling::SpellChecked;
+use super::common::url_warnings;
 use super::media::AudioResponse;
-use super::query::page;
-use super::spelling::SpellChecked;
-use super::url_warnings;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::request_language;
 use crate::api::tags::Tags;

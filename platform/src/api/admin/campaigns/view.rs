@@ -1,16 +1,17 @@
 //! Response types for campaigns, dry runs and reports.
 
-use poem_openapi::{Enum, Object};
 use std::collections::BTreeMap;
-use yunling_app::campaigns::get::CampaignView;
-use yunling_app::campaigns::plan::{DryRun, DryRunNumber, DryRunOutcome};
-use yunling_app::campaigns::report::{CampaignResults, state_name};
+
+use poem_openapi::{Enum, Object};
+use yunling_app::outbound::campaigns::get::CampaignView;
+use yunling_app::outbound::campaigns::plan::{DryRun, DryRunNumber, DryRunOutcome};
+use yunling_app::outbound::campaigns::report::{CampaignResults, state_name};
 use yunling_domain::campaign::{CallResult, NumberResult};
 use yunling_domain::i18n;
 use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
 use super::definition::NewCampaign;
-use crate::api::admin::query::format_time;
+use crate::api::admin::common::query::format_time;
 use crate::api::language::request_language;
 
 /// A campaign's progress.

@@ -9,17 +9,18 @@ use poem_openapi::param::{Header, Path};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
+use yunling_app::App;
 use yunling_app::auth::{ReadSettings, WriteSettings};
-use yunling_app::ivr::simulator::Call;
-use yunling_app::{App, ivr};
+use yunling_app::centre::ivr;
+use yunling_app::centre::ivr::simulator::Call;
 use yunling_store::centre::flow_versions;
 
 use self::simulation::{FlowSimulation, FlowSimulationRequest};
 use super::Problem;
-use super::body::JsonBody;
-use super::caller::Caller;
-use super::precondition::parse_precondition;
-use super::query::{format_time, parse_time};
+use super::common::body::JsonBody;
+use super::common::caller::Caller;
+use super::common::precondition::parse_precondition;
+use super::common::query::{format_time, parse_time};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::api::language::localized;
 use poem_openapi::Object;
 use serde_json::Value;
-use yunling_app::ivr::simulator::{Event, Input, Simulation};
+use yunling_app::centre::ivr::simulator::{Event, Input, Simulation};
+
+use crate::api::language::localized;
 
 /// A call to simulate. Give either `flow` or `document`.
 #[derive(Debug, Object)]

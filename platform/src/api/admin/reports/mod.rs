@@ -1,5 +1,6 @@
 //! Queue and agent reports.
 
+pub(crate) mod usage;
 mod view;
 
 use poem::web::Data;
@@ -8,13 +9,13 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Enum, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::ReadCalls;
-use yunling_app::reports::{Interval, agents, queues};
+use yunling_app::centre::reports::{Interval, agents, queues};
 
 use self::view::{AgentHistory, AgentReport, QueueReport};
 use super::Problem;
-use super::caller::Caller;
-use super::csv_file::CsvFile;
-use super::query::{page, time_range};
+use super::common::caller::Caller;
+use super::common::csv_file::CsvFile;
+use super::common::query::{page, time_range};
 use crate::api::tags::Tags;
 
 /// The length of a report's intervals, in the account's zone.

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use poem_openapi::Object;
-use yunling_app::reports::{QueueStats, agents, queues};
+use yunling_app::centre::reports::{QueueStats, agents, queues};
 use yunling_domain::Micros;
 use yunling_store::Page;
 use yunling_store::centre::reports::Period;
 
-use crate::api::admin::query::format_time;
+use crate::api::admin::common::query::format_time;
 
 /// Metrics for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
 /// `callBacks` and `closed`. A ratio or average of no visits is null.

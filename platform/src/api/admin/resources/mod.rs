@@ -3,6 +3,7 @@
 //! All collections share one set of handlers and are listed in a table. poem-openapi's trait is
 //! implemented by hand, because its macro would need the operations repeated for each collection.
 
+pub(crate) mod apply;
 mod collection;
 mod describe;
 mod examples;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use serde_json::{Value, json};
-use yunling_app::agents;
+use yunling_app::centre::agents;
 use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};

@@ -7,7 +7,7 @@ mod legs;
 use std::sync::Arc;
 
 use tokio::sync::oneshot;
-use yunling_app::agents::flow_calls::FlowSpec;
+use yunling_app::centre::agents::flow_calls::FlowSpec;
 use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::conversations::status_callbacks::StatusTarget;
 use yunling_app::{App, AppError};

@@ -12,9 +12,8 @@ use crate::sip::call::established::session_timer::{self, TimerDecision};
 use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, Stage};
 use crate::sip::compose::Composer;
 use crate::sip::dialog::Dialog;
-use crate::sip::fields::UriParts;
-use crate::sip::fields::options;
 use crate::sip::fields::reason::hang_up_reason;
+use crate::sip::fields::{UriParts, options};
 use crate::sip::stack::{Message, Method, Target};
 use crate::sip::transaction::{ClientTransaction, TimerAction};
 

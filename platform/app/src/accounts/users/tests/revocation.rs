@@ -1,11 +1,13 @@
 //! Tests that links and sessions do not outlive the access that created them.
 
+use yunling_domain::error_code::SECOND_FACTOR_REQUIRED;
+use yunling_store::Lane;
+use yunling_store::accounts::user_auth;
+use yunling_store::accounts::user_auth::UserAuthState;
+
 use super::*;
 use crate::auth::{ManageKeys, Principal, Scope, Scopes};
 use crate::{App, accounts};
-use yunling_domain::error_code::SECOND_FACTOR_REQUIRED;
-use yunling_store::Lane;
-use yunling_store::user_auth::{self, UserAuthState};
 
 const ONE: &str = "one@example.com";
 

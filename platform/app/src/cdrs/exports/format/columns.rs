@@ -1,7 +1,8 @@
-use super::localised;
 use chrono::NaiveDateTime;
 use yunling_domain::Lang;
-use yunling_domain::cdr::CdrObject;
+use yunling_domain::records::cdr::CdrObject;
+
+use super::localised;
 
 const COLUMN_COUNT: usize = 27;
 

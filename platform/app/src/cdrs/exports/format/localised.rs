@@ -1,8 +1,8 @@
 //! The headers and values of localised tables, in the console's terms.
 
 use yunling_domain::Lang;
-use yunling_domain::call_outcome::CallOutcome;
-use yunling_domain::cdr::CdrObject;
+use yunling_domain::records::call_outcome::CallOutcome;
+use yunling_domain::records::cdr::CdrObject;
 
 /// The API's name of each column, and its Chinese and English header.
 const HEADERS: [(&str, &str, &str); 25] = [

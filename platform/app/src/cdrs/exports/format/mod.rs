@@ -8,15 +8,15 @@ mod output_file;
 mod workbook;
 mod zip;
 
-pub(super) use output_file::OutputFile;
+use std::io;
 
 use columns::Layout;
+pub(super) use output_file::OutputFile;
 use serde::{Deserialize, Serialize};
-use std::io;
 use workbook::{TimeFormat, Workbook};
-use yunling_domain::cdr::CdrObject;
+use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{Lang, csv};
-use yunling_store::exports::{BaseFormat, ExportFormat};
+use yunling_store::cdrs::exports::{BaseFormat, ExportFormat};
 
 /// Makes spreadsheets read the file as UTF-8. Without it, Excel decodes Chinese with the wrong
 /// encoding.

@@ -1,9 +1,11 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
-use super::*;
 use std::io::Read as _;
 use std::path::Path;
+
 use yunling_domain::Micros;
-use yunling_domain::cdr::{CdrFacts, CdrLegFacts};
+use yunling_domain::records::cdr::{CdrFacts, CdrLegFacts};
+
+use super::*;
 
 const FORMATS: [ExportFormat; 6] = [
     ExportFormat::Csv,
@@ -45,7 +47,7 @@ fn record(n: u32) -> CdrObject {
             agent: None,
             queue: None,
             no_media: false,
-            mos: Some(yunling_domain::call_quality::Mos(438)),
+            mos: Some(yunling_domain::records::call_quality::Mos(438)),
             disposition: None,
         }],
         zone: chrono_tz::Asia::Shanghai,

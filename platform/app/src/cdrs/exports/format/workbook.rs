@@ -1,13 +1,15 @@
 //! Excel workbooks (ECMA-376, Office Open XML). The table continues on a new worksheet when one is
 //! full. Text cells are never interpreted as formulas.
 
+use std::io;
+
+use serde::{Deserialize, Serialize};
+use yunling_domain::Lang;
+use yunling_domain::records::cdr::CdrObject;
+
 use super::OutputFile;
 use super::columns::{self, Layout};
 use super::zip::Zip;
-use serde::{Deserialize, Serialize};
-use std::io;
-use yunling_domain::Lang;
-use yunling_domain::cdr::CdrObject;
 
 /// The spreadsheet limit on rows per worksheet, including the header.
 const MAX_ROWS: u32 = 1_048_576;

@@ -7,11 +7,13 @@
 //!
 //! The archive's size and an entry's offset may exceed 4 GiB; an entry's size may not.
 
-use super::OutputFile;
+use std::io::{self, Write as _};
+
 use flate2::Compression;
 use flate2::write::DeflateEncoder;
 use serde::{Deserialize, Serialize};
-use std::io::{self, Write as _};
+
+use super::OutputFile;
 
 /// An empty final block (RFC 1951 §3.2.6).
 const LAST_BLOCK: [u8; 2] = [0x03, 0x00];

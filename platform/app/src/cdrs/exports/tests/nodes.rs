@@ -1,9 +1,11 @@
 //! Export files on several nodes.
 
+use std::path::Path;
+
+use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
+
 use super::*;
 use crate::config::settings::Settings;
-use std::path::Path;
-use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
 
 /// Returns the settings of a second node on the same database, with `dir` as its export directory.
 fn second_node_settings(world: &World, dir: &Path) -> Settings {

@@ -1,0 +1,111 @@
+//! Outbound calls that start in a flow. They wait for a line like voice notifications.
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use yunling_domain::campaign::Variables;
+use yunling_domain::centre::Name;
+use yunling_domain::centre::operation::Params;
+use yunling_domain::conversation::centre::LegInfo;
+use yunling_domain::{AccountId, CallId, ConversationId, IdKind, RequestId, error_code};
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::requests::NewRequest;
+use yunling_store::{RequestKind, attempts, requests};
+
+use super::queue_calls::{DialParams, unknown_reference};
+use crate::auth::Dial;
+use crate::compliance::{callee_caps, caller_id_pools};
+use crate::outbound::notices::submit::check_gate;
+use crate::requests::capacity::{self, ReserveMode};
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
+use crate::{App, AppError, Granted};
+
+/// The starting point of an outbound call, as stored with its request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FlowSpec {
+    pub flow: Name,
+    /// The call's initial variables.
+    pub variables: Variables,
+}
+
+/// Whether the flow still exists.
+pub fn has_flow(app: &App, account: &AccountId, flow: &str) -> bool {
+    app.directory().account(account).is_some_and(|account| account.routing.flows.contains_key(flow))
+}
+
+/// Validates and stores a call, and returns its conversation's ID.
+pub async fn submit(
+    app: &App,
+    caller: &Granted<Dial>,
+    params: Params<'_>,
+    idempotency: Option<Idempotency>,
+) -> Result<IdempotentOutcome<ConversationId>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, "createFlowCall", idempotency);
+    if let Some(earlier) = repeatable.find_replay().await? {
+        return Ok(earlier);
+    }
+    app.ensure_accepting_requests()?;
+    let (directory, now) = (app.directory(), app.clock().now());
+    let account =
+        directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let DialParams { application, to, from, caller_id_pool } = DialParams::parse(account, params)?;
+    let spec = FlowSpec {
+        flow: params.required("flow", 64)?.trim().into(),
+        variables: params.variables("variables")?,
+    };
+    if !account.routing.flows.contains_key(&spec.flow) {
+        return Err(unknown_reference("flow"));
+    }
+    let userdata = params.text("userData", 256)?;
+    let callee = callee_caps::callee_facts(app, account, RequestKind::Flow, &to, now).await?;
+    let pool = ("fromPool", caller_id_pool.as_deref());
+    let pooled = caller_id_pools::choose_requested(app, account, application, pool, &to).await?;
+    let passed =
+        check_gate(app, application, (&to, callee), pooled.as_ref().or(from.as_ref()), now)?;
+    let max_wait_s = app.settings().calls.queue_max_wait.notices_s;
+    let queue = (&**account, AttemptLane::Notice);
+    let reservation =
+        capacity::reserve(app, queue, (1, ReserveMode::OnCommit), now, (max_wait_s / 2).max(1))
+            .await?;
+    let request = NewRequest {
+        id: RequestId::new(app.ids().mint(IdKind::Request)),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        kind: RequestKind::Flow,
+        spec: json!(spec),
+        to_raw: to.to_string(),
+        userdata,
+        urls: json!({}),
+        from_number: Some(passed.from.to_string()),
+        api_version: "v1".to_owned(),
+        created_at: now,
+    };
+    let attempt = NewAttempt {
+        call_id: CallId::new(app.ids().mint(IdKind::Call)),
+        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        request_id: request.id.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        lane: AttemptLane::Notice,
+        to_number: to.stored(),
+        to_shown: to.to_string(),
+        from_number: Some(passed.from.stored()),
+        due_at: passed.due_at,
+        deadline_at: passed.due_at.plus_ms(i64::from(max_wait_s) * 1_000),
+        rule: Some(passed.rule.to_owned()),
+        created_at: now,
+        info: Some(LegInfo::customer(false)),
+    };
+    let response = repeatable
+        .write(attempt.conversation_id.clone(), move |tx| {
+            Box::pin(async move {
+                requests::insert(tx, &request).await?;
+                attempts::insert(tx, &[attempt]).await.map(drop)
+            })
+        })
+        .await?;
+    if !response.replayed {
+        reservation.commit();
+        app.wake().dispatcher();
+    }
+    Ok(response)
+}

@@ -1,0 +1,246 @@
+//! Authorises, audits and performs agents' operations, for CTI and the REST API.
+
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use yunling_domain::centre::Agent;
+use yunling_domain::centre::acd::{AgentView, QueueView};
+use yunling_domain::centre::operation::{Action, BadParam, Operation, Params, Refused};
+use yunling_domain::{AccountId, ConversationId, Number, error_code};
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::{Lane, StoreError};
+
+use super::centre;
+use crate::accounts::sign_in;
+use crate::auth::{Dial, ReadCalls};
+use crate::config::directory::Account;
+use crate::outbound::click_to_call::submit::gate;
+use crate::ports::AgentRef;
+use crate::secrets::{PlainSecret, SealedValue};
+use crate::{App, AppError, Granted};
+
+fn forbidden() -> AppError {
+    AppError::new(error_code::SCOPE_MISSING)
+        .with_detail("requires the role supervisor, admin or owner")
+}
+
+fn agent_not_found() -> AppError {
+    AppError::new(error_code::NOT_FOUND).with_detail("agent not found")
+}
+
+/// Whether the agent's user may monitor, whisper and barge.
+pub fn is_supervisor(app: &App, agent: &AgentRef) -> bool {
+    let directory = app.directory();
+    let email = directory
+        .account(&agent.account)
+        .and_then(|account| account.routing.agents.get(&agent.number)?.user.as_ref());
+    email
+        .and_then(|email| sign_in::active_user(app, &agent.account, email))
+        .is_some_and(|user| user.role.supervises())
+}
+
+/// Returns an opaque stand-in for a number, which `callOut` accepts within the account.
+pub fn number_token(app: &App, account: &AccountId, number: &str, is_masked: bool) -> String {
+    app.keyring()
+        .seal(&seal_context(account, is_masked), &PlainSecret::new(number), app.random())
+        .as_stored()
+        .to_owned()
+}
+
+/// Returns the number behind a token, and whether it must stay masked.
+pub fn read_number_token(app: &App, account: &AccountId, token: &str) -> Option<(String, bool)> {
+    [false, true].into_iter().find_map(|is_masked| {
+        let number = app
+            .keyring()
+            .unseal(&seal_context(account, is_masked), &SealedValue::from_stored(token))
+            .ok()?;
+        Some((number.expose().to_owned(), is_masked))
+    })
+}
+
+fn seal_context(account: &AccountId, is_masked: bool) -> String {
+    format!("number/{account}/{is_masked}")
+}
+
+/// Applies the outbound policy to a number before the agent's phone is rung.
+pub fn check_destination(
+    app: &App,
+    agent: &AgentRef,
+    field: &str,
+    to: &Number,
+) -> Result<(), AppError> {
+    let directory = app.directory();
+    let application = directory
+        .application(&agent.account, &agent.application)
+        .ok_or_else(|| AppError::new(error_code::UNKNOWN_APPLICATION))?;
+    let config = directory
+        .account(&agent.account)
+        .and_then(|account| account.routing.agents.get(&agent.number))
+        .ok_or_else(agent_not_found)?;
+    match gate::check_party(
+        app,
+        application,
+        (field, to),
+        ("caller_id", config.caller_id.as_ref()),
+        app.clock().now(),
+    ) {
+        // A pool's caller ID, and so its trunks, are chosen when the leg is dialled.
+        Err(error)
+            if config.caller_id_pool.is_none()
+                || [error_code::EMERGENCY_NUMBER, error_code::DESTINATION_NOT_ALLOWED]
+                    .contains(&error.code) =>
+        {
+            Err(error)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Performs an operation of an authenticated agent. `actor` is their name in the audit log.
+pub async fn operate(
+    app: &App,
+    agent: &AgentRef,
+    actor: &str,
+    page: Option<&str>,
+    action: Action,
+) -> Result<Option<ConversationId>, AppError> {
+    let centre = centre(app)?;
+    match &action.operation {
+        Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
+        Operation::Supervise { mode, agent: target } => {
+            // Audits first, so that no call is monitored without a record.
+            let conversation = centre
+                .agent(&agent.account, target)
+                .and_then(|view| view.conversation)
+                .ok_or(Refused::TargetUnavailable)?;
+            audit(
+                app,
+                &agent.account,
+                actor,
+                mode.name(),
+                target,
+                json!({ "agentNo": agent.number, "conversationId": conversation }),
+            )
+            .await?;
+            let target = target.clone();
+            let result = centre.operate(agent, page, action).await;
+            if let Err(error) = &result {
+                let detail = json!({ "agentNo": agent.number, "code": error.code.number });
+                audit(app, &agent.account, actor, "supervision_refused", &target, detail).await?;
+            }
+            return result;
+        }
+        Operation::CallOut { .. } => app.ensure_accepting_requests()?,
+        _ => {}
+    }
+    centre.operate(agent, page, action).await
+}
+
+/// Performs an operation through the REST API. A user acts as their own agent; a supervisor may
+/// also change another agent's status. An API credential acts as any agent.
+pub async fn operate_as(
+    app: &App,
+    caller: &Granted<Dial>,
+    number: &str,
+    action: &str,
+    params: Params<'_>,
+) -> Result<Option<ConversationId>, AppError> {
+    let directory = app.directory();
+    let account = directory.account(caller.account()).ok_or_else(agent_not_found)?;
+    let config = account.routing.agents.get(number).ok_or_else(agent_not_found)?;
+    let parsed = Action::parse(action, params).map_err(|error| {
+        if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
+    })?;
+    if matches!(parsed.operation, Operation::Supervise { .. }) {
+        caller.scopes().ensure_can_listen()?;
+    }
+    let is_status = matches!(parsed.operation, Operation::Status(_));
+    let user = caller.user().map(|user| &user.user);
+    let is_own = user.is_some_and(|user| {
+        user.account == account.id && config.user.as_deref() == Some(&*user.email)
+    });
+    if !is_own && user.is_some_and(|user| !(is_status && user.role.supervises())) {
+        return Err(forbidden());
+    }
+    app.forward_to_centre(&account.id, Some(number)).await?;
+    let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
+    let conversation = operate(app, &agent, caller.actor(), None, parsed).await?;
+    if is_status && !is_own {
+        audit(app, &account.id, caller.actor(), action, number, json!({})).await?;
+    }
+    Ok(conversation)
+}
+
+/// Resolves the agent's application: the requested one, else the one that they signed in with, else
+/// their first.
+pub fn agent_ref(
+    app: &App,
+    account: &Account,
+    agent: &Agent,
+    requested: Option<String>,
+) -> Result<AgentRef, AppError> {
+    let current = app
+        .centre()
+        .and_then(|centre| centre.agent(&account.id, &agent.number)?.sign_in)
+        .map(|sign_in| sign_in.application);
+    let allowed = account.applications.keys().filter(|id| {
+        agent.works_for(id) && requested.as_ref().is_none_or(|requested| requested == id.as_str())
+    });
+    let application = allowed.min_by_key(|id| (Some(*id) != current.as_ref(), *id)).cloned();
+    let application = application.ok_or_else(|| {
+        AppError::field(
+            error_code::UNKNOWN_APPLICATION,
+            "appSid",
+            "expected an application of this agent",
+        )
+    })?;
+    Ok(AgentRef { account: account.id.clone(), application, number: Arc::clone(&agent.number) })
+}
+
+async fn audit(
+    app: &App,
+    account: &AccountId,
+    actor: &str,
+    action: &str,
+    agent: &str,
+    detail: Value,
+) -> Result<(), StoreError> {
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        actor: actor.to_owned(),
+        action: format!("agent.{action}"),
+        object: format!("agent/{agent}"),
+        detail,
+    };
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move { yunling_store::accounts::audit::append(tx, &entry).await })
+        })
+        .await
+}
+
+/// Returns one agent's live state.
+pub async fn state(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    number: &str,
+) -> Result<AgentView, AppError> {
+    app.directory()
+        .account(caller.account())
+        .filter(|account| account.routing.agents.contains_key(number))
+        .ok_or_else(agent_not_found)?;
+    app.forward_to_centre(caller.account(), Some(number)).await?;
+    centre(app)?.agent(caller.account(), number).ok_or_else(agent_not_found)
+}
+
+/// Returns the live state of every queue and agent.
+pub async fn wallboard(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+) -> Result<(Vec<QueueView>, Vec<AgentView>), AppError> {
+    app.forward_to_centre(caller.account(), None).await?;
+    let centre = centre(app)?;
+    Ok((centre.queues(caller.account()), centre.agents(caller.account())))
+}

@@ -1,0 +1,458 @@
+use std::collections::BTreeMap;
+
+use super::flow_paths::{self, Edge};
+use super::queue::DtmfKey;
+use super::say;
+use crate::config::documents::document::Reference;
+use crate::config::documents::schema::document;
+use crate::config::documents::{
+    CallbackUrl, DestinationDoc, Document, Name, ResourceKind, SayDoc, Sid, StreamUrl, Within,
+};
+use crate::config::yaml::{FieldPath, Parsed, Text};
+
+document! {
+    /// An IVR flow: linked steps that handle a call before it reaches an agent.
+    pub struct FlowDoc {
+        /// The name.
+        pub name: Parsed<Name>,
+        /// A display name.
+        pub title: Option<Parsed<Text<128>>>,
+        /// The application whose media library has the audio files. Required if the flow plays any.
+        pub application: Option<Parsed<Sid>>,
+        /// The first step.
+        pub start: Parsed<Name>,
+        /// The steps by name.
+        pub steps: BTreeMap<Parsed<Name>, StepDoc>,
+    }
+}
+
+document! {
+    /// A step. Set exactly one field.
+    #[derive(Default)]
+    pub struct StepDoc {
+        /// Plays a message.
+        pub play: Option<PlayStep>,
+        /// Lets the caller choose an option by key.
+        pub menu: Option<MenuStep>,
+        /// Collects digits, such as a customer number or postal code.
+        pub collect: Option<CollectStep>,
+        /// Branches on business hours.
+        pub hours: Option<HoursStep>,
+        /// Branches on a call variable.
+        pub choose: Option<ChooseStep>,
+        /// Sends an HTTP request to your backend.
+        pub ask: Option<AskStep>,
+        /// Connects the call to a WebSocket, such as a voice agent.
+        pub stream: Option<StreamStep>,
+        /// Puts the caller in a queue.
+        pub queue: Option<QueueStep>,
+        /// Transfers the call.
+        pub transfer: Option<TransferStep>,
+        /// Records a voicemail.
+        pub voicemail: Option<VoicemailStep>,
+        /// Ends the call.
+        pub hang_up: Option<HangUpStep>,
+    }
+}
+
+document! {
+    /// Plays a message.
+    pub struct PlayStep {
+        /// The message to play.
+        pub say: Vec<SayDoc>,
+        /// The next step.
+        pub next: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Lets the caller choose an option by key. Keys are accepted during the prompt.
+    pub struct MenuStep {
+        /// The message to play.
+        pub say: Vec<SayDoc>,
+        /// The step for each key: `0` to `9`, `*` or `#`.
+        pub keys: BTreeMap<Parsed<DtmfKey>, Parsed<Name>>,
+        /// Seconds to wait for a key after the prompt. Default: 5.
+        pub wait_s: Option<Within<1, 60>>,
+        /// How many times to play the prompt if no valid key is pressed. Default: 2.
+        pub times: Option<Within<1, 10>>,
+        /// The message played after an invalid key.
+        pub wrong_key: Option<Vec<SayDoc>>,
+        /// The next step if no option is chosen.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Collects digits from the caller.
+    pub struct CollectStep {
+        /// The message to play.
+        pub say: Vec<SayDoc>,
+        /// The variable that stores the digits, for later steps and your backend.
+        pub keep_as: Parsed<Name>,
+        /// Minimum number of digits. Default: 1.
+        pub min_digits: Option<Within<1, 32>>,
+        /// Maximum number of digits, at which collection ends. Default: 32.
+        pub max_digits: Option<Within<1, 32>>,
+        /// The key that ends input. Default: `#`.
+        pub end_key: Option<Parsed<DtmfKey>>,
+        /// Seconds to wait for the next digit. Default: 5.
+        pub wait_s: Option<Within<1, 60>>,
+        /// How many times to prompt. Default: 2.
+        pub times: Option<Within<1, 10>>,
+        /// The next step.
+        pub next: Parsed<Name>,
+        /// The next step if too few digits are entered.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Branches on business hours.
+    pub struct HoursStep {
+        /// The schedule.
+        pub schedule: Parsed<Name>,
+        /// The next step during business hours.
+        pub open: Parsed<Name>,
+        /// The next step outside business hours.
+        pub closed: Parsed<Name>,
+        /// The next step on special days without hours. Default: the same as `closed`.
+        pub holiday: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Branches on a call variable.
+    pub struct ChooseStep {
+        /// The value to test: `caller`, `called` or a variable stored by a step.
+        pub by: Parsed<Name>,
+        /// The next step for each value. A value ending in `*` matches by prefix. The longest match
+        /// wins.
+        pub cases: BTreeMap<String, Parsed<Name>>,
+        /// The next step if nothing matches.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Sends the call's variables to your backend in a signed POST. The expected response is
+    /// `{"next": "step", "keep": {"name": "text"}}`.
+    pub struct AskStep {
+        /// The request URL.
+        pub url: Parsed<CallbackUrl>,
+        /// The response timeout, in seconds. Default: 5.
+        pub wait_s: Option<Within<1, 15>>,
+        /// The steps that the response may choose. The first is the default.
+        pub next: Vec<Parsed<Name>>,
+        /// The next step if there is no response, or it names an unlisted step.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol.
+    pub struct StreamStep {
+        /// The server's `ws://` or `wss://` URL.
+        pub url: Parsed<StreamUrl>,
+        /// Whether the flow continues at once, while the server listens until the call ends.
+        /// Default: false.
+        pub listen_only: Option<bool>,
+        /// Sent in `customParameters`, with the call's variables. At most 64.
+        pub parameters: Option<BTreeMap<Parsed<Name>, Parsed<Text<256>>>>,
+        /// The connection timeout, in seconds. Default: 5.
+        pub wait_s: Option<Within<1, 15>>,
+        /// The maximum duration of a two-way stream, in seconds. Default: 1800.
+        pub max_s: Option<Within<5, 14400>>,
+        /// The steps that the server may choose. The first is the default.
+        pub next: Vec<Parsed<Name>>,
+        /// The next step if the stream fails, breaks or reaches `max_s`.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Puts the caller in a queue.
+    pub struct QueueStep {
+        /// The queue.
+        pub queue: Parsed<Name>,
+        /// The call's priority in the queue; higher goes first. Default: 5.
+        pub priority: Option<Within<1, 10>>,
+        /// Required skills and minimum levels, in addition to the queue's.
+        pub skills: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
+        /// The next step on queue overflow. Overrides the queue's own destinations.
+        pub otherwise: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Transfers the call.
+    pub struct TransferStep {
+        /// The destination.
+        pub to: DestinationDoc,
+        /// The ring timeout, in seconds. Default: 30.
+        pub ring_s: Option<Within<5, 120>>,
+        /// The next step if there is no answer. Default: hang up.
+        pub otherwise: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Records a voicemail after a tone. It is stored and reported as a recording.
+    pub struct VoicemailStep {
+        /// The message played before the tone.
+        pub say: Vec<SayDoc>,
+        /// Maximum message length, in seconds. Default: 120.
+        pub max_s: Option<Within<5, 600>>,
+        /// The next step. Default: hang up.
+        pub next: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Ends the call.
+    pub struct HangUpStep {
+        /// The message played first. Default: none.
+        pub say: Option<Vec<SayDoc>>,
+    }
+}
+
+impl StepDoc {
+    /// Returns the step's outgoing edges, by field.
+    fn edges(&self) -> Vec<(FieldPath, Edge<'_>)> {
+        let mut edges = Vec::new();
+        let root = FieldPath::root();
+        // Edges that are followed even if the caller does nothing.
+        let mut automatic = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::Automatic(to)));
+        };
+        if let Some(PlayStep { next, .. }) = &self.play {
+            automatic("play", "next", next);
+        }
+        if let Some(MenuStep { otherwise, .. }) = &self.menu {
+            automatic("menu", "otherwise", otherwise);
+        }
+        if let Some(CollectStep { otherwise, .. }) = &self.collect {
+            automatic("collect", "otherwise", otherwise);
+        }
+        if let Some(HoursStep { open, closed, holiday, .. }) = &self.hours {
+            automatic("hours", "open", open);
+            automatic("hours", "closed", closed);
+            holiday.iter().for_each(|holiday| automatic("hours", "holiday", holiday));
+        }
+        if let Some(ChooseStep { cases, otherwise, .. }) = &self.choose {
+            automatic("choose", "otherwise", otherwise);
+            cases.values().for_each(|to| automatic("choose", "cases", to));
+        }
+        if let Some(AskStep { next, otherwise, .. }) = &self.ask {
+            automatic("ask", "otherwise", otherwise);
+            next.iter().for_each(|to| automatic("ask", "next", to));
+        }
+        if let Some(StreamStep { next, otherwise, listen_only, .. }) = &self.stream {
+            automatic("stream", "otherwise", otherwise);
+            let immediate = next.iter().filter(|_| *listen_only == Some(true));
+            immediate.for_each(|to| automatic("stream", "next", to));
+        }
+        let mut interactive = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::Interactive(to)));
+        };
+        if let Some(MenuStep { keys, .. }) = &self.menu {
+            keys.values().for_each(|to| interactive("menu", "keys", to));
+        }
+        if let Some(CollectStep { next, .. }) = &self.collect {
+            interactive("collect", "next", next);
+        }
+        if let Some(StreamStep { next, listen_only: None | Some(false), .. }) = &self.stream {
+            next.iter().for_each(|to| interactive("stream", "next", to));
+        }
+        if let Some(QueueStep { otherwise: Some(to), .. }) = &self.queue {
+            interactive("queue", "otherwise", to);
+        }
+        if let Some(TransferStep { otherwise: Some(to), .. }) = &self.transfer {
+            interactive("transfer", "otherwise", to);
+        }
+        if let Some(VoicemailStep { next: Some(to), .. }) = &self.voicemail {
+            interactive("voicemail", "next", to);
+        }
+        edges
+    }
+
+    /// Returns the step's prompts, by field.
+    fn prompts(&self) -> Vec<(FieldPath, &[SayDoc])> {
+        let at = |step: &str, field: &str| FieldPath::root().key(step).key(field);
+        let menu = self.menu.iter().flat_map(|menu| {
+            let wrong_key =
+                menu.wrong_key.iter().map(|say| (at("menu", "wrong_key"), say.as_slice()));
+            wrong_key.chain([(at("menu", "say"), menu.say.as_slice())])
+        });
+        let play = self.play.iter().map(|play| (at("play", "say"), play.say.as_slice()));
+        let collect = self.collect.iter().map(|step| (at("collect", "say"), step.say.as_slice()));
+        let voicemail =
+            self.voicemail.iter().map(|step| (at("voicemail", "say"), step.say.as_slice()));
+        let goodbye = self.hang_up.iter().filter_map(|step| step.say.as_deref());
+        let goodbye = goodbye.map(|say| (at("hang_up", "say"), say));
+        play.chain(menu).chain(collect).chain(voicemail).chain(goodbye).collect()
+    }
+
+    fn has_exactly_one_action(&self) -> bool {
+        let Self {
+            play,
+            menu,
+            collect,
+            hours,
+            choose,
+            ask,
+            stream,
+            queue,
+            transfer,
+            voicemail,
+            hang_up,
+        } = self;
+        let given = [
+            play.is_some(),
+            menu.is_some(),
+            collect.is_some(),
+            hours.is_some(),
+            choose.is_some(),
+            ask.is_some(),
+            stream.is_some(),
+            queue.is_some(),
+            transfer.is_some(),
+            voicemail.is_some(),
+            hang_up.is_some(),
+        ];
+        given.into_iter().filter(|given| *given).count() == 1
+    }
+
+    /// Returns the inconsistencies within the step itself.
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        let root = FieldPath::root();
+        let mut problems = Vec::new();
+        if !self.has_exactly_one_action() {
+            let expected = "expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail and hang_up";
+            problems.push((root.clone(), expected.to_owned()));
+        }
+        problems.extend(self.prompts().iter().flat_map(|(at, say)| say::problems(at, say)));
+        if self.menu.as_ref().is_some_and(|menu| menu.keys.is_empty()) {
+            problems.push((root.key("menu").key("keys"), "expected at least one key".to_owned()));
+        }
+        if self.ask.as_ref().is_some_and(|ask| ask.next.is_empty()) {
+            problems.push((root.key("ask").key("next"), "expected at least one step".to_owned()));
+        }
+        if let Some(StreamStep { next, parameters, .. }) = &self.stream {
+            let at = root.key("stream");
+            if next.is_empty() {
+                problems.push((at.key("next"), "expected at least one step".to_owned()));
+            }
+            if parameters.as_ref().is_some_and(|parameters| parameters.len() > 64) {
+                problems.push((at.key("parameters"), "expected at most 64 parameters".to_owned()));
+            }
+        }
+        if let Some(CollectStep { min_digits: Some(min), max_digits: Some(max), .. }) =
+            &self.collect
+            && min.get() > max.get()
+        {
+            let at = root.key("collect").key("max_digits");
+            problems.push((at, "expected at least min_digits".to_owned()));
+        }
+        let to = root.key("transfer").key("to");
+        problems.extend(self.transfer.iter().filter_map(|step| step.to.problem(&to)));
+        problems
+    }
+
+    fn references(&self, library: &str) -> Vec<(FieldPath, Reference)> {
+        let at = |step: &str, field: &str| FieldPath::root().key(step).key(field);
+        let hours = self.hours.iter().map(|step| {
+            (at("hours", "schedule"), (ResourceKind::Schedule, step.schedule.to_string()))
+        });
+        let queue = self
+            .queue
+            .iter()
+            .map(|step| (at("queue", "queue"), (ResourceKind::Queue, step.queue.to_string())));
+        let transfer = self
+            .transfer
+            .iter()
+            .filter_map(|step| Some((at("transfer", "to"), step.to.reference()?)));
+        let voices = self.prompts().into_iter().flat_map(|(at, say)| {
+            say::voices(say)
+                .map(move |voice| (at.clone(), (ResourceKind::Media, format!("{library}/{voice}"))))
+        });
+        voices.chain(hours).chain(queue).chain(transfer).collect()
+    }
+}
+
+impl FlowDoc {
+    /// Returns the queues and transfer targets that a call reaches without waiting or input, by
+    /// step.
+    pub(crate) fn immediate_hops(&self) -> Vec<(Option<String>, Reference)> {
+        let pass_through = self.steps.iter().filter(|(_, step)| {
+            step.play.is_some()
+                || step.hours.is_some()
+                || step.choose.is_some()
+                || step.ask.is_some()
+                || step.stream.as_ref().is_some_and(|step| step.listen_only == Some(true))
+        });
+        let edges = pass_through.map(|(name, step)| (name.as_str(), step.edges())).collect();
+        let reached = flow_paths::reachable(self.start.as_str(), &edges);
+        let steps = self.steps.iter().filter(|(name, _)| reached.contains(name.as_str()));
+        steps
+            .filter_map(|(name, step)| {
+                let to = match &step.queue {
+                    Some(step) => (ResourceKind::Queue, step.queue.to_string()),
+                    None => step.transfer.as_ref()?.to.hop()?,
+                };
+                Some((Some(name.to_string()), to))
+            })
+            .collect()
+    }
+
+    /// Returns the resources that the flow depends on, with the fields that name them.
+    pub(crate) fn references_by_field(&self) -> Vec<(FieldPath, Reference)> {
+        let (root, library) =
+            (FieldPath::root(), self.application.as_ref().map_or("", |sid| sid.as_str()));
+        let application = self
+            .application
+            .iter()
+            .map(|sid| (root.key("application"), (ResourceKind::Application, sid.to_string())));
+        let steps = self.steps.iter().flat_map(|(name, step)| {
+            let at = root.key("steps").key(name.as_str());
+            step.references(library).into_iter().map(move |(field, to)| (at.join(&field), to))
+        });
+        steps.chain(application).collect()
+    }
+
+    fn voices(&self) -> impl Iterator<Item = &str> {
+        let prompts = self.steps.values().flat_map(StepDoc::prompts);
+        prompts.flat_map(|(_, say)| say::voices(say))
+    }
+}
+
+impl Document for FlowDoc {
+    const KIND: ResourceKind = ResourceKind::Flow;
+    const KEY_FIELD: &'static str = "name";
+
+    fn name(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        let steps = FieldPath::root().key("steps");
+        let mut problems = Vec::new();
+        for (name, step) in &self.steps {
+            let at = steps.key(name.as_str());
+            problems.extend(
+                step.problems().into_iter().map(|(field, problem)| (at.join(&field), problem)),
+            );
+        }
+        let edges = self.steps.iter().map(|(name, step)| (name.as_str(), step.edges())).collect();
+        problems.extend(flow_paths::problems(self.start.as_str(), &edges));
+        if self.application.is_none() && self.voices().next().is_some() {
+            let at = FieldPath::root().key("application");
+            problems.push((at, "is required because a step plays an audio file".to_owned()));
+        }
+        problems
+    }
+
+    fn references(&self) -> Vec<Reference> {
+        self.references_by_field().into_iter().map(|(_, reference)| reference).collect()
+    }
+}

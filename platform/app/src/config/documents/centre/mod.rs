@@ -1,0 +1,10 @@
+//! The contact centre's resource documents.
+
+pub(crate) mod agent;
+pub(crate) mod destination;
+pub(crate) mod flow;
+pub(crate) mod flow_paths;
+pub(crate) mod inbound_number;
+pub(crate) mod queue;
+pub(crate) mod say;
+pub(crate) mod schedule;

@@ -1,0 +1,62 @@
+//! Reads one batch, with its counts and pace.
+
+use yunling_domain::batch::{Pace, RATE_WINDOW_MS, pace};
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_domain::{Micros, RequestId};
+use yunling_store::batches::{self, BatchProgress, BatchState};
+
+use crate::auth::{Granted, ReadCalls, ScopeKind};
+use crate::{App, AppError};
+
+/// A batch as its tenant sees it.
+#[derive(Debug, Clone, PartialEq)]
+pub struct BatchView {
+    pub progress: BatchProgress,
+    /// The call rate and estimated end.
+    pub pace: Pace,
+    /// When calling resumes, if the batch is running but outside calling hours.
+    pub closed_until: Option<Micros>,
+}
+
+impl BatchView {
+    pub(crate) fn new(app: &App, progress: BatchProgress, now: Micros) -> Self {
+        let batch = &progress.batch;
+        let is_running = batch.state == BatchState::Running && batch.finished_at.is_none();
+        let remaining = batch.total.saturating_sub(progress.done());
+        let closed_until = if is_running {
+            crate::outbound::batches::hours::closed_until(app, &batch.account, now)
+        } else {
+            None
+        };
+        let recent = if is_running && closed_until.is_none() { progress.recent } else { 0 };
+        Self { pace: pace(batch.created_at, recent, remaining, now), closed_until, progress }
+    }
+}
+
+pub(crate) fn not_found(id: &RequestId) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("batch {id} not found"))
+}
+
+/// Returns a batch.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's batch.
+pub async fn get(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    id: &RequestId,
+) -> Result<BatchView, AppError> {
+    view(app, caller, id).await
+}
+
+/// [`get`] for any scope, such as after a change.
+pub(crate) async fn view<S: ScopeKind>(
+    app: &App,
+    caller: &Granted<S>,
+    id: &RequestId,
+) -> Result<BatchView, AppError> {
+    let now = app.clock().now();
+    let since = now.plus_ms(-RATE_WINDOW_MS);
+    let found = batches::get(app.store().reader(), caller.account(), id, since).await?;
+    found.map(|progress| BatchView::new(app, progress, now)).ok_or_else(|| not_found(id))
+}

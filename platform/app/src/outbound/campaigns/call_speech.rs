@@ -1,0 +1,93 @@
+//! Synthesises an outbound call's texts before it takes a line.
+
+use serde::Deserialize;
+use yunling_domain::Lang;
+use yunling_domain::campaign::{CampaignContents, Variables};
+use yunling_domain::contents::{Content, NoticeSpec};
+use yunling_domain::error_code::TEXT_REJECTED;
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::campaigns::platform_side::dial_details;
+use yunling_store::{RequestKind, batches, campaigns};
+
+use crate::centre::agents::flow_calls::FlowSpec;
+use crate::config::directory::Account;
+use crate::media::speech::{self, SynthesisedTexts, Urgency};
+use crate::requests::cache::request_of;
+use crate::requests::control;
+use crate::{App, AppError};
+
+/// Synthesises a call's texts. If its rows cannot be read the result is empty, and loading the call
+/// reports why.
+///
+/// Returns `None` if the provider is at fault and the call belongs to a batch or campaign. The
+/// batch or campaign is then paused, and the row must be kept.
+///
+/// # Errors
+/// See [`speech::synthesise_for_call`].
+pub async fn synthesise_call(
+    app: &App,
+    row: &NewAttempt,
+) -> Result<Option<SynthesisedTexts>, AppError> {
+    let Some(account) = app.directory().account(&row.account).cloned() else {
+        return Ok(Some(SynthesisedTexts::default()));
+    };
+    let contents = contents(app, &account, row).await.unwrap_or_default();
+    let urgency = if row.lane == AttemptLane::Batch { Urgency::Bulk } else { Urgency::Notice };
+    match speech::synthesise_for_call(app, &account, &contents, urgency).await {
+        Err(error) if row.lane == AttemptLane::Batch && error.code != TEXT_REJECTED => {
+            // If pausing fails, the row's next attempt tries again.
+            if let Err(error) = pause(app, row, error.code.name).await {
+                tracing::warn!(%error, request = %row.request_id, "failed to pause a batch or campaign");
+            }
+            Ok(None)
+        }
+        speech => speech.map(Some),
+    }
+}
+
+async fn pause(app: &App, row: &NewAttempt, reason: &'static str) -> Result<(), AppError> {
+    let (account, id, now) = (row.account.clone(), row.request_id.clone(), app.clock().now());
+    let request = (&row.account, &row.request_id);
+    if request_of(app, row).await?.kind == RequestKind::Campaign {
+        control::pause_for(app, request, reason, move |tx| {
+            Box::pin(async move { campaigns::pause(tx, &account, &id, now).await })
+        })
+        .await
+    } else {
+        control::pause_for(app, request, reason, move |tx| {
+            Box::pin(async move { batches::pause(tx, &account, &id).await })
+        })
+        .await
+    }
+}
+
+/// Returns the call's message, or the texts of the flow that it starts in. `None` if it has no
+/// text.
+async fn contents(app: &App, account: &Account, row: &NewAttempt) -> Option<Vec<(Content, Lang)>> {
+    let request = request_of(app, row).await.ok()?;
+    let flow_texts = |name: &str, variables: &Variables| {
+        // Without a provider, a flow plays its fallbacks.
+        let flow = account.routing.flows.get(name).filter(|_| app.settings().speech.has_provider());
+        flow.map(|flow| flow.texts(variables))
+    };
+    if request.kind == RequestKind::Flow {
+        let spec = FlowSpec::deserialize(&request.spec).ok()?;
+        return flow_texts(&spec.flow, &spec.variables);
+    }
+    // Only a campaign for a queue or flow has no items.
+    let items = request.spec["contents"].as_array()?;
+    if !items.is_empty() && items.iter().all(|item| item["type"] != "text") {
+        return None;
+    }
+    if request.kind != RequestKind::Campaign {
+        return Some(NoticeSpec::deserialize(&request.spec).ok()?.contents);
+    }
+    let found = dial_details(app.store().reader(), &row.call_id).await.ok()??;
+    let variables = Variables::deserialize(&found.variables).ok()?;
+    match &found.rules.flow {
+        Some(flow) => flow_texts(flow, &variables),
+        None => {
+            Some(CampaignContents::deserialize(&request.spec).ok()?.fill(&variables).ok()?.contents)
+        }
+    }
+}

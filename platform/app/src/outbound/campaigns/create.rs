@@ -1,0 +1,121 @@
+//! Creates a draft campaign without numbers.
+
+use yunling_domain::error_code::{QUEUE_FULL, UNKNOWN_APPLICATION};
+use yunling_domain::{IdKind, RequestId};
+use yunling_store::RequestKind;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::campaigns::{self, NewCampaign};
+use yunling_store::requests::{self, NewRequest};
+
+use super::FINISHED_URL_KEY;
+use super::definition::{self, CampaignDefinition};
+use super::get::{CampaignView, view};
+use crate::auth::{Granted, SendNotices};
+use crate::config::directory::Application;
+use crate::outbound::notices;
+use crate::outbound::notices::submit::accept::urls_to_store;
+use crate::requests::fields::FieldText;
+use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
+use crate::{App, AppError};
+
+/// The operation name under which idempotency keys are stored.
+const ROUTE: &str = "createCampaign";
+/// Limit on an account's unfinished campaigns, each of which is polled a few times a second.
+const MAX_UNFINISHED: u64 = 200;
+
+/// Creates a campaign.
+///
+/// # Errors
+/// `UNKNOWN_APPLICATION`; an error for the first invalid field; `QUEUE_FULL` if the account has too
+/// many unfinished campaigns; `Idempotency-Key` errors.
+pub async fn create_campaign(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    definition: &CampaignDefinition,
+    idempotency: Option<Idempotency>,
+) -> Result<IdempotentOutcome<CampaignView>, AppError> {
+    let repeatable = IdempotentRequest::new(app, caller, ROUTE, idempotency);
+    let created = match repeatable.find_replay().await? {
+        Some(earlier) => earlier,
+        None => validate_and_store(app, caller, definition, repeatable).await?,
+    };
+    // A replay also returns the current state.
+    let outcome = view(app, caller, &created.outcome).await?;
+    Ok(IdempotentOutcome { outcome, replayed: created.replayed })
+}
+
+async fn validate_and_store(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    definition: &CampaignDefinition,
+    repeatable: IdempotentRequest,
+) -> Result<IdempotentOutcome<RequestId>, AppError> {
+    app.ensure_accepting_requests()?;
+    let directory = app.directory();
+    let account =
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let appid = FieldText::Text(definition.appid.clone());
+    let application = notices::submit::find_application(account, &appid)?;
+    let checked = definition::validate(app, account, application, definition)?;
+    let (unfinished, _) = campaigns::count_unfinished(app.store().reader(), &account.id).await?;
+    if unfinished >= MAX_UNFINISHED {
+        let detail = format!(
+            "the account has {unfinished} unfinished campaigns: the limit is {MAX_UNFINISHED}"
+        );
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail));
+    }
+    let now = app.clock().now();
+    let id = RequestId::new(app.ids().mint(IdKind::Request));
+    let stored_urls = callback_urls(&checked, application);
+    let request = NewRequest {
+        id: id.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        kind: RequestKind::Campaign,
+        spec: serde_json::to_value(&checked.contents)
+            .expect("contents are texts and numbers, which become JSON"),
+        to_raw: String::new(),
+        userdata: checked.userdata,
+        urls: stored_urls,
+        from_number: None,
+        api_version: String::new(),
+        created_at: now,
+    };
+    let new = NewCampaign {
+        id: id.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        name: checked.name,
+        rules: checked.rules,
+        cron: checked.cron.map(String::from),
+        created_at: now,
+    };
+    let entry = AuditEntry {
+        at: now,
+        account: account.id.clone(),
+        actor: caller.actor().to_owned(),
+        action: "campaign.create".to_owned(),
+        object: format!("campaign/{id}"),
+        detail: serde_json::json!({ "name": new.name }),
+    };
+    repeatable
+        .write(id, move |tx| {
+            Box::pin(async move {
+                requests::insert(tx, &request).await?;
+                campaigns::insert(tx, &new).await?;
+                audit::append(tx, &entry).await
+            })
+        })
+        .await
+}
+
+/// Returns a campaign's callback URLs, as stored with its request.
+pub(super) fn callback_urls(
+    checked: &definition::ValidDefinition,
+    application: &Application,
+) -> serde_json::Value {
+    let mut urls = urls_to_store(checked.cdr_url.clone(), None, application);
+    urls[FINISHED_URL_KEY] = checked.finished_url.clone().into();
+    urls
+}

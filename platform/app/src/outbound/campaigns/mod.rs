@@ -1,0 +1,47 @@
+//! Campaigns: a notice to a list of numbers, with rules for hours, caps, retries, caller IDs and
+//! exclusions.
+
+pub mod call_speech;
+pub mod change;
+pub mod create;
+mod definition;
+#[cfg(test)]
+mod ending_tests;
+pub mod expire;
+pub mod feed;
+pub mod get;
+pub mod list;
+mod pacing;
+pub mod plan;
+pub mod prepare_call;
+pub mod preview_list;
+pub mod preview_message;
+#[cfg(test)]
+mod queue_tests;
+mod recur;
+pub mod redefine;
+#[cfg(test)]
+mod redefine_tests;
+pub mod report;
+#[cfg(test)]
+mod running_tests;
+mod settle;
+#[cfg(test)]
+mod tests;
+pub mod upload_list;
+#[cfg(test)]
+mod workday_tests;
+
+pub use definition::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
+pub use upload_list::{reset_lost_lists, reset_unfinished_lists};
+use yunling_domain::RequestId;
+use yunling_domain::error_code::NOT_FOUND;
+
+use crate::AppError;
+
+/// The key of the campaign-finished callback URL in a request's `urls`.
+const FINISHED_URL_KEY: &str = "finished";
+
+fn not_found(id: &RequestId) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("campaign {id} not found"))
+}

@@ -1,0 +1,178 @@
+//! A campaign's dry run: which numbers would be called now, later or never, and which the gate
+//! would reject, assuming that no call is answered. A recurring campaign is evaluated at its next
+//! fire time. Nothing is changed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use yunling_domain::campaign::{Decision, Rule, Rules};
+use yunling_domain::policy::{self, CalleeFacts, GateInput};
+use yunling_domain::{Micros, Number, RequestId};
+use yunling_store::campaigns::{self, Campaign, DueNumber};
+
+use super::change::first_fire;
+use super::feed::{DecisionInputs, effective_rules, load_pool};
+use super::{get, not_found};
+use crate::auth::{Granted, ReadCalls};
+use crate::config::directory::Application;
+use crate::{App, AppError};
+
+/// The number of rows read at once.
+const PAGE_SIZE: u64 = 500;
+/// Limit on the numbers that are listed individually.
+const MAX_LISTED: usize = 200;
+const HOUR_MICROS: i64 = 3_600_000_000;
+
+/// One number of a dry run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DryRunNumber {
+    /// The position in the list.
+    pub n: u32,
+    /// The callee, as callbacks echo it.
+    pub to: String,
+    pub outcome: DryRunOutcome,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DryRunOutcome {
+    /// The number would be called now, with this caller ID.
+    Called {
+        /// National form.
+        from: String,
+    },
+    /// The number would be deferred.
+    Later {
+        /// The earliest time for the next decision.
+        at: Micros,
+        /// The rule that defers it.
+        rule: Rule,
+    },
+    /// The number would not be called again.
+    Never { rule: Rule },
+    /// The campaign would call the number, but the gate would reject it.
+    Refused { rule: policy::Rule },
+}
+
+/// The result of a dry run.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct DryRun {
+    /// The time at which the campaign is evaluated.
+    pub at: Micros,
+    /// The count of pending numbers, all of which were evaluated.
+    pub waiting: u32,
+    /// Numbers that would be called now, as lines allow.
+    pub now: u32,
+    /// Deferred numbers, by hour.
+    pub later: BTreeMap<Micros, u32>,
+    /// Numbers that would not be called, by rule.
+    pub never: BTreeMap<&'static str, u32>,
+    /// Numbers that the gate would reject, by rule.
+    pub refused: BTreeMap<&'static str, u32>,
+    /// The first numbers in detail.
+    pub numbers: Vec<DryRunNumber>,
+}
+
+/// Evaluates every pending number of a campaign.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's campaign.
+pub async fn plan_campaign(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    id: &RequestId,
+) -> Result<DryRun, AppError> {
+    let campaign = get::get_campaign(app, caller, id).await?.progress.campaign;
+    let directory = app.directory();
+    let application = directory.application(caller.account(), &campaign.application).cloned();
+    let (now, rules) = (plan_time(&campaign, app.clock().now()), effective_rules(app, &campaign));
+    let mut plan = DryRun { at: now, ..DryRun::default() };
+    let (reader, mut after) = (app.store().reader(), None);
+    let mut pool = load_pool(app, &campaign).await?;
+    loop {
+        let page = campaigns::upcoming(reader, caller.account(), id, after, PAGE_SIZE).await?;
+        let Some(last) = page.last() else { return Ok(plan) };
+        after = Some(last.n);
+        let mut inputs = DecisionInputs::gather(reader, &campaign, &page, pool, now).await?;
+        for number in page {
+            let Ok(to) = Number::parse_dialable(&number.to_number) else {
+                return Err(not_found(id));
+            };
+            let outcome =
+                plan_number(app, &rules, application.as_ref(), &mut inputs, &to, &number, now);
+            plan.count(&outcome);
+            if plan.numbers.len() < MAX_LISTED {
+                plan.numbers.push(DryRunNumber { n: number.n, to: number.to_shown, outcome });
+            }
+        }
+        pool = inputs.pool;
+    }
+}
+
+/// Returns the next fire time of a recurring campaign, or `now` if there is none.
+fn plan_time(campaign: &Campaign, now: Micros) -> Micros {
+    if campaign.cron.is_none() {
+        return now;
+    }
+    let first = || first_fire(campaign, now).ok().flatten();
+    campaign.next_fire_at.filter(|at| *at > now).or_else(first).unwrap_or(now)
+}
+
+fn plan_number(
+    app: &App,
+    rules: &Rules,
+    application: Option<&Arc<Application>>,
+    inputs: &mut DecisionInputs,
+    to: &Number,
+    number: &DueNumber,
+    now: Micros,
+) -> DryRunOutcome {
+    if rules.schedule.waits_for_hours(now) {
+        return DryRunOutcome::Never { rule: Rule::CallingWindow };
+    }
+    let from = match inputs.decide(rules, to, number, now) {
+        Decision::Later { at, rule } => return DryRunOutcome::Later { at, rule },
+        Decision::Never { rule } => return DryRunOutcome::Never { rule },
+        Decision::Call { from, .. } => from,
+    };
+    if let Some(from) = &from {
+        inputs.record_use(from);
+    }
+    let Some(application) = application else {
+        return DryRunOutcome::Refused { rule: policy::Rule::CallerIdForApplication };
+    };
+    let from = from.and_then(|from| Number::parse_dialable(&from).ok());
+    let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
+    let facts = GateInput {
+        to,
+        from: from.as_ref(),
+        caller_ids: &application.caller_ids,
+        allowed_classes: &application.open_classes,
+        routes: directory.routes(),
+        trunks_down: &trunks_down,
+        // The campaign's own decision has already applied these.
+        callee: CalleeFacts::default(),
+    };
+    match policy::decide(&facts, now) {
+        policy::Decision::Allow { from, .. } => {
+            DryRunOutcome::Called { from: from.national().to_owned() }
+        }
+        policy::Decision::Refuse { rule, .. } | policy::Decision::Defer { rule, .. } => {
+            DryRunOutcome::Refused { rule }
+        }
+    }
+}
+
+impl DryRun {
+    fn count(&mut self, outcome: &DryRunOutcome) {
+        self.waiting += 1;
+        match outcome {
+            DryRunOutcome::Called { .. } => self.now += 1,
+            DryRunOutcome::Later { at, .. } => {
+                let hour = Micros(at.0 - at.0.rem_euclid(HOUR_MICROS));
+                *self.later.entry(hour).or_default() += 1;
+            }
+            DryRunOutcome::Never { rule } => *self.never.entry(rule.name()).or_default() += 1,
+            DryRunOutcome::Refused { rule } => *self.refused.entry(rule.name()).or_default() += 1,
+        }
+    }
+}

@@ -1,0 +1,176 @@
+//! Changes the name and rules of a draft or paused campaign. Its message cannot change, because the
+//! list was validated against it.
+
+use yunling_domain::RequestId;
+use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::campaigns::{self, CampaignState, CampaignTransition, Redefinition};
+use yunling_store::{BULK_ROWS, Lane, StoreError};
+
+use super::change::first_fire;
+use super::definition::{self, CampaignDefinition, ValidDefinition};
+use super::get::{CampaignView, view};
+use super::not_found;
+use crate::auth::{Granted, SendNotices};
+use crate::outbound::notices;
+use crate::requests::fields::FieldText;
+use crate::{App, AppError};
+
+/// Redefines a campaign and returns its new state. Numbers deferred by the old rules are evaluated
+/// again when it resumes; finished numbers stay finished.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if its state does not allow
+/// changes, or for the first immutable field that differs; otherwise as
+/// [`create_campaign`](super::create::create_campaign).
+pub async fn redefine_campaign(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    definition: &CampaignDefinition,
+) -> Result<CampaignView, AppError> {
+    let (now, current) = (app.clock().now(), view(app, caller, id).await?);
+    let campaign = &current.progress.campaign;
+    if !campaign.state.is_editable() {
+        return Err(wrong_state(campaign.state));
+    }
+    let (checked, urls) = validate(app, caller, &current, definition)?;
+    let entry = AuditEntry {
+        at: now,
+        account: caller.account().clone(),
+        actor: caller.actor().to_owned(),
+        action: "campaign.change".to_owned(),
+        object: format!("campaign/{id}"),
+        detail: serde_json::json!({ "changed": changed_fields(&current, &checked) }),
+    };
+    let mut changed = campaign.clone();
+    (changed.name, changed.rules) = (checked.name, checked.rules);
+    let next_fire_at = first_fire(&changed, now)?;
+    let new = Redefinition { name: changed.name, rules: changed.rules, next_fire_at, urls };
+    // Runs first, in separate transactions: a crash in between only causes numbers to be evaluated
+    // again.
+    reset_deferrals(app, id).await?;
+    let (account, request) = (caller.account().clone(), id.clone());
+    let changed = app
+        .store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                let changed = campaigns::redefine(tx, &account, &request, &new).await?;
+                if changed == Some(CampaignTransition::Applied) {
+                    audit::append(tx, &entry).await?;
+                }
+                Ok(changed)
+            })
+        })
+        .await?;
+    match changed {
+        None => Err(not_found(id)),
+        Some(CampaignTransition::NotAllowedIn(state)) => Err(wrong_state(state)),
+        Some(
+            CampaignTransition::Applied | CampaignTransition::Unchanged | CampaignTransition::Empty,
+        ) => view(app, caller, id).await,
+    }
+}
+
+fn wrong_state(state: CampaignState) -> AppError {
+    let state = state.as_str();
+    AppError::new(CONFLICT).with_detail(format!(
+        "only a draft or paused campaign can be changed, and this one is {state}"
+    ))
+}
+
+/// Returns the validated definition, and the callback URLs to store with it.
+fn validate(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    current: &CampaignView,
+    definition: &CampaignDefinition,
+) -> Result<(ValidDefinition, serde_json::Value), AppError> {
+    let directory = app.directory();
+    let account =
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let appid = FieldText::Text(definition.appid.clone());
+    let application = notices::submit::find_application(account, &appid)?;
+    let immutable = |field: &str| {
+        let detail = "can no longer be changed: keep the current value, or create another campaign";
+        AppError::field(CONFLICT, field, detail)
+    };
+    if application.id != current.progress.campaign.application {
+        return Err(immutable("appid"));
+    }
+    let mut checked = definition::validate(app, account, application, definition)?;
+    // An absent or unchanged `cdrUrl` stays as it is; an empty one inherits the application's again.
+    if definition.cdr_url.is_none() || definition.cdr_url == current.inherited_cdr_url {
+        checked.cdr_url.clone_from(&current.cdr_url);
+    }
+    let urls = super::create::callback_urls(&checked, application);
+    match changed_immutable_field(current, &checked) {
+        None => Ok((checked, urls)),
+        Some(field) => Err(immutable(field)),
+    }
+}
+
+/// Returns the first immutable field that differs.
+fn changed_immutable_field(
+    current: &CampaignView,
+    wanted: &ValidDefinition,
+) -> Option<&'static str> {
+    let (old, new) = (&current.contents, &wanted.contents);
+    let cron = wanted.cron.clone().map(String::from);
+    let fields = [
+        ("queue", current.progress.campaign.rules.queue == wanted.rules.queue),
+        ("flow", current.progress.campaign.rules.flow == wanted.rules.flow),
+        ("contents", old.contents == new.contents),
+        ("times", old.times == new.times),
+        ("finishkey", old.finish_key == new.finish_key),
+        ("repeatkey", old.repeat_key == new.repeat_key),
+        ("finishvoice", old.finish_voice == new.finish_voice),
+        ("userdata", current.userdata == wanted.userdata),
+        ("finishedUrl", current.finished_url == wanted.finished_url),
+        ("cron", current.progress.campaign.cron == cron),
+    ];
+    fields.into_iter().find(|(_, is_same)| !is_same).map(|(field, _)| field)
+}
+
+/// Lists the changed fields for the audit log.
+fn changed_fields(current: &CampaignView, wanted: &ValidDefinition) -> Vec<&'static str> {
+    let campaign = &current.progress.campaign;
+    let (old, new) = (&campaign.rules, &wanted.rules);
+    let fields = [
+        ("name", campaign.name != wanted.name),
+        ("cdrUrl", current.cdr_url != wanted.cdr_url),
+        ("startsAt", old.schedule.starts_at != new.schedule.starts_at),
+        ("endsAt", old.schedule.ends_at != new.schedule.ends_at),
+        ("windows", old.schedule.windows != new.schedule.windows),
+        ("holidays", old.schedule.holidays != new.schedule.holidays),
+        ("schedule", old.schedule.workdays.schedule != new.schedule.workdays.schedule),
+        (
+            "nationalCalendar",
+            old.schedule.workdays.national_calendar != new.schedule.workdays.national_calendar,
+        ),
+        ("zones", old.zones != new.zones),
+        ("retries", old.retries != new.retries),
+        ("caps", old.caps != new.caps),
+        ("callerIds", old.caller_ids != new.caller_ids),
+    ];
+    fields.into_iter().filter(|(_, is_changed)| *is_changed).map(|(field, _)| field).collect()
+}
+
+async fn reset_deferrals(app: &App, id: &RequestId) -> Result<(), StoreError> {
+    let max_rows = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
+    loop {
+        let campaign = id.clone();
+        let reset = app
+            .store()
+            .writer()
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { campaigns::reset_deferred(tx, &campaign, max_rows).await })
+            })
+            .await?;
+        if reset == 0 {
+            return Ok(());
+        }
+    }
+}

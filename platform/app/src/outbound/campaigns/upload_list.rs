@@ -1,0 +1,297 @@
+//! Imports a campaign's list from a CSV file, replacing or extending the current list.
+
+use yunling_domain::campaign::{CampaignContents, Roster, read_roster};
+use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
+use yunling_domain::{AccountId, RequestId};
+use yunling_store::campaigns::{
+    self, CampaignState, ListCounts, ListMode, NewEntry, platform_side,
+};
+use yunling_store::{BULK_ROWS, Lane, StoreError};
+
+use super::not_found;
+use crate::auth::{Granted, SendNotices};
+use crate::outbound::batches::submit::BatchPermit;
+use crate::requests::list_text::ListFile;
+use crate::{App, AppError, background};
+
+/// A node counts as dead once its number has not been held for this long. This allows for database
+/// outages and clock skew.
+const DEAD_NODE_AFTER_MS: i64 = 10 * 60 * 1_000;
+
+/// The result of a list import.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ImportedList {
+    /// The count of new numbers.
+    pub added: u32,
+    /// The campaign's counts after the import.
+    pub counts: ListCounts,
+}
+
+/// Parses and stores a list. Rejected rows are stored with their reasons
+/// ([`rejected_csv`](super::report::rejected_csv)). `permit` is held until the list is stored.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if the campaign cannot take the
+/// list ([`campaigns::begin_list`]); `BAD_PARAMETER` for a file that cannot be split into rows;
+/// `QUEUE_FULL` if the account has too many numbers.
+pub async fn upload_list(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    kind: ListMode,
+    file: ListFile,
+    permit: BatchPermit,
+) -> Result<ImportedList, AppError> {
+    app.ensure_accepting_requests()?;
+    let (roster, _) = parse_list(app, caller, id, file).await?;
+    check_pending_limit(app, caller.account(), id, kind, saturating_u32(roster.entries.len()))
+        .await?;
+    // Spawned, so that the import completes even if the client disconnects.
+    let (app, account, id) = (app.clone(), caller.account().clone(), id.clone());
+    let storing = tokio::spawn(async move {
+        let _permit = permit;
+        store(&app, &account, &id, kind, roster).await
+    });
+    storing.await.unwrap_or_else(|error| {
+        tracing::error!(%error, "failed to store a campaign's list");
+        Err(AppError::new(INTERNAL))
+    })
+}
+
+fn saturating_u32(count: usize) -> u32 {
+    u32::try_from(count).unwrap_or(u32::MAX)
+}
+
+/// Parses on a background thread, because 100,000 rows take a while.
+pub(super) async fn parse_list(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    file: ListFile,
+) -> Result<(Roster, CampaignContents), AppError> {
+    let view = super::get::view(app, caller, id).await?;
+    let directory = app.directory();
+    let application = directory
+        .application(caller.account(), &view.progress.campaign.application)
+        .cloned()
+        .ok_or_else(|| {
+            AppError::new(CONFLICT).with_detail("the campaign's application was deleted")
+        })?;
+    let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
+    let reading = background::run(move || {
+        let text = file.text()?;
+        let has_media = |name: &str| application.media.contains_key(name);
+        let roster = read_roster(&text, &view.contents, has_media, limit)
+            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
+        Ok((roster, view.contents))
+    });
+    reading.await.unwrap_or_else(|error| {
+        tracing::error!(%error, "failed to read a campaign's list");
+        Err(AppError::new(INTERNAL))
+    })
+}
+
+async fn check_pending_limit(
+    app: &App,
+    account: &AccountId,
+    id: &RequestId,
+    kind: ListMode,
+    total: u32,
+) -> Result<(), AppError> {
+    let (reader, limit) = (app.store().reader(), app.settings().calls.batch_max_waiting);
+    let (_, mut waiting) = campaigns::count_unfinished(reader, account).await?;
+    if kind == ListMode::Replace {
+        let replaced = campaigns::get(reader, account, id).await?;
+        let replaced = replaced.map_or(0, |found| u64::from(found.campaign.total));
+        waiting = waiting.saturating_sub(replaced);
+    }
+    if waiting + u64::from(total) > u64::from(limit) {
+        let detail = format!(
+            "the account's campaigns have {waiting} pending numbers and this list adds {total}: the limit is {limit}"
+        );
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail));
+    }
+    Ok(())
+}
+
+async fn store(
+    app: &App,
+    account: &AccountId,
+    id: &RequestId,
+    kind: ListMode,
+    roster: Roster,
+) -> Result<ImportedList, AppError> {
+    let (tenant, campaign, node) = (account.clone(), id.clone(), app.settings().node.0);
+    let opened = app
+        .store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move { campaigns::begin_list(tx, &tenant, &campaign, kind, node).await })
+        })
+        .await?;
+    if !opened {
+        return Err(rejection(app, account, id, kind).await?);
+    }
+    let stored = import(app, account, id, roster).await;
+    if let Err(error) = &stored {
+        tracing::warn!(%error, request = %id, "failed to import a campaign's list");
+        abort_import(app, account, id).await;
+    }
+    Ok(stored?)
+}
+
+/// Returns the error that explains why the campaign cannot take a list.
+async fn rejection(
+    app: &App,
+    account: &AccountId,
+    id: &RequestId,
+    kind: ListMode,
+) -> Result<AppError, AppError> {
+    let found = campaigns::get(app.store().reader(), account, id).await?;
+    let Some(campaign) = found.map(|found| found.campaign) else { return Ok(not_found(id)) };
+    let accepts_kind = match kind {
+        ListMode::Replace => campaign.state == CampaignState::Draft || campaign.cron.is_some(),
+        ListMode::Append => true,
+    };
+    if campaign.parent.is_none() && campaign.state.is_editable() && accepts_kind {
+        let detail = "the list is being copied for a run: try again shortly";
+        return Ok(AppError::new(CONFLICT).with_detail(detail));
+    }
+    let state = campaign.state.as_str();
+    let detail = match (&campaign.parent, kind) {
+        (Some(parent), _) => format!("a run uses the list of its recurring campaign, {parent}"),
+        (None, ListMode::Replace) => format!(
+            "only a draft or a paused recurring campaign can have its list replaced, and this one is {state}"
+        ),
+        (None, ListMode::Append) => {
+            format!(
+                "numbers can be added only to a draft or paused campaign, and this one is {state}"
+            )
+        }
+    };
+    Ok(AppError::new(CONFLICT).with_detail(detail))
+}
+
+/// Deletes, in chunks, the rows that are not part of the list.
+async fn drop_stale_rows(app: &App, id: &RequestId) -> Result<(), StoreError> {
+    let max_rows = saturating_u32(BULK_ROWS);
+    loop {
+        let campaign = id.clone();
+        let dropped = app
+            .store()
+            .writer()
+            .write_with_backpressure(Lane::Bulk, move |tx| {
+                Box::pin(async move { campaigns::drop_entries(tx, &campaign, max_rows).await })
+            })
+            .await?;
+        if dropped == 0 {
+            return Ok(());
+        }
+    }
+}
+
+async fn import(
+    app: &App,
+    account: &AccountId,
+    id: &RequestId,
+    mut roster: Roster,
+) -> Result<ImportedList, StoreError> {
+    let writer = app.store().writer();
+    drop_stale_rows(app, id).await?;
+    // Nothing else changes the list while it loads. A replaced list has been deleted by now.
+    let listed = campaigns::listed_numbers(app.store().reader(), id).await?;
+    let parsed_count = roster.entries.len();
+    roster.entries.retain(|entry| !listed.contains(&entry.number.stored()));
+    let (before, added) = (saturating_u32(listed.len()), saturating_u32(roster.entries.len()));
+    let imported = ImportedList {
+        added,
+        counts: ListCounts {
+            total: before + added,
+            rejected: saturating_u32(roster.rejected.len()),
+            duplicates: roster.duplicates + saturating_u32(parsed_count) - added,
+        },
+    };
+    let entries = roster.entries.into_iter().zip(before..).map(|(entry, n)| NewEntry {
+        n,
+        to_number: entry.number.stored(),
+        to_shown: entry.number.national().to_owned(),
+        variables: serde_json::json!(entry.variables),
+        userdata: entry.userdata,
+        area: entry.area,
+    });
+    let campaign = id.clone();
+    writer
+        .write_rows(entries.collect(), move |tx, rows: Vec<NewEntry>| {
+            let campaign = campaign.clone();
+            Box::pin(async move { campaigns::add_entries(tx, &campaign, &rows).await })
+        })
+        .await
+        .map_err(|stopped| stopped.error)?;
+    let header = (0, String::new(), roster.header);
+    let rows = roster.rejected.into_iter().map(|row| (row.line, row.reason, row.row));
+    let rejected = std::iter::once(header).chain(rows);
+    let campaign = id.clone();
+    writer
+        .write_rows(rejected.collect(), move |tx, rows: Vec<(u32, String, String)>| {
+            let campaign = campaign.clone();
+            Box::pin(async move { campaigns::add_rejected(tx, &campaign, &rows).await })
+        })
+        .await
+        .map_err(|stopped| stopped.error)?;
+    let (tenant, campaign) = (account.clone(), id.clone());
+    writer
+        .write_with_backpressure(Lane::Live, move |tx| {
+            Box::pin(async move {
+                campaigns::complete_list(tx, &tenant, &campaign, imported.counts).await
+            })
+        })
+        .await?;
+    Ok(imported)
+}
+
+/// Discards a partial import. A list that it was replacing is already gone. If this fails too, the
+/// next start does it.
+async fn abort_import(app: &App, account: &AccountId, id: &RequestId) {
+    let aborted = async {
+        drop_stale_rows(app, id).await?;
+        let (tenant, campaign) = (account.clone(), id.clone());
+        let writer = app.store().writer();
+        writer
+            .write_with_backpressure(Lane::Live, move |tx| {
+                Box::pin(async move { campaigns::abort_list(tx, &tenant, &campaign).await })
+            })
+            .await
+    };
+    if let Err(error) = aborted.await {
+        tracing::warn!(%error, request = %id, "a campaign stays in the loading state until the node restarts");
+    }
+}
+
+/// Aborts the imports that this node was running when it stopped, and returns their count. Call it
+/// at start-up, before accepting lists.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
+    let interrupted =
+        platform_side::loading_on_node(app.store().reader(), app.settings().node.0).await?;
+    for (account, id) in &interrupted {
+        abort_import(app, account, id).await;
+    }
+    Ok(interrupted.len())
+}
+
+/// Aborts the imports of dead nodes, whose campaigns would otherwise stay loading. Returns their
+/// count.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn reset_lost_lists(app: &App) -> Result<usize, StoreError> {
+    let before = app.clock().now().plus_ms(-DEAD_NODE_AFTER_MS);
+    let interrupted = platform_side::loading_on_lost_nodes(app.store().reader(), before).await?;
+    for (account, id) in &interrupted {
+        tracing::info!(request = %id, "dropped a campaign list that a dead node was importing");
+        abort_import(app, account, id).await;
+    }
+    Ok(interrupted.len())
+}

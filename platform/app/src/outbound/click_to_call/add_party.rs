@@ -1,0 +1,88 @@
+//! addCall: adds a third party to a two-party conversation.
+
+use yunling_domain::conversation::AddRefusal;
+use yunling_domain::error_code::{
+    ALREADY_THREE, CONVERSATION_ENDED, INTERNAL, NOT_BRIDGED, UNKNOWN_APPLICATION,
+};
+use yunling_domain::{ApplicationId, CallId, ConversationId};
+use yunling_store::conversations::conversation_ends;
+
+use super::submit::{ClickRequest, gate, validate};
+use crate::auth::{Dial, Granted};
+use crate::compliance::caller_id_pools;
+use crate::conversations::{find, ownership};
+use crate::ports::{Command, CommandError};
+use crate::requests::click_spec::AddCallSpec;
+use crate::{App, AppError};
+
+/// Validates the request, applies the gate and dials the third party. Returns the new call's ID
+/// without waiting for an answer.
+///
+/// # Errors
+/// [`AppError`]: an invalid request; `NOT_BRIDGED`, `ALREADY_THREE`, `CONVERSATION_ENDED`; a limit;
+/// `CONVERSATION_ELSEWHERE`.
+pub async fn add_party(
+    app: &App,
+    caller: &Granted<Dial>,
+    application: &ApplicationId,
+    conversation: &ConversationId,
+    request: &ClickRequest,
+) -> Result<CallId, AppError> {
+    let account = caller.account();
+    let start = find::find_click_to_call(app, account, application, conversation, None).await?;
+    ownership::require_own_call(app, caller, &start).await?;
+    app.forward_to_conversation(account, conversation).await?;
+    let directory = app.directory();
+    let application = directory
+        .application(account, application)
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let checked = validate::addition(request, application)?;
+    let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let pool = ("calleeCliPool", checked.callee_pool.as_deref());
+    let pooled =
+        caller_id_pools::choose_requested(app, tenant, application, pool, &checked.callee).await?;
+    if conversation_ends::get(app.store().reader(), account, conversation).await?.is_some() {
+        return Err(AppError::new(CONVERSATION_ENDED));
+    }
+    find::require_local(app, &start).await?;
+    let (callee, _) = gate::check_party(
+        app,
+        application,
+        ("callee", &checked.callee),
+        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
+        app.clock().now(),
+    )?;
+    let addition = AddCallSpec {
+        callee,
+        voices: checked.voices,
+        ringback: checked.ringback,
+        record: checked.record,
+        timeout_s: checked.timeout_s,
+    };
+    let Some(conversations) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
+    let pacing = gate::PacingWait::new(app);
+    loop {
+        match conversations
+            .send(account, conversation, Command::AddParty(Box::new(addition.clone())))
+            .await
+        {
+            Err(CommandError::Busy(busy)) if pacing.wait(&busy).await => {}
+            outcome => {
+                return outcome.map_err(to_app_error)?.call.ok_or_else(|| AppError::new(INTERNAL));
+            }
+        }
+    }
+}
+
+fn to_app_error(error: CommandError) -> AppError {
+    match error {
+        // The conversation has not started yet.
+        CommandError::Unknown | CommandError::Refused(AddRefusal::NotBridged) => {
+            AppError::new(NOT_BRIDGED)
+        }
+        CommandError::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
+        CommandError::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
+        CommandError::Busy(busy) => gate::busy_error(busy),
+        CommandError::Stream(_) => AppError::new(INTERNAL),
+    }
+}

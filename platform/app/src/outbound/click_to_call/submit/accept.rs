@@ -1,0 +1,144 @@
+//! Stores an accepted request: reserves the caller's line, then writes the rows. The line is
+//! released if nothing is stored.
+
+use yunling_domain::{CallId, ConversationId, IdKind, Micros, RequestId};
+use yunling_store::RequestKind;
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::conversations::conversation_starts::ConversationStart;
+use yunling_store::deliveries::UrlSource;
+use yunling_store::requests::NewRequest;
+
+use super::validate::CheckedClick;
+use super::{Accepted, Envelope, ROUTE, gate};
+use crate::config::directory::{Account, Application};
+use crate::requests::click_spec::{ClickSpec, PartySpec};
+use crate::{App, AppError, callbacks, requests};
+
+/// A call that is not dialled within this time is dropped, because the user will have left.
+const DIAL_DEADLINE_MS: i64 = 10_000;
+
+/// The parties that the gate allowed.
+pub(super) struct AllowedParties {
+    pub(super) caller: PartySpec,
+    pub(super) callee: PartySpec,
+    pub(super) rule: &'static str,
+}
+
+/// Releases the caller's line on drop, unless the request was stored.
+struct LineGuard<'a> {
+    app: &'a App,
+    conversation: &'a ConversationId,
+    is_stored: bool,
+}
+
+impl Drop for LineGuard<'_> {
+    fn drop(&mut self) {
+        if !self.is_stored
+            && let Some(conversations) = self.app.conversations()
+        {
+            conversations.release(self.conversation);
+        }
+    }
+}
+
+pub(super) async fn store(
+    app: &App,
+    account: &Account,
+    application: &Application,
+    checked: CheckedClick,
+    allowed: AllowedParties,
+    envelope: Envelope,
+    now: Micros,
+) -> Result<Accepted, AppError> {
+    let accepted = Accepted {
+        conversation: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        request: RequestId::new(app.ids().mint(IdKind::Request)),
+        replayed: false,
+    };
+    // If this process makes no calls, the process that claims the row checks the limit.
+    if let Some(conversations) = app.conversations() {
+        let pacing = gate::PacingWait::new(app);
+        let (conversation, side) = (&accepted.conversation, &allowed.caller);
+        while let Err(busy) =
+            conversations.reserve(&account.id, &application.id, conversation, side)
+        {
+            if !pacing.wait(&busy).await {
+                return Err(gate::busy_error(busy));
+            }
+        }
+    }
+    let mut line = LineGuard { app, conversation: &accepted.conversation, is_stored: false };
+    let subject = envelope.page.as_ref().map(|page| page.subject.clone());
+    let caller_call = CallId::new(app.ids().mint(IdKind::Call));
+    let start = ConversationStart {
+        conversation: accepted.conversation.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        request: accepted.request.clone(),
+        caller_call: caller_call.clone(),
+        subject: subject.clone(),
+        masked: checked.masked,
+        created_at: now,
+    };
+    let attempt = NewAttempt {
+        call_id: caller_call,
+        conversation_id: accepted.conversation.clone(),
+        request_id: accepted.request.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        lane: AttemptLane::Interactive,
+        to_number: allowed.caller.number.clone(),
+        to_shown: allowed.caller.shown.clone(),
+        from_number: Some(allowed.caller.line.clone()),
+        due_at: now,
+        deadline_at: now.plus_ms(DIAL_DEADLINE_MS),
+        rule: Some(allowed.rule.to_owned()),
+        created_at: now,
+        info: None,
+    };
+    let spec = ClickSpec {
+        caller: allowed.caller,
+        callee: allowed.callee,
+        voices: checked.voices,
+        ringback: checked.ringback,
+        record: checked.record,
+        max_duration_s: checked.max_duration_s,
+        last_minute_voice: checked.last_minute_voice,
+        masked: checked.masked,
+        subject,
+        created_by: checked.created_by,
+    };
+    let mut urls = serde_json::json!({});
+    callbacks::urls::store(&mut urls, UrlSource::Cdr, checked.cdr_url, application);
+    callbacks::urls::store(&mut urls, UrlSource::Status, checked.status_url, application);
+    let request = NewRequest {
+        id: accepted.request.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        kind: RequestKind::Click,
+        spec: serde_json::to_value(&spec).expect("a spec is texts and numbers, which become JSON"),
+        to_raw: checked.callee_raw,
+        userdata: checked.user_data,
+        urls,
+        from_number: checked.callee_cli.as_ref().map(|line| line.national().to_owned()),
+        api_version: envelope.api_version,
+        created_at: now,
+    };
+    let stored = requests::store_call::CallRows {
+        request,
+        attempt,
+        conversation_start: Some(start),
+        traceparent: envelope.traceparent,
+        idempotent_response: envelope
+            .idempotency
+            .map(|given| given.with_response(&account.id, ROUTE, &accepted)),
+    };
+    match requests::store_call::<Accepted>(app, stored).await? {
+        None => {
+            line.is_stored = true;
+            drop(line);
+            Ok(accepted)
+        }
+        Some(earlier) => Ok(Accepted { replayed: true, ..earlier }),
+    }
+}

@@ -1,0 +1,129 @@
+//! click2call: accepts a request to connect two phones. It reserves a line for the caller, stores a
+//! row and wakes the dispatcher. The response never waits for SIP.
+
+mod accept;
+pub(crate) mod gate;
+mod request;
+pub(crate) mod validate;
+
+pub use request::{Action, ClickRequest};
+use serde::{Deserialize, Serialize};
+use yunling_domain::error_code::UNKNOWN_APPLICATION;
+use yunling_domain::{ApplicationId, ConversationId, RequestId};
+
+use crate::auth::{Dial, Granted, PageGrant};
+use crate::compliance::caller_id_pools;
+use crate::requests::idempotency;
+use crate::requests::idempotency::Idempotency;
+use crate::{App, AppError};
+
+/// The route that scopes this use case's idempotency keys.
+const ROUTE: &str = "ctc/Conversations";
+
+/// Request metadata from outside the body.
+#[derive(Debug, Clone, Default)]
+pub struct Envelope {
+    /// The path's SoftVersion; empty if absent.
+    pub api_version: String,
+    /// The `Idempotency-Key` with its request.
+    pub idempotency: Option<Idempotency>,
+    /// Links the call to the client's trace ([`crate::requests::trace_context`]).
+    pub traceparent: Option<String>,
+    /// The browser token's restrictions; `None` for other credentials.
+    pub page: Option<PageGrant>,
+}
+
+/// The response to an accepted request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Accepted {
+    /// `conversationSid`
+    pub conversation: ConversationId,
+    pub request: RequestId,
+    /// Whether this replays the response to an earlier request with the same `Idempotency-Key`.
+    #[serde(skip)]
+    pub replayed: bool,
+}
+
+/// Accepts a click2call: validates it, applies the gate to both parties, reserves a line for the
+/// caller, and stores the request and attempt in one transaction.
+///
+/// # Errors
+/// [`AppError`] with the reason for the refusal. A refused request causes no call and no callback.
+pub async fn submit(
+    app: &App,
+    caller: &Granted<Dial>,
+    application: &ApplicationId,
+    request: &ClickRequest,
+    envelope: Envelope,
+) -> Result<Accepted, AppError> {
+    let outcome = decide_and_store(app, caller, application, request, envelope).await;
+    match &outcome {
+        Ok(accepted) if accepted.replayed => {}
+        Ok(_) => {
+            metrics::counter!("yunling_requests_accepted_total", "kind" => "click").increment(1);
+        }
+        Err(error) => {
+            metrics::counter!("yunling_requests_refused_total", "kind" => "click", "code" => error.code.name)
+                .increment(1);
+        }
+    }
+    outcome
+}
+
+async fn decide_and_store(
+    app: &App,
+    caller: &Granted<Dial>,
+    application: &ApplicationId,
+    request: &ClickRequest,
+    envelope: Envelope,
+) -> Result<Accepted, AppError> {
+    if let Some(idempotency) = &envelope.idempotency
+        && let Some(earlier) =
+            idempotency::find_response(app, caller.account(), ROUTE, idempotency).await?
+    {
+        return Ok(Accepted { replayed: true, ..earlier });
+    }
+    app.ensure_accepting_requests()?;
+    let directory = app.directory();
+    let found = directory.account(caller.account()).and_then(|account| {
+        let application = account.applications.get(application)?;
+        Some((account, application))
+    });
+    let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let checked = validate::click(request, (account, application), caller, envelope.page.as_ref())?;
+    // A call to an agent's phone runs on the agent's node, so that the ACD knows of it.
+    let parties = [&checked.caller, &checked.callee];
+    match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {
+        Some(agent) => app.forward_to_centre(&account.id, Some(agent.as_str())).await?,
+        None => app.forward_to_dialler()?,
+    }
+
+    let now = app.clock().now();
+    let pool = ("callerCliPool", checked.caller_pool.as_deref());
+    let pooled =
+        caller_id_pools::choose_requested(app, account, application, pool, &checked.caller).await?;
+    let (caller_side, rule) = gate::check_party(
+        app,
+        application,
+        ("caller", &checked.caller),
+        ("callerCli", pooled.as_ref().or(checked.caller_cli.as_ref())),
+        now,
+    )?;
+    let pool = ("calleeCliPool", checked.callee_pool.as_deref());
+    let pooled =
+        caller_id_pools::choose_requested(app, account, application, pool, &checked.callee).await?;
+    let (callee_side, _) = gate::check_party(
+        app,
+        application,
+        ("callee", &checked.callee),
+        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
+        now,
+    )?;
+    let allowed = accept::AllowedParties { caller: caller_side, callee: callee_side, rule };
+    let accepted =
+        Box::pin(accept::store(app, account, application, checked, allowed, envelope, now)).await?;
+    if !accepted.replayed {
+        app.wake().dispatcher();
+    }
+    Ok(accepted)
+}

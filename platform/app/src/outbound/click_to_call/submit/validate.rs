@@ -1,0 +1,209 @@
+//! Validates click2call and addCall: missing fields first, then invalid ones, then prompts missing
+//! from the media library. Rules: docs/spec/RESOLUTIONS.md, "Click-to-call surface".
+
+use yunling_domain::Number;
+use yunling_domain::conversation::{RecordMode, Ringback};
+use yunling_domain::requests::click_parameter::{
+    masked, max_duration_s, record, ringback, timeout_s, user_data,
+};
+
+use super::request::ClickRequest;
+use crate::AppError;
+use crate::auth::{Dial, Granted, PageGrant};
+use crate::compliance::caller_id_pools::read_name;
+use crate::config::directory::{Account, Application};
+use crate::requests::click_spec::VoiceNames;
+use crate::requests::fields::{
+    FieldText, bad_field, optional, parameter_error, parse_callback_url, parse_dialable_number,
+    require_media, required,
+};
+
+/// A validated click2call.
+#[derive(Debug)]
+pub(super) struct CheckedClick {
+    pub(super) caller: Number,
+    pub(super) callee: Number,
+    pub(super) callee_raw: String,
+    pub(super) caller_cli: Option<Number>,
+    pub(super) caller_pool: Option<String>,
+    pub(super) callee_cli: Option<Number>,
+    pub(super) callee_pool: Option<String>,
+    pub(super) voices: VoiceNames,
+    pub(super) ringback: Ringback,
+    pub(super) record: RecordMode,
+    pub(super) max_duration_s: Option<u32>,
+    pub(super) last_minute_voice: Option<String>,
+    pub(super) masked: bool,
+    pub(super) created_by: Option<String>,
+    pub(super) user_data: Option<String>,
+    pub(super) cdr_url: Option<String>,
+    pub(super) status_url: Option<String>,
+}
+
+/// A validated addCall.
+#[derive(Debug)]
+pub(crate) struct CheckedAddition {
+    pub(crate) callee: Number,
+    pub(crate) callee_cli: Option<Number>,
+    pub(crate) callee_pool: Option<String>,
+    pub(crate) voices: VoiceNames,
+    pub(crate) ringback: Ringback,
+    pub(crate) record: RecordMode,
+    pub(crate) timeout_s: u32,
+}
+
+pub(super) fn click(
+    request: &ClickRequest,
+    (account, application): (&Account, &Application),
+    principal: &Granted<Dial>,
+    page: Option<&PageGrant>,
+) -> Result<CheckedClick, AppError> {
+    let request = &match page {
+        Some(page) => apply_token_restrictions(request, page)?,
+        None => request.clone(),
+    };
+    let caller = required("caller", &request.caller)?;
+    let callee_raw = required("callee", &request.callee)?;
+    let checked = CheckedClick {
+        caller: parse_dialable_number("caller", caller)?,
+        callee: parse_dialable_number("callee", callee_raw)?,
+        callee_raw: callee_raw.to_owned(),
+        caller_cli: caller_id("callerCli", &request.caller_cli)?,
+        caller_pool: read_name("callerCli", &request.caller_cli, &request.caller_cli_pool)?,
+        callee_cli: caller_id("calleeCli", &request.callee_cli)?,
+        callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
+        voices: voices(request)?,
+        ringback: ringback(optional("ringbackMode", &request.ringback_mode)?)
+            .map_err(parameter_error)?,
+        user_data: optional("userData", &request.user_data)?
+            .map(user_data)
+            .transpose()
+            .map_err(parameter_error)?
+            .map(str::to_owned),
+        status_url: parse_callback_url("statusUrl", &request.status_url)?,
+        cdr_url: parse_callback_url("cdrUrl", &request.cdr_url)?,
+        record: record(optional("record", &request.record)?).map_err(parameter_error)?,
+        max_duration_s: max_duration_s(optional("maxDuration", &request.max_duration)?)
+            .map_err(parameter_error)?,
+        last_minute_voice: name("lastMinVoice", &request.last_min_voice)?,
+        masked: masked(optional("maskedCallee", &request.masked_callee)?)
+            .map_err(parameter_error)?,
+        created_by: principal.user().map(|user| user.user.email.to_string()),
+    };
+    if let Some(user) = principal.limited_user() {
+        check_agent_restrictions(&checked, account, &user.user.email)?;
+    }
+    check_voices_exist(&checked.voices, application)?;
+    if let Some(name) = &checked.last_minute_voice {
+        require_media("lastMinVoice", name, application)?;
+    }
+    Ok(checked)
+}
+
+pub(crate) fn addition(
+    request: &ClickRequest,
+    application: &Application,
+) -> Result<CheckedAddition, AppError> {
+    let callee = required("callee", &request.callee)?;
+    let checked = CheckedAddition {
+        callee: parse_dialable_number("callee", callee)?,
+        callee_cli: caller_id("calleeCli", &request.callee_cli)?,
+        callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
+        voices: voices(request)?,
+        ringback: ringback(optional("ringbackMode", &request.ringback_mode)?)
+            .map_err(parameter_error)?,
+        record: record(optional("record", &request.record)?).map_err(parameter_error)?,
+        timeout_s: timeout_s(optional("timeout", &request.timeout)?).map_err(parameter_error)?,
+    };
+    check_voices_exist(&checked.voices, application)?;
+    Ok(checked)
+}
+
+/// An agent may not call from a colleague's phone, or redirect the CDR and its recording.
+fn check_agent_restrictions(
+    checked: &CheckedClick,
+    account: &Account,
+    email: &str,
+) -> Result<(), AppError> {
+    for (field, url) in [("statusUrl", &checked.status_url), ("cdrUrl", &checked.cdr_url)] {
+        if url.is_some() {
+            return Err(bad_field(
+                field,
+                "not allowed for your role: the application's setting is used",
+            ));
+        }
+    }
+    let agent = account.agent_phones.agent_at(&checked.caller.stored());
+    let agent = agent.and_then(|number| account.routing.agents.get(number.as_str()));
+    if agent.is_some_and(|agent| agent.user.as_deref() != Some(email)) {
+        return Err(bad_field("caller", "is another agent's phone"));
+    }
+    Ok(())
+}
+
+/// A page may not override values fixed by its browser token. It may not set callback URLs either,
+/// which would let it redirect the CDR.
+fn apply_token_restrictions(
+    request: &ClickRequest,
+    page: &PageGrant,
+) -> Result<ClickRequest, AppError> {
+    let mut request = request.clone();
+    for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
+        if *given != FieldText::Absent {
+            return Err(bad_field(
+                field,
+                "not allowed with a browser token: the application's setting is used",
+            ));
+        }
+    }
+    if let Some(fixed) = &page.caller {
+        let given = optional("caller", &request.caller)?;
+        let same = given.is_none_or(|given| {
+            Number::parse_dialable(given).is_ok_and(|number| number.stored() == *fixed)
+        });
+        if !same {
+            return Err(bad_field("caller", "must be omitted or match the browser token"));
+        }
+        request.caller = FieldText::Text(fixed.clone());
+    }
+    if let Some(fixed) = &page.user_data {
+        let given = optional("userData", &request.user_data)?;
+        if given.is_some_and(|given| given != fixed) {
+            return Err(bad_field("userData", "must be omitted or match the browser token"));
+        }
+        request.user_data = FieldText::Text(fixed.clone());
+    }
+    Ok(request)
+}
+
+fn caller_id(field: &str, text: &FieldText) -> Result<Option<Number>, AppError> {
+    optional(field, text)?.map(|text| parse_dialable_number(field, text)).transpose()
+}
+
+fn name(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
+    Ok(optional(field, text)?.map(|name| name.trim().to_owned()))
+}
+
+fn voices(request: &ClickRequest) -> Result<VoiceNames, AppError> {
+    Ok(VoiceNames {
+        greet: name("greetVoice", &request.greet_voice)?,
+        ringback: name("ringbackVoice", &request.ringback_voice)?,
+        fail: name("failVoice", &request.fail_voice)?,
+        caller: name("callerVoice", &request.caller_voice)?,
+        callee: name("calleeVoice", &request.callee_voice)?,
+    })
+}
+
+fn check_voices_exist(voices: &VoiceNames, application: &Application) -> Result<(), AppError> {
+    let named = [
+        ("greetVoice", &voices.greet),
+        ("ringbackVoice", &voices.ringback),
+        ("failVoice", &voices.fail),
+        ("calleeVoice", &voices.callee),
+        ("callerVoice", &voices.caller),
+    ];
+    named.into_iter().try_for_each(|(field, name)| match name {
+        Some(name) => require_media(field, name, application),
+        None => Ok(()),
+    })
+}

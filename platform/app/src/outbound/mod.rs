@@ -1,0 +1,6 @@
+//! Outbound call types.
+
+pub mod batches;
+pub mod campaigns;
+pub mod click_to_call;
+pub mod notices;

@@ -1,0 +1,48 @@
+//! Lists a request's ended calls by page, or the live call of a single-number request.
+
+use yunling_domain::RequestId;
+use yunling_store::attempts::{self, AttemptState};
+use yunling_store::cdrs::calls;
+use yunling_store::cdrs::calls::CallFilter;
+use yunling_store::{Page, PageRequest, RequestKind};
+
+use crate::auth::{Granted, ReadCalls};
+use crate::cdrs::get_call::CallView;
+use crate::compliance::number_privacy;
+use crate::outbound::notices;
+use crate::{App, AppError};
+
+/// Returns one page of a request's calls, newest first.
+///
+/// # Errors
+/// `NOT_FOUND` if the account has no such request; `BAD_PARAMETER` for an invalid cursor.
+pub async fn list_calls(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    request: &RequestId,
+    page: &PageRequest,
+) -> Result<Page<CallView>, AppError> {
+    let found = notices::get(app, caller, request).await?;
+    let reader = app.store().reader();
+    let is_bulk = matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign);
+    // Read before the CDRs, so that a call that ends between the two reads is found there.
+    let attempts = if is_bulk {
+        Vec::new()
+    } else {
+        attempts::for_request(reader, caller.account(), request).await?
+    };
+    let filter = CallFilter { request_id: Some(request.clone()), ..CallFilter::default() };
+    let mut ended = calls::list(reader, caller.account(), &filter, page).await?;
+    number_privacy::mask_cdrs(app, caller, &mut ended.rows).await?;
+    let mut rows: Vec<CallView> =
+        ended.rows.into_iter().map(|record| CallView::Ended(Box::new(record))).collect();
+    if rows.is_empty() {
+        for mut attempt in attempts {
+            if attempt.state != AttemptState::Ended {
+                number_privacy::mask_attempt(app, caller, &mut attempt).await?;
+                rows.push(CallView::Live(Box::new(attempt)));
+            }
+        }
+    }
+    Ok(Page { rows, next: ended.next })
+}

@@ -1,0 +1,83 @@
+//! Stores an accepted request and its attempt.
+
+use yunling_domain::{CallId, ConversationId, IdKind, RequestId};
+use yunling_store::attempts::NewAttempt;
+use yunling_store::deliveries::UrlSource;
+use yunling_store::requests::NewRequest;
+
+use super::validate::{Callee, ValidatedNotice};
+use super::{AcceptedCall, GateApproval, RequestMetadata, SingleCallKind};
+use crate::config::directory::{Account, Application};
+use crate::{App, AppError, callbacks, requests};
+
+pub(super) async fn store(
+    app: &App,
+    call_kind: SingleCallKind,
+    account: &Account,
+    application: &Application,
+    checked: ValidatedNotice<Callee>,
+    approval: GateApproval,
+    metadata: RequestMetadata,
+) -> Result<AcceptedCall, AppError> {
+    let now = approval.checked_at;
+    let accepted = AcceptedCall {
+        request_id: RequestId::new(app.ids().mint(IdKind::Request)),
+        call_id: CallId::new(app.ids().mint(IdKind::Call)),
+        replayed: false,
+    };
+    let spec = serde_json::to_value(&checked.spec)
+        .expect("a spec is texts and numbers, which become JSON");
+    let request = NewRequest {
+        id: accepted.request_id.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        kind: call_kind.kind(),
+        spec,
+        to_raw: checked.to.raw,
+        userdata: checked.userdata,
+        // A request retains the URLs that were in force when it was accepted.
+        urls: urls_to_store(checked.cdr_url, checked.status_url, application),
+        from_number: checked.from.as_ref().map(|from| from.national().to_owned()),
+        api_version: metadata.api_version,
+        created_at: now,
+    };
+    let wait_ms = i64::from(call_kind.max_wait_s(app)) * 1_000;
+    let attempt = NewAttempt {
+        call_id: accepted.call_id.clone(),
+        conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        request_id: accepted.request_id.clone(),
+        account: account.id.clone(),
+        application: application.id.clone(),
+        lane: call_kind.lane(),
+        to_number: checked.to.number.stored(),
+        to_shown: checked.to.number.national().to_owned(),
+        from_number: Some(approval.from.stored()),
+        due_at: approval.due_at,
+        deadline_at: approval.due_at.plus_ms(wait_ms),
+        rule: Some(approval.rule.to_owned()),
+        created_at: now,
+        info: None,
+    };
+    let stored = requests::store_call::CallRows {
+        request,
+        attempt,
+        conversation_start: None,
+        traceparent: metadata.traceparent,
+        idempotent_response: metadata
+            .idempotency
+            .map(|key| key.with_response(&account.id, call_kind.route(), &accepted)),
+    };
+    let earlier = requests::store_call::<AcceptedCall>(app, stored).await?;
+    Ok(earlier.map_or(accepted, AcceptedCall::into_replayed))
+}
+
+/// Returns the callback URLs to store with a request.
+pub(crate) fn urls_to_store(
+    cdr_url: Option<String>,
+    status_url: Option<String>,
+    application: &Application,
+) -> serde_json::Value {
+    let mut urls = serde_json::json!({ "status": status_url });
+    callbacks::urls::store(&mut urls, UrlSource::Notice, cdr_url, application);
+    urls
+}

@@ -1,0 +1,324 @@
+//! The call detail record (呼叫话单) of a conversation. Look-ups, searches, exports and re-pushes
+//! all use this object (RESOLUTIONS, CDR push, re-push, batch push, query).
+//!
+//! For click-to-call, the first fields are those of the callback, in the same order. A notice or
+//! captcha has one leg and no `byeType`. All values are strings, `""` if absent. Our additions
+//! follow the published fields.
+
+use chrono_tz::Tz;
+use serde::Serialize;
+
+use crate::Micros;
+use crate::callback::duration_s;
+use crate::records::call_outcome::CallOutcome;
+use crate::records::call_quality::Mos;
+
+/// The inputs to a finished conversation's CDR.
+#[derive(Debug, Clone)]
+pub struct CdrFacts<'a> {
+    pub account: &'a str,
+    pub application: &'a str,
+    pub conversation: &'a str,
+    /// The request that started the conversation.
+    pub request: &'a str,
+    /// `notice`, `captcha`, `batch` or `click`.
+    pub kind: &'a str,
+    pub recording_url: Option<&'a str>,
+    pub recording_duration_s: Option<u64>,
+    /// Echoed from the request.
+    pub user_data: Option<&'a str>,
+    pub ending: Option<CdrEnding<'a>>,
+    /// 0 if and only if the callee answered.
+    pub result: u8,
+    /// The reason that a notice or captcha was not answered.
+    pub reason: Option<u8>,
+    /// The DTMF key that the callee pressed to confirm.
+    pub input_key: Option<&'a str>,
+    /// Ordered by `callSeq`.
+    pub legs: Vec<CdrLegFacts<'a>>,
+    /// The account's time zone.
+    pub zone: Tz,
+}
+
+/// How a click-to-call conversation ended.
+#[derive(Debug, Clone, Copy)]
+pub struct CdrEnding<'a> {
+    /// The published `byeType`.
+    pub bye_type: u8,
+    /// Additive `endedBy`.
+    pub by: &'a str,
+    /// Additive `hangupReason`.
+    pub hangup_reason: &'a str,
+}
+
+/// The inputs to one leg's CDR.
+#[derive(Debug, Clone)]
+pub struct CdrLegFacts<'a> {
+    /// `callSeq`
+    pub seq: u16,
+    pub call: &'a str,
+    /// The caller ID, in national form.
+    pub from: &'a str,
+    /// The called number, in national form. Masked if the reader may not see it.
+    pub to: &'a str,
+    /// When the leg was first dialled.
+    pub started_at: Micros,
+    /// When the first 18x arrived.
+    pub ring_at: Option<Micros>,
+    pub answered_at: Option<Micros>,
+    pub ended_at: Micros,
+    /// The published cause.
+    pub cause: &'a str,
+    /// Additive `hangupReason`.
+    pub hangup_reason: &'a str,
+    /// Additive `sipCode`.
+    pub sip_code: Option<u16>,
+    /// Additive `agentNo`.
+    pub agent: Option<&'a str>,
+    /// Additive `queue`.
+    pub queue: Option<&'a str>,
+    /// Additive `noMedia`.
+    pub no_media: bool,
+    /// Additive `mos`.
+    pub mos: Option<Mos>,
+    /// Additive `disposition`.
+    pub disposition: Option<&'a str>,
+}
+
+/// A call detail record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CdrObject {
+    pub account_sid: String,
+    pub app_sid: String,
+    pub conversation_sid: String,
+    /// An expiring link to the recording.
+    pub recording_url: String,
+    /// In seconds.
+    pub recording_duration: String,
+    /// Echoed from the request.
+    pub user_data: String,
+    /// How a click-to-call conversation ended, 0 to 5.
+    pub bye_type: String,
+    /// The legs, newest first.
+    pub cdrs: Vec<CdrLegObject>,
+    /// The party or event that ended the conversation.
+    pub ended_by: String,
+    pub hangup_reason: String,
+    /// `notice`, `captcha`, `batch` or `click`.
+    pub call_type: String,
+    /// The request that started the conversation.
+    pub request_id: String,
+    /// `0` if and only if the callee answered, else `1`.
+    pub result: String,
+    /// For an unanswered notice or captcha: `1` if not answered in time, otherwise `2`.
+    pub reason: String,
+    /// The DTMF key that the callee pressed to confirm.
+    pub input_key: String,
+    /// Known for stored records; left out of a call's own callback.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<CallOutcome>,
+}
+
+/// One leg of a call detail record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CdrLegObject {
+    /// Starts at 0. In click-to-call, the caller is 0 and the callee 1.
+    pub call_seq: String,
+    pub call_sid: String,
+    /// The caller ID.
+    pub from: String,
+    /// The called number.
+    pub to: String,
+    /// When the leg was first dialled. All timestamps are 14 digits in the account's time zone.
+    pub start_time: String,
+    /// When ringing started.
+    pub ring_time: String,
+    pub answer_time: String,
+    pub stop_time: String,
+    /// Seconds from the answer to the end.
+    pub duration: String,
+    /// `completed`, `no-answer`, `time-out` or `failed`.
+    pub cause: String,
+    pub hangup_reason: String,
+    /// The final SIP status.
+    pub sip_code: String,
+    /// The number of the agent whose phone was called.
+    pub agent_no: String,
+    /// The queue that the call came through.
+    pub queue: String,
+    /// `1` if it was answered but no media arrived; otherwise left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub no_media: Option<String>,
+    /// The estimated MOS; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mos: Option<String>,
+    /// The disposition that this leg's agent chose; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+}
+
+impl CdrObject {
+    pub fn new(facts: &CdrFacts<'_>) -> Self {
+        let (bye_type, ended_by, hangup_reason) = match facts.ending {
+            Some(ending) => (ending.bye_type.to_string(), ending.by, ending.hangup_reason),
+            None => (String::new(), "", ""),
+        };
+        Self {
+            account_sid: facts.account.to_owned(),
+            app_sid: facts.application.to_owned(),
+            conversation_sid: facts.conversation.to_owned(),
+            recording_url: facts.recording_url.unwrap_or_default().to_owned(),
+            recording_duration: string_or_empty(facts.recording_duration_s),
+            user_data: facts.user_data.unwrap_or_default().to_owned(),
+            bye_type,
+            cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
+            ended_by: ended_by.to_owned(),
+            hangup_reason: hangup_reason.to_owned(),
+            call_type: facts.kind.to_owned(),
+            request_id: facts.request.to_owned(),
+            result: facts.result.to_string(),
+            reason: string_or_empty(facts.reason),
+            input_key: facts.input_key.unwrap_or_default().to_owned(),
+            outcome: None,
+        }
+    }
+
+    /// Returns the JSON used for export lines and re-pushes.
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("a struct of strings is always JSON")
+    }
+}
+
+impl CdrLegObject {
+    pub(crate) fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
+        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+        Self {
+            call_seq: leg.seq.to_string(),
+            call_sid: leg.call.to_owned(),
+            from: leg.from.to_owned(),
+            to: leg.to.to_owned(),
+            start_time: stamp(Some(leg.started_at)),
+            ring_time: stamp(leg.ring_at),
+            answer_time: stamp(leg.answered_at),
+            stop_time: stamp(Some(leg.ended_at)),
+            duration: duration_s(leg.answered_at, leg.ended_at).to_string(),
+            cause: leg.cause.to_owned(),
+            hangup_reason: leg.hangup_reason.to_owned(),
+            sip_code: string_or_empty(leg.sip_code),
+            agent_no: string_or_empty(leg.agent),
+            queue: string_or_empty(leg.queue),
+            no_media: leg.no_media.then(|| "1".to_owned()),
+            mos: leg.mos.map(|mos| mos.to_string()),
+            disposition: leg.disposition.map(str::to_owned),
+        }
+    }
+}
+
+pub(crate) fn string_or_empty(value: Option<impl ToString>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+    use serde_json::Value;
+
+    use super::*;
+    use crate::conversation::{self, ByeType, CdrCallback, EndedBy, Ending};
+
+    const START: Micros = Micros(1_795_500_000_000_000);
+
+    fn leg(seq: u16, call: &'static str) -> CdrLegFacts<'static> {
+        CdrLegFacts {
+            seq,
+            call,
+            from: "01080001001",
+            to: "13800138000",
+            started_at: START.plus_ms(i64::from(seq) * 2_000),
+            ring_at: Some(START.plus_ms(3_000)),
+            answered_at: Some(START.plus_ms(5_000)),
+            ended_at: START.plus_ms(20_000),
+            cause: "completed",
+            hangup_reason: "normal",
+            sip_code: None,
+            agent: None,
+            queue: None,
+            no_media: false,
+            mos: None,
+            disposition: None,
+        }
+    }
+
+    fn click() -> CdrFacts<'static> {
+        CdrFacts {
+            account: "acc",
+            application: "app",
+            conversation: "CV1",
+            request: "RQ1",
+            kind: "click",
+            recording_url: Some("http://127.0.0.1/record/x.wav"),
+            recording_duration_s: Some(14),
+            user_data: Some("订单 \"7\""),
+            ending: Some(CdrEnding { bye_type: 4, by: "callee", hangup_reason: "normal" }),
+            result: 0,
+            reason: None,
+            input_key: None,
+            legs: vec![leg(0, "CA0"), leg(1, "CA1")],
+            zone: chrono_tz::Asia::Shanghai,
+        }
+    }
+
+    /// RESOLUTIONS, CDR push, re-push, batch push, query: the same object everywhere.
+    #[test]
+    fn click_to_call_cdr_starts_with_its_callback_fields() {
+        let facts = click();
+        let callback = CdrCallback::new(&conversation::CdrFacts {
+            account: facts.account,
+            application: facts.application,
+            conversation: facts.conversation,
+            recording_url: facts.recording_url,
+            recording_duration_s: facts.recording_duration_s,
+            user_data: facts.user_data,
+            ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
+            hangup_reason: "normal",
+            legs: facts.legs.clone(),
+            zone: facts.zone,
+        });
+        let sent = callback.to_json();
+        let object = CdrObject::new(&facts).to_json();
+        let common = sent.strip_suffix('}').unwrap();
+        assert!(object.starts_with(common), "{sent}\n{object}");
+    }
+
+    #[test]
+    fn a_notice_has_one_leg_and_no_bye_type() {
+        let facts = CdrFacts {
+            kind: "notice",
+            ending: None,
+            recording_url: None,
+            recording_duration_s: None,
+            result: 1,
+            reason: Some(2),
+            input_key: Some("1"),
+            legs: vec![CdrLegFacts { answered_at: None, ..leg(0, "CA0") }],
+            ..click()
+        };
+        let object: Value = serde_json::from_str(&CdrObject::new(&facts).to_json()).unwrap();
+        for (name, value) in [
+            ("byeType", ""),
+            ("endedBy", ""),
+            ("recordingUrl", ""),
+            ("callType", "notice"),
+            ("result", "1"),
+            ("reason", "2"),
+            ("inputKey", "1"),
+        ] {
+            assert_eq!(object[name], value, "{name}");
+        }
+        assert_eq!(object["cdrs"].as_array().unwrap().len(), 1);
+        assert_eq!(object["cdrs"][0]["duration"], "0");
+        assert_eq!(object["cdrs"][0]["answerTime"], "");
+    }
+}

@@ -1,0 +1,7 @@
+//! How calls end, and their call detail records.
+
+pub mod call_cause;
+pub mod call_outcome;
+pub mod call_quality;
+pub mod cdr;
+pub mod termination;

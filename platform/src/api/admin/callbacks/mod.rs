@@ -1,0 +1,4 @@
+//! Callback deliveries and test events.
+
+pub(crate) mod deliveries;
+pub(crate) mod test_events;

@@ -1,0 +1,347 @@
+//! Call records and conversation timelines.
+
+use poem::web::Data;
+use poem_openapi::param::{Path, Query};
+use poem_openapi::payload::Json;
+use poem_openapi::types::Any;
+use poem_openapi::{Object, OpenApi};
+use serde_json::Value;
+use yunling_app::auth::ReadCalls;
+use yunling_app::cdrs::get_call::CallView;
+use yunling_app::{App, AppError, cdrs, conversations};
+use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER, INTERNAL};
+use yunling_domain::event::ConversationEvent;
+use yunling_domain::records::call_quality::Mos;
+use yunling_domain::{ApplicationId, CallId, ConversationId, Number, RequestId};
+use yunling_store::attempts::Attempt;
+use yunling_store::cdrs::calls::{CallFilter, Cdr};
+
+use super::conditions::CallType;
+use crate::api::admin::Problem;
+use crate::api::admin::common::caller::Caller;
+use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::tags::Tags;
+use crate::api::voice::live_state;
+
+/// A call: one leg of a conversation.
+#[derive(Debug, Object)]
+#[oai(rename = "Call", rename_all = "camelCase")]
+struct Call {
+    call_id: String,
+    conversation_id: String,
+    request_id: String,
+    /// The appid.
+    application: String,
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
+    state: String,
+    /// The called number, in E.164 if possible.
+    to: String,
+    /// The caller ID, in E.164 if possible.
+    #[oai(skip_serializing_if_is_none)]
+    from: Option<String>,
+    /// The last trunk used.
+    #[oai(skip_serializing_if_is_none)]
+    trunk: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    started_at: Option<String>,
+    /// The time of the first 180 or 183 response.
+    #[oai(skip_serializing_if_is_none)]
+    ring_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    answered_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    ended_at: Option<String>,
+    /// Talk time in seconds, from answer to hang-up.
+    #[oai(skip_serializing_if_is_none)]
+    duration_s: Option<u32>,
+    /// 0 if the callee answered, otherwise 1.
+    #[oai(skip_serializing_if_is_none)]
+    result: Option<u8>,
+    /// 1 for a ring timeout, 2 for any other failure.
+    #[oai(skip_serializing_if_is_none)]
+    reason: Option<u8>,
+    /// `completed`, `no-answer`, `time-out` or `failed`.
+    #[oai(skip_serializing_if_is_none)]
+    cause: Option<String>,
+    /// The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, …
+    #[oai(skip_serializing_if_is_none)]
+    fault: Option<String>,
+    /// The final SIP status.
+    #[oai(skip_serializing_if_is_none)]
+    sip_code: Option<u16>,
+    /// The Q.850 cause, if the network sent one.
+    #[oai(skip_serializing_if_is_none)]
+    q850: Option<u8>,
+    /// The confirmation key that was pressed.
+    #[oai(skip_serializing_if_is_none)]
+    input_key: Option<String>,
+    /// The outbound policy rule that decided the call.
+    #[oai(skip_serializing_if_is_none)]
+    rule: Option<String>,
+    /// Media statistics.
+    #[oai(skip_serializing_if_is_none)]
+    figures: Option<Any<Value>>,
+    /// The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5.
+    #[oai(skip_serializing_if_is_none)]
+    mos: Option<f64>,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[oai(skip_serializing_if_is_none)]
+    role: Option<String>,
+    /// The agent on this leg.
+    #[oai(skip_serializing_if_is_none)]
+    agent_no: Option<String>,
+    /// The queue that the call came through.
+    #[oai(skip_serializing_if_is_none)]
+    queue: Option<String>,
+}
+
+impl From<Cdr> for Call {
+    fn from(record: Cdr) -> Self {
+        Self {
+            call_id: record.call_id.to_string(),
+            conversation_id: record.conversation_id.to_string(),
+            request_id: record.request_id.to_string(),
+            application: record.application.to_string(),
+            state: "ended".to_owned(),
+            to: record.to_number,
+            from: Some(record.from_number).filter(|from| !from.is_empty()),
+            trunk: record.trunk,
+            started_at: Some(format_time(record.started_at)),
+            ring_at: record.ring_at.map(format_time),
+            answered_at: record.answered_at.map(format_time),
+            ended_at: Some(format_time(record.ended_at)),
+            duration_s: Some(record.duration_s),
+            result: Some(record.result),
+            reason: record.reason,
+            cause: Some(record.cause),
+            fault: record.fault,
+            sip_code: record.sip_code,
+            q850: record.q850,
+            input_key: record.input_key,
+            rule: record.rule,
+            figures: record.media_stats.map(Any),
+            mos: record.mos.map(Mos::value),
+            role: record.role,
+            agent_no: record.agent,
+            queue: record.queue,
+        }
+    }
+}
+
+impl From<Attempt> for Call {
+    fn from(attempt: Attempt) -> Self {
+        let state = live_state(&attempt).to_owned();
+        let queued = attempt.queued;
+        let info = queued.info.as_ref();
+        Self {
+            call_id: queued.call_id.to_string(),
+            conversation_id: queued.conversation_id.to_string(),
+            request_id: queued.request_id.to_string(),
+            application: queued.application.to_string(),
+            state,
+            to: queued.to_number,
+            from: queued.from_number,
+            trunk: attempt.trunk,
+            started_at: attempt.invited_at.map(format_time),
+            ring_at: attempt.ring_at.map(format_time),
+            answered_at: attempt.answered_at.map(format_time),
+            ended_at: None,
+            duration_s: None,
+            result: None,
+            reason: None,
+            cause: None,
+            fault: None,
+            sip_code: None,
+            q850: None,
+            input_key: None,
+            rule: queued.rule,
+            figures: None,
+            mos: None,
+            role: info.map(|info| info.role.name().to_owned()),
+            agent_no: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
+            queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),
+        }
+    }
+}
+
+/// A page of calls.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct CallPage {
+    /// Newest first.
+    calls: Vec<Call>,
+    /// The cursor for the next page. Absent on the last page.
+    #[oai(skip_serializing_if_is_none)]
+    next_cursor: Option<String>,
+}
+
+/// A conversation with its events.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct Conversation {
+    conversation_id: String,
+    /// In chronological order.
+    events: Vec<TimelineEvent>,
+    /// The location of the SIP trace, if it was stored.
+    #[oai(skip_serializing_if_is_none)]
+    sip: Option<String>,
+}
+
+/// A timeline event.
+#[derive(Debug, Object)]
+struct TimelineEvent {
+    /// The position in the conversation, from 0.
+    seq: u32,
+    at: String,
+    /// The event type: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …
+    kind: String,
+    /// Event details, which depend on `kind`.
+    detail: Any<Value>,
+}
+
+impl TimelineEvent {
+    fn from_event(event: &ConversationEvent) -> Result<Self, AppError> {
+        let mut detail = serde_json::to_value(&event.body).map_err(|error| {
+            tracing::error!(%error, "a stored timeline event is not valid JSON");
+            AppError::new(INTERNAL)
+        })?;
+        if let Some(fields) = detail.as_object_mut() {
+            fields.remove("kind");
+        }
+        Ok(Self {
+            seq: event.seq,
+            at: format_time(event.at),
+            kind: event.kind().to_owned(),
+            detail: Any(detail),
+        })
+    }
+}
+
+pub(crate) struct CallsApi;
+
+#[OpenApi]
+impl CallsApi {
+    /// List call records
+    ///
+    /// Returns a page of the account's ended calls, newest first. Filters are combined with AND.
+    /// Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/calls",
+        method = "get",
+        operation_id = "listCalls",
+        tag = "Tags::CallRecords"
+    )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    async fn list_calls(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// Filter by application.
+        application: Query<Option<String>>,
+        /// Filter by request ID.
+        #[oai(name = "requestId")]
+        request_id: Query<Option<String>>,
+        /// Filter by called number, in any format.
+        to: Query<Option<String>>,
+        /// Filter by caller ID or inbound caller, in any format.
+        from: Query<Option<String>>,
+        /// 0 for answered, 1 for not answered.
+        result: Query<Option<u8>>,
+        /// Started at or after this time (RFC 3339).
+        since: Query<Option<String>>,
+        /// Started before this time (RFC 3339).
+        until: Query<Option<String>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+        /// Filter by call type. Not indexed: combine it with a time range.
+        #[oai(name = "callType")]
+        call_type: Query<Option<CallType>>,
+        /// Filter by agent number.
+        agent: Query<Option<String>>,
+        /// Filter by queue.
+        queue: Query<Option<String>>,
+    ) -> Result<Json<CallPage>, Problem> {
+        if result.0.is_some_and(|result| result > 1) {
+            return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
+        }
+        let filter = CallFilter {
+            to_number: parse_number("to", to.0)?,
+            from_number: parse_number("from", from.0)?,
+            application: application.0.map(ApplicationId::new),
+            request_id: request_id.0.map(RequestId::new),
+            result: result.0,
+            masked_numbers: false,
+            kind: call_type.0.map(CallType::kind),
+            agent: agent.0,
+            queue: queue.0,
+            customers_only: false,
+            started: time_range(since.0.as_deref(), until.0.as_deref())?,
+        };
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let found = cdrs::list_calls(&app, &caller.0, &filter, &page).await?;
+        Ok(Json(CallPage {
+            calls: found.rows.into_iter().map(Call::from).collect(),
+            next_cursor: found.next.map(|cursor| cursor.encode()),
+        }))
+    }
+
+    /// Get a call record
+    ///
+    /// Returns a queued, active or ended call. Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/calls/:callId",
+        method = "get",
+        operation_id = "getCall",
+        tag = "Tags::CallRecords"
+    )]
+    async fn get_call(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The call ID.
+        #[oai(name = "callId")]
+        call_id: Path<String>,
+    ) -> Result<Json<Call>, Problem> {
+        Ok(Json(match cdrs::get_call(&app, &caller.0, &CallId::new(call_id.0)).await? {
+            CallView::Live(attempt) => (*attempt).into(),
+            CallView::Ended(record) => (*record).into(),
+        }))
+    }
+
+    /// Get a conversation's events
+    ///
+    /// Returns all events of an ended conversation, in order. `getTimeline` has more detail and also
+    /// covers conversations that have not ended. Requires the `calls:read` scope.
+    #[oai(
+        path = "/api/v1/conversations/:conversationId",
+        method = "get",
+        operation_id = "getConversation",
+        tag = "Tags::CallRecords"
+    )]
+    async fn get_conversation(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The conversation ID.
+        #[oai(name = "conversationId")]
+        conversation_id: Path<String>,
+    ) -> Result<Json<Conversation>, Problem> {
+        let id = ConversationId::new(conversation_id.0);
+        let event_log = cdrs::get_call::event_log(&app, &caller.0, &id).await?;
+        let events = event_log.iter().map(TimelineEvent::from_event).collect::<Result<_, _>>()?;
+        let has_sip_trace = conversations::get_sip::has_stored_trace(&app, &caller.0, &id).await?;
+        let sip = has_sip_trace.then(|| crate::api::admin::conversations::sip_path(&id));
+        Ok(Json(Conversation { conversation_id: id.to_string(), events, sip }))
+    }
+}
+
+/// Parses a phone number into its stored form.
+fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+    let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
+    text.map(parse)
+        .transpose()
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
+}

@@ -1,0 +1,287 @@
+//! CDR filters, shared by searches, exports and range resends.
+
+use poem_openapi::{Enum, Object};
+use serde_json::json;
+use yunling_app::AppError;
+use yunling_domain::conversation::ByeType;
+use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
+use yunling_domain::records::call_outcome::CallOutcome;
+use yunling_domain::requests::parameter::MAX_USERDATA_BYTES;
+use yunling_domain::{ApplicationId, Number, RequestId};
+use yunling_store::RequestKind;
+use yunling_store::cdrs::CdrFilter;
+
+use crate::api::admin::common::query::{format_time, time_range};
+
+/// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
+/// too many records.
+#[derive(Debug, Default, Object)]
+#[oai(rename = "CdrConditions", rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Conditions {
+    /// Filter by application.
+    pub(crate) application: Option<String>,
+    /// Filter by request ID.
+    pub(crate) request_id: Option<String>,
+    /// Filter by call type.
+    pub(crate) call_type: Option<CallType>,
+    /// Filter by any leg's called number, in any format. Matches both the caller and the callee of a
+    /// click-to-call.
+    pub(crate) to: Option<String>,
+    /// Filter by any leg's caller ID, in any format.
+    pub(crate) from: Option<String>,
+    /// Filter by any leg's agent number (`agentNo`).
+    pub(crate) agent: Option<String>,
+    /// Filter by any leg's queue name.
+    pub(crate) queue: Option<String>,
+    /// Filter by any leg's last trunk.
+    pub(crate) trunk: Option<String>,
+    /// Filter by any leg's cause.
+    pub(crate) cause: Option<Cause>,
+    /// 0 if the callee answered, otherwise 1.
+    pub(crate) result: Option<u8>,
+    /// Filter by click-to-call hang-up reason, 0 to 5.
+    pub(crate) bye_type: Option<u8>,
+    /// Started at or after this time (RFC 3339).
+    pub(crate) since: Option<String>,
+    /// Started before this time (RFC 3339).
+    pub(crate) until: Option<String>,
+    /// Filter by outcome.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) outcome: Option<Outcome>,
+    /// Filter by exact user data.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) user_data: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's called number.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) to_suffix: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) from_suffix: Option<String>,
+    /// Filter by any leg's audio quality.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) quality: Option<Quality>,
+}
+
+/// Audio quality. `poor` means a low `mos`, including an answered leg without media.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrQuality", rename_all = "snake_case")]
+pub(crate) enum Quality {
+    Poor,
+}
+
+/// How a conversation turned out. `not_connected` means that one party was on the line and was never
+/// connected to the other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrOutcome", rename_all = "snake_case", remote = "CallOutcome")]
+pub(crate) enum Outcome {
+    Answered,
+    NoAnswer,
+    Busy,
+    Declined,
+    NoSuchNumber,
+    Failed,
+    NotDialled,
+    NotConnected,
+}
+
+/// The call type.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename_all = "lowercase")]
+pub(crate) enum CallType {
+    /// A voice notification to one number.
+    Notice,
+    /// A voice verification code.
+    Captcha,
+    /// A batch voice notification.
+    Batch,
+    /// A click-to-call conversation.
+    Click,
+    /// A campaign.
+    Campaign,
+    /// A call to an inbound number.
+    Inbound,
+    /// A call placed by an agent.
+    Agent,
+    /// A call-back or API call that dials a customer into a queue.
+    Queue,
+    /// An API call that dials a customer into a flow.
+    Flow,
+}
+
+/// Why a leg ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CallCause", rename_all = "kebab-case")]
+pub(crate) enum Cause {
+    /// The call was answered.
+    Completed,
+    /// The network reported no answer.
+    NoAnswer,
+    /// The ring timeout expired.
+    TimeOut,
+    /// Any other failure.
+    Failed,
+}
+
+impl CallType {
+    pub(crate) const fn kind(self) -> RequestKind {
+        match self {
+            Self::Notice => RequestKind::Notice,
+            Self::Captcha => RequestKind::Captcha,
+            Self::Batch => RequestKind::Batch,
+            Self::Click => RequestKind::Click,
+            Self::Campaign => RequestKind::Campaign,
+            Self::Inbound => RequestKind::Inbound,
+            Self::Agent => RequestKind::Agent,
+            Self::Queue => RequestKind::Queue,
+            Self::Flow => RequestKind::Flow,
+        }
+    }
+}
+
+impl Cause {
+    const fn as_str(self) -> &'static str {
+        match self {
+            Self::Completed => "completed",
+            Self::NoAnswer => "no-answer",
+            Self::TimeOut => "time-out",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+impl Conditions {
+    /// Validates the conditions and converts them to a store filter.
+    ///
+    /// # Errors
+    /// `BAD_NUMBER` or `BAD_PARAMETER` for the first invalid field.
+    pub(crate) fn into_filter(self) -> Result<CdrFilter, AppError> {
+        if self.result.is_some_and(|result| result > 1) {
+            return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1"));
+        }
+        let bye_type = self
+            .bye_type
+            .map(ByeType::try_from)
+            .transpose()
+            .map_err(|error| AppError::field(BAD_PARAMETER, "byeType", error))?;
+        Ok(CdrFilter {
+            outcome: self.outcome.map(CallOutcome::from),
+            user_data: validate_search_text("userData", self.user_data)?,
+            to_suffix: validate_suffix("toSuffix", self.to_suffix)?,
+            from_suffix: validate_suffix("fromSuffix", self.from_suffix)?,
+            poor_quality: self.quality == Some(Quality::Poor),
+            to_number: parse_number("to", self.to)?,
+            masked_numbers: false,
+            from_number: parse_number("from", self.from)?,
+            agent: self.agent,
+            queue: self.queue,
+            trunk: self.trunk,
+            cause: self.cause.map(|cause| cause.as_str().to_owned()),
+            application: self.application.map(ApplicationId::new),
+            request_id: self.request_id.map(RequestId::new),
+            kind: self.call_type.map(CallType::kind),
+            result: self.result,
+            bye_type,
+            started: time_range(self.since.as_deref(), self.until.as_deref())?,
+        })
+    }
+}
+
+/// Converts a stored filter to JSON with the field names of [`Conditions`].
+pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
+    let mut object = json!({
+        "application": filter.application,
+        "requestId": filter.request_id,
+        "callType": filter.kind.map(RequestKind::as_str),
+        "to": filter.to_number,
+        "from": filter.from_number,
+        "agent": filter.agent,
+        "queue": filter.queue,
+        "trunk": filter.trunk,
+        "cause": filter.cause,
+        "result": filter.result,
+        "byeType": filter.bye_type.map(ByeType::number),
+        "outcome": filter.outcome,
+        "userData": filter.user_data,
+        "toSuffix": filter.to_suffix,
+        "fromSuffix": filter.from_suffix,
+        "quality": filter.poor_quality.then_some("poor"),
+        "since": filter.started.from.map(format_time),
+        "until": filter.started.to.map(format_time),
+    });
+    if let Some(fields) = object.as_object_mut() {
+        fields.retain(|_, value| !value.is_null());
+    }
+    object
+}
+
+/// Parses a phone number into its stored form.
+fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+    let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
+    text.map(parse)
+        .transpose()
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
+}
+
+fn validate_suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppError> {
+    let is_valid = |digits: &String| {
+        (4..=15).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    if !digits.as_ref().is_none_or(is_valid) {
+        return Err(AppError::field(BAD_PARAMETER, field, "expected 4 to 15 digits"));
+    }
+    Ok(digits)
+}
+
+/// Checks the length of a text that is compared with user data.
+pub(crate) fn validate_search_text(
+    field: &str,
+    text: Option<String>,
+) -> Result<Option<String>, AppError> {
+    if text.as_ref().is_some_and(|text| text.len() > MAX_USERDATA_BYTES) {
+        let expected = format!("expected at most {MAX_USERDATA_BYTES} bytes of text");
+        return Err(AppError::field(BAD_PARAMETER, field, expected));
+    }
+    Ok(text)
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+    use super::*;
+
+    #[test]
+    fn conditions_round_trip_through_the_filter() {
+        let conditions = Conditions {
+            to: Some("138 0013 8000".to_owned()),
+            result: Some(1),
+            bye_type: Some(4),
+            call_type: Some(CallType::Click),
+            cause: Some(Cause::TimeOut),
+            since: Some("2026-11-24T14:00:00+08:00".to_owned()),
+            ..Conditions::default()
+        };
+        let filter = conditions.into_filter().unwrap();
+        assert_eq!(
+            filter_to_json(&filter),
+            json!({
+                "to": "+8613800138000", "result": 1, "byeType": 4, "callType": "click",
+                "cause": "time-out", "since": "2026-11-24T06:00:00.000000Z",
+            })
+        );
+        assert_eq!(filter_to_json(&Conditions::default().into_filter().unwrap()), json!({}));
+    }
+
+    #[test]
+    fn error_names_the_invalid_field() {
+        let cases = [
+            (Conditions { result: Some(2), ..Conditions::default() }, "result"),
+            (Conditions { bye_type: Some(6), ..Conditions::default() }, "byeType"),
+            (Conditions { to: Some("x".to_owned()), ..Conditions::default() }, "to"),
+            (Conditions { from: Some("".to_owned()), ..Conditions::default() }, "from"),
+            (Conditions { since: Some("today".to_owned()), ..Conditions::default() }, "since"),
+        ];
+        for (conditions, field) in cases {
+            assert_eq!(conditions.into_filter().unwrap_err().field.as_deref(), Some(field));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The preview of a campaign's list, a batch's list or a do-not-call file.
+
+use poem_openapi::Object;
+use yunling_app::requests::list_text::ImportPreview;
+
+use crate::api::language::localized;
+
+/// A file as an import would read it. Numbers that are already on the list count as `numbers`.
+#[derive(Debug, Object)]
+pub(crate) struct ListPreview {
+    /// The detected columns. Empty for a do-not-call file without a header.
+    columns: Vec<PreviewColumn>,
+    /// The first 5 numbers.
+    rows: Vec<PreviewRow>,
+    /// Distinct valid numbers.
+    numbers: u64,
+    /// Numbers that the file repeats.
+    duplicates: u64,
+    /// Rejected rows.
+    rejected: u64,
+    /// The first 100 rejected rows.
+    reasons: Vec<RejectedLine>,
+    /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
+    #[oai(skip_serializing_if_is_none)]
+    pub(crate) to: Option<String>,
+}
+
+/// A column of a file.
+#[derive(Debug, Object)]
+struct PreviewColumn {
+    /// The column's header.
+    name: String,
+    /// `number`, `content`, `userdata`, `area`, `note` or `ignored`.
+    role: String,
+}
+
+/// A number in a file.
+#[derive(Debug, Object)]
+struct PreviewRow {
+    /// The number in national format.
+    number: String,
+    /// For a campaign, each content as it is spoken, or its audio file's name. For the do-not-call
+    /// list, the note.
+    texts: Vec<String>,
+}
+
+/// A rejected line.
+#[derive(Debug, Object)]
+pub(crate) struct RejectedLine {
+    /// The line number, from 1.
+    pub(crate) line: u32,
+    pub(crate) reason: String,
+}
+
+impl From<ImportPreview> for ListPreview {
+    fn from(preview: ImportPreview) -> Self {
+        let ImportPreview { columns, rows, numbers, duplicates, rejected, reasons } = preview;
+        let columns = columns
+            .into_iter()
+            .map(|column| PreviewColumn { name: column.name, role: column.role.name().to_owned() });
+        Self {
+            columns: columns.collect(),
+            rows: rows.into_iter().map(|(number, texts)| PreviewRow { number, texts }).collect(),
+            numbers,
+            duplicates,
+            rejected,
+            to: None,
+            reasons: reasons
+                .into_iter()
+                .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
+                .collect(),
+        }
+    }
+}

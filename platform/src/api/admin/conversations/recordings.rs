@@ -1,0 +1,172 @@
+//! Call recordings.
+
+use poem::web::Data;
+use poem_openapi::param::{Header, Path, Query};
+use poem_openapi::payload::Json;
+use poem_openapi::{Object, OpenApi};
+use yunling_app::auth::ReadRecordings;
+use yunling_app::{App, recordings};
+use yunling_domain::{ApplicationId, ConversationId, RecordingId};
+use yunling_store::conversations::recordings::{
+    Recording as Stored, RecordingFilter, RecordingState,
+};
+
+use crate::api::admin::Problem;
+use crate::api::admin::common::caller::Caller;
+use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::files::recording_response::RecordingResponse;
+use crate::api::language::localized;
+use crate::api::tags::Tags;
+
+/// A recording.
+#[derive(Debug, Object)]
+#[oai(rename = "Recording", rename_all = "camelCase")]
+pub(crate) struct Recording {
+    recording_id: String,
+    conversation_id: String,
+    /// The appid.
+    application: String,
+    /// `writing`, `ready`, `failed` (no file) or `deleted`.
+    state: String,
+    created_at: String,
+    #[oai(skip_serializing_if_is_none)]
+    ready_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    deleted_at: Option<String>,
+    duration_ms: u64,
+    /// The file size, in bytes.
+    octets: u64,
+    /// Milliseconds of audio that could not be written in time and were replaced by silence.
+    lost_ms: u64,
+    /// The failure reason.
+    #[oai(skip_serializing_if_is_none)]
+    failure: Option<String>,
+    /// A new, expiring download link that needs no credentials.
+    #[oai(skip_serializing_if_is_none)]
+    url: Option<String>,
+}
+
+impl Recording {
+    pub(crate) fn new(app: &App, stored: Stored) -> Self {
+        let is_ready = stored.state == RecordingState::Ready;
+        Self {
+            recording_id: stored.initial.id.to_string(),
+            conversation_id: stored.initial.conversation.to_string(),
+            application: stored.initial.application.to_string(),
+            state: stored.state.as_str().to_owned(),
+            created_at: format_time(stored.initial.created_at),
+            ready_at: stored.ready_at.map(format_time),
+            deleted_at: stored.deleted_at.map(format_time),
+            duration_ms: stored.duration_ms,
+            octets: stored.bytes,
+            lost_ms: stored.lost_ms,
+            url: is_ready.then(|| recordings::signed_url(app, &stored)),
+            failure: stored.failure.map(localized),
+        }
+    }
+}
+
+/// A page of recordings.
+#[derive(Debug, Object)]
+#[oai(rename = "RecordingPage", rename_all = "camelCase")]
+struct RecordingPage {
+    /// Newest first.
+    recordings: Vec<Recording>,
+    /// The cursor for the next page. Absent on the last page.
+    #[oai(skip_serializing_if_is_none)]
+    next_cursor: Option<String>,
+}
+
+pub(crate) struct RecordingsApi;
+
+#[OpenApi]
+impl RecordingsApi {
+    /// List recordings
+    ///
+    /// Returns a page of the account's call recordings, newest first. Filters are combined with AND.
+    /// Requires the `recordings:read` scope.
+    #[oai(
+        path = "/api/v1/recordings",
+        method = "get",
+        operation_id = "listRecordings",
+        tag = "Tags::Recordings"
+    )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    async fn list_recordings(
+        &self,
+        caller: Caller<ReadRecordings>,
+        app: Data<&App>,
+        /// Filter by application.
+        application: Query<Option<String>>,
+        /// Filter by conversation.
+        #[oai(name = "conversationId")]
+        conversation_id: Query<Option<String>>,
+        /// Started at or after this time (RFC 3339).
+        since: Query<Option<String>>,
+        /// Started before this time (RFC 3339).
+        until: Query<Option<String>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+    ) -> Result<Json<RecordingPage>, Problem> {
+        let filter = RecordingFilter {
+            application: application.0.map(ApplicationId::new),
+            conversation: conversation_id.0.map(ConversationId::new),
+            created: time_range(since.0.as_deref(), until.0.as_deref())?,
+        };
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let found = recordings::list(&app, &caller.0, &filter, &page).await?;
+        Ok(Json(RecordingPage {
+            recordings: found.rows.into_iter().map(|stored| Recording::new(&app, stored)).collect(),
+            next_cursor: found.next.map(|cursor| cursor.encode()),
+        }))
+    }
+
+    /// Get a recording
+    ///
+    /// Returns a call recording's metadata. Requires the `recordings:read` scope.
+    #[oai(
+        path = "/api/v1/recordings/:recordingId",
+        method = "get",
+        operation_id = "getRecording",
+        tag = "Tags::Recordings"
+    )]
+    async fn get_recording(
+        &self,
+        caller: Caller<ReadRecordings>,
+        app: Data<&App>,
+        /// The recording ID.
+        #[oai(name = "recordingId")]
+        recording_id: Path<String>,
+    ) -> Result<Json<Recording>, Problem> {
+        let id = RecordingId::new(recording_id.0);
+        let found = recordings::get(&app, &caller.0, &id).await?;
+        Ok(Json(Recording::new(&app, found)))
+    }
+
+    /// Download a recording
+    ///
+    /// Returns the audio file, or the part specified by `Range`. Requires the `recordings:read` scope.
+    #[oai(
+        path = "/api/v1/recordings/:recordingId/audio",
+        method = "get",
+        operation_id = "getRecordingAudio",
+        tag = "Tags::Recordings"
+    )]
+    async fn get_recording_audio(
+        &self,
+        caller: Caller<ReadRecordings>,
+        app: Data<&App>,
+        /// The recording ID.
+        #[oai(name = "recordingId")]
+        recording_id: Path<String>,
+        /// A single byte range, such as `bytes=0-65535`.
+        #[oai(name = "Range")]
+        range: Header<Option<String>>,
+    ) -> Result<RecordingResponse, Problem> {
+        let id = RecordingId::new(recording_id.0);
+        let found = recordings::get(&app, &caller.0, &id).await?;
+        Ok(RecordingResponse(recordings::open(&app, &found, range.0.as_deref()).await?))
+    }
+}

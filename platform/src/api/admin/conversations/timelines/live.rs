@@ -1,0 +1,50 @@
+//! Active conversations, as the admin API lists them.
+
+use poem_openapi::Object;
+use yunling_app::conversations::timeline;
+
+use crate::api::admin::common::query::format_time;
+
+/// Current call activity.
+#[derive(Debug, Object)]
+pub(super) struct LiveConversations {
+    /// Newest first.
+    pub(super) conversations: Vec<LiveConversation>,
+}
+
+/// An active conversation.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+pub(super) struct LiveConversation {
+    conversation_id: String,
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
+    kind: String,
+    application_sid: String,
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
+    #[oai(skip_serializing_if_is_none)]
+    from: Option<String>,
+    /// The called number. For click-to-call, the callee.
+    to: String,
+    /// `queued` (for a line), `dialing`, `ringing` or `answered`.
+    state: String,
+    /// When its request was accepted.
+    started_at: String,
+    /// The node that runs it.
+    #[oai(skip_serializing_if_is_none)]
+    node: Option<String>,
+}
+
+impl From<timeline::LiveConversation> for LiveConversation {
+    fn from(live: timeline::LiveConversation) -> Self {
+        Self {
+            conversation_id: live.conversation.to_string(),
+            kind: live.kind.as_str().to_owned(),
+            application_sid: live.application.to_string(),
+            from: live.from,
+            to: live.to,
+            state: live.state.to_owned(),
+            started_at: format_time(live.started_at),
+            node: live.node,
+        }
+    }
+}

@@ -1,0 +1,245 @@
+//! Response types for timelines.
+
+use poem_openapi::Object;
+use poem_openapi::types::Any;
+use serde_json::Value;
+use yunling_app::App;
+use yunling_app::conversations::timeline::{Entry, Leg, Quality, Timeline};
+use yunling_domain::Micros;
+use yunling_domain::records::call_quality::Mos;
+
+use super::super::recordings::Recording;
+use crate::api::admin::callbacks::deliveries::CallbackDelivery;
+use crate::api::admin::common::bilingual::Bilingual;
+use crate::api::admin::common::query::format_time;
+
+/// A conversation's complete history.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+pub(super) struct ConversationTimeline {
+    conversation: TimelineHead,
+    /// The events, in chronological order.
+    events: Vec<TimelineEvent>,
+    /// Sorted by position in the conversation.
+    legs: Vec<TimelineLeg>,
+    recordings: Vec<Recording>,
+    /// The callbacks in order of creation, each with all its attempts.
+    deliveries: Vec<CallbackDelivery>,
+}
+
+/// A summary of the conversation.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct TimelineHead {
+    id: String,
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
+    kind: String,
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
+    state: String,
+    /// When its request was accepted.
+    started_at: String,
+    #[oai(skip_serializing_if_is_none)]
+    ended_at: Option<String>,
+    request_id: String,
+    application_sid: String,
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
+    #[oai(skip_serializing_if_is_none)]
+    from: Option<String>,
+    /// The called number. For click-to-call, the callee.
+    to: String,
+    /// The request's user data.
+    #[oai(skip_serializing_if_is_none)]
+    user_data: Option<String>,
+    /// `answered` or `failed`, once the conversation has ended.
+    #[oai(skip_serializing_if_is_none)]
+    result: Option<String>,
+    /// The failure reason.
+    #[oai(skip_serializing_if_is_none)]
+    reason: Option<Bilingual>,
+}
+
+/// A timeline event.
+#[derive(Debug, Object)]
+#[oai(rename = "ConversationTimelineEvent", rename_all = "camelCase")]
+pub(super) struct TimelineEvent {
+    /// A stable number, unique in the conversation. Events are sorted by time, not by this number.
+    pub(super) seq: u32,
+    at: String,
+    /// Milliseconds since the first event.
+    offset_ms: i64,
+    /// The event type: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
+    /// `media_measured`, `callback_delivered`, `callback_failed`.
+    pub(super) kind: String,
+    /// The event's leg, matching `leg` in `legs`.
+    #[oai(skip_serializing_if_is_none)]
+    leg: Option<u16>,
+    /// A readable description.
+    title: Bilingual,
+    /// Event details, which depend on `kind`.
+    detail: Any<Value>,
+}
+
+/// One party's leg.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct TimelineLeg {
+    /// The position in the conversation, from 0.
+    leg: u16,
+    call_id: String,
+    /// `caller`, `callee` or `third_party`.
+    party: String,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[oai(skip_serializing_if_is_none)]
+    role: Option<String>,
+    /// The agent on this leg.
+    #[oai(skip_serializing_if_is_none)]
+    agent_no: Option<String>,
+    /// The queue that the call came through.
+    #[oai(skip_serializing_if_is_none)]
+    queue: Option<String>,
+    number: String,
+    /// The caller ID shown; on an incoming leg, the caller's number.
+    #[oai(skip_serializing_if_is_none)]
+    line: Option<String>,
+    /// The last trunk used.
+    #[oai(skip_serializing_if_is_none)]
+    trunk: Option<String>,
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
+    state: String,
+    #[oai(skip_serializing_if_is_none)]
+    started_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    ring_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    answered_at: Option<String>,
+    #[oai(skip_serializing_if_is_none)]
+    ended_at: Option<String>,
+    /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
+    #[oai(skip_serializing_if_is_none)]
+    outcome: Option<String>,
+    /// Why it was not answered.
+    #[oai(skip_serializing_if_is_none)]
+    reason: Option<Bilingual>,
+    /// The final SIP status.
+    #[oai(skip_serializing_if_is_none)]
+    sip_code: Option<u16>,
+    /// Media quality, once the leg has ended and if it had media.
+    #[oai(skip_serializing_if_is_none)]
+    quality: Option<MediaQuality>,
+    /// The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended.
+    #[oai(skip_serializing_if_is_none)]
+    mos: Option<f64>,
+    /// Whether `mos` is low enough for the CDR filter `quality=poor`.
+    #[oai(skip_serializing_if_is_none)]
+    is_poor_quality: Option<bool>,
+}
+
+/// Reception statistics for a leg (RFC 3550).
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct MediaQuality {
+    /// Packets received.
+    packets: u64,
+    /// Packet loss, in percent.
+    lost_percent: f64,
+    /// Interarrival jitter.
+    jitter_ms: f64,
+    /// Packet loss reported by the peer, if available.
+    #[oai(skip_serializing_if_is_none)]
+    reported_lost_percent: Option<f64>,
+    #[oai(skip_serializing_if_is_none)]
+    round_trip_ms: Option<f64>,
+}
+
+impl ConversationTimeline {
+    pub(super) fn new(app: &App, timeline: Timeline) -> Self {
+        let started_at = timeline.started_at;
+        let result = |is_answered| if is_answered { "answered" } else { "failed" }.to_owned();
+        Self {
+            conversation: TimelineHead {
+                id: timeline.conversation.to_string(),
+                kind: timeline.kind.as_str().to_owned(),
+                state: timeline.state.to_owned(),
+                started_at: format_time(started_at),
+                ended_at: timeline.ended_at.map(format_time),
+                request_id: timeline.request.to_string(),
+                application_sid: timeline.application.to_string(),
+                from: timeline.from,
+                to: timeline.to,
+                user_data: timeline.user_data,
+                result: timeline.is_answered.map(result),
+                reason: timeline.failure_reason.map(Bilingual::from),
+            },
+            events: timeline
+                .entries
+                .into_iter()
+                .map(|item| TimelineEvent::new(item, started_at))
+                .collect(),
+            legs: timeline.legs.into_iter().map(TimelineLeg::from).collect(),
+            recordings: timeline
+                .recordings
+                .into_iter()
+                .map(|item| Recording::new(app, item))
+                .collect(),
+            deliveries: timeline
+                .deliveries
+                .into_iter()
+                .map(CallbackDelivery::with_attempts)
+                .collect(),
+        }
+    }
+}
+
+impl TimelineEvent {
+    pub(super) fn new(entry: Entry, started_at: Micros) -> Self {
+        Self {
+            seq: entry.seq,
+            at: format_time(entry.at),
+            offset_ms: entry.at.ms_since(started_at),
+            kind: entry.kind.to_owned(),
+            leg: entry.leg,
+            title: entry.title.into(),
+            detail: Any(entry.detail),
+        }
+    }
+}
+
+impl From<Leg> for TimelineLeg {
+    fn from(leg: Leg) -> Self {
+        Self {
+            leg: leg.seq,
+            call_id: leg.call.to_string(),
+            party: leg.party.to_owned(),
+            role: leg.role,
+            agent_no: leg.agent,
+            queue: leg.queue,
+            number: leg.number,
+            line: leg.line,
+            trunk: leg.trunk,
+            state: leg.state.to_owned(),
+            started_at: leg.started_at.map(format_time),
+            ring_at: leg.ring_at.map(format_time),
+            answered_at: leg.answered_at.map(format_time),
+            ended_at: leg.ended_at.map(format_time),
+            outcome: leg.outcome,
+            reason: leg.failure_reason.map(Bilingual::from),
+            sip_code: leg.sip_code,
+            quality: leg.quality.map(MediaQuality::from),
+            mos: leg.mos.map(Mos::value),
+            is_poor_quality: leg.mos.map(Mos::is_poor),
+        }
+    }
+}
+
+impl From<Quality> for MediaQuality {
+    fn from(quality: Quality) -> Self {
+        Self {
+            packets: quality.packets,
+            lost_percent: quality.lost_percent,
+            jitter_ms: quality.jitter_ms,
+            reported_lost_percent: quality.reported_lost_percent,
+            round_trip_ms: quality.round_trip_ms,
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! The audit log.
+
+use poem::web::Data;
+use poem_openapi::param::Query;
+use poem_openapi::payload::Json;
+use poem_openapi::types::Any;
+use poem_openapi::{Object, OpenApi};
+use serde_json::Value;
+use yunling_app::auth::ReadAudit;
+use yunling_app::{App, system};
+use yunling_domain::AccountId;
+use yunling_store::Page;
+use yunling_store::accounts::audit::{AuditFilter, StoredAuditEntry};
+
+use crate::api::admin::Problem;
+use crate::api::admin::common::caller::{Caller, OperatorCaller};
+use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::tags::Tags;
+
+/// An audit log entry.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct AuditEntry {
+    id: String,
+    at: String,
+    /// The account that owns the changed object. Absent in an account's own log and for platform
+    /// objects.
+    #[oai(skip_serializing_if_is_none)]
+    account_sid: Option<String>,
+    /// The actor: a credential, user or file set.
+    who: String,
+    /// The action, such as `api_key.mint` or `resource.update`.
+    action: String,
+    /// The changed object, such as `application/demo`.
+    object: String,
+    /// Details of the change, without secrets.
+    detail: Any<Value>,
+}
+
+/// A page of audit log entries.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct AuditPage {
+    /// Newest first.
+    entries: Vec<AuditEntry>,
+    /// The cursor for the next page. Absent on the last page.
+    #[oai(skip_serializing_if_is_none)]
+    next_cursor: Option<String>,
+}
+
+impl AuditEntry {
+    fn new(row: StoredAuditEntry) -> Self {
+        let entry = row.entry;
+        Self {
+            id: row.id.to_string(),
+            at: format_time(entry.at),
+            account_sid: None,
+            who: entry.actor,
+            action: entry.action,
+            object: entry.object,
+            detail: Any(entry.detail),
+        }
+    }
+
+    fn with_account(row: StoredAuditEntry) -> Self {
+        let account = row.entry.account.to_string();
+        Self { account_sid: Some(account).filter(|sid| !sid.is_empty()), ..Self::new(row) }
+    }
+}
+
+impl AuditPage {
+    fn new(found: Page<StoredAuditEntry>, entry: fn(StoredAuditEntry) -> AuditEntry) -> Self {
+        Self {
+            entries: found.rows.into_iter().map(entry).collect(),
+            next_cursor: found.next.map(|cursor| cursor.encode()),
+        }
+    }
+}
+
+pub(crate) struct AuditApi;
+
+#[OpenApi]
+impl AuditApi {
+    /// List audit log entries
+    ///
+    /// Returns the changes made in the account, newest first. Filters are combined with AND. Requires
+    /// the `audit:read` scope.
+    #[oai(path = "/api/v1/audit", method = "get", operation_id = "listAudit", tag = "Tags::Audit")]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    async fn list_audit(
+        &self,
+        caller: Caller<ReadAudit>,
+        app: Data<&App>,
+        /// Filter by part of the actor's name.
+        who: Query<Option<String>>,
+        /// Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`.
+        action: Query<Option<String>>,
+        /// Filter by object prefix.
+        object: Query<Option<String>>,
+        /// Only changes at or after this time (RFC 3339).
+        since: Query<Option<String>>,
+        /// Only changes before this time (RFC 3339).
+        until: Query<Option<String>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+    ) -> Result<Json<AuditPage>, Problem> {
+        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let found = system::list_audit(&app, &caller.0, &filter, &page).await?;
+        Ok(Json(AuditPage::new(found, AuditEntry::new)))
+    }
+
+    /// List audit log entries as the operator
+    ///
+    /// Returns the changes made in all accounts and in the platform itself, newest first. For platform
+    /// operators only.
+    #[oai(
+        path = "/api/v1/system/audit",
+        method = "get",
+        operation_id = "listSystemAudit",
+        tag = "Tags::Audit"
+    )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    async fn list_system_audit(
+        &self,
+        operator: OperatorCaller,
+        app: Data<&App>,
+        /// Filter by account.
+        #[oai(name = "accountSid")]
+        account_sid: Query<Option<String>>,
+        /// Filter by part of the actor's name.
+        who: Query<Option<String>>,
+        /// Filter by action prefix.
+        action: Query<Option<String>>,
+        /// Filter by object prefix.
+        object: Query<Option<String>>,
+        /// Only changes at or after this time (RFC 3339).
+        since: Query<Option<String>>,
+        /// Only changes before this time (RFC 3339).
+        until: Query<Option<String>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+    ) -> Result<Json<AuditPage>, Problem> {
+        let at = time_range(since.0.as_deref(), until.0.as_deref())?;
+        let filter = AuditFilter { actor: who.0, action: action.0, object: object.0, at };
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let account = account_sid.0.map(AccountId::new);
+        let found =
+            system::audit::list_platform_audit(&app, &operator.0, account.as_ref(), &filter, &page)
+                .await?;
+        Ok(Json(AuditPage::new(found, AuditEntry::with_account)))
+    }
+}

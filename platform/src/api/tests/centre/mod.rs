@@ -1,0 +1,7 @@
+//! Tests of the contact centre's API.
+
+pub(crate) mod agent_roles;
+pub(crate) mod flows;
+pub(crate) mod inbound_records;
+pub(crate) mod reports;
+pub(crate) mod voicemails;

@@ -1,0 +1,6 @@
+//! Tests of resource documents, media and text to speech.
+
+pub(crate) mod media;
+pub(crate) mod resource_limits;
+pub(crate) mod resources;
+pub(crate) mod speech;

@@ -1,0 +1,480 @@
+//! The configuration API: every collection, as JSON and YAML, and its interaction with applied
+//! files.
+
+use poem::http::{Method, StatusCode};
+use serde_json::{Value, json};
+use yunling_app::auth::{Operator, WriteSettings};
+use yunling_app::config::documents;
+use yunling_app::config::documents::ResourceKind;
+use yunling_app::provisioning::apply::PlanOptions;
+use yunling_app::provisioning::resources::{ResourceEditor, SubmittedDocument};
+use yunling_app::provisioning::{apply, resources};
+use yunling_app::requests::condition::Precondition;
+use yunling_domain::AccountId;
+
+use crate::api::admin::resources::account_examples;
+use crate::api::tests::support::world::{
+    ACCOUNT, APPID, HttpResponse, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic, write_prompt,
+};
+
+const YAML: &str = "application/yaml";
+
+async fn send(
+    world: &World,
+    method: Method,
+    path: &str,
+    headers: &[(&str, &str)],
+    body: &str,
+) -> HttpResponse {
+    let authorization = basic(ACCOUNT, TOKEN);
+    let mut all = vec![("authorization", authorization.as_bytes())];
+    all.extend(headers.iter().map(|(name, value)| (*name, value.as_bytes())));
+    world.send(method, path, &all, body.as_bytes().to_vec()).await
+}
+
+async fn put(world: &World, path: &str, document: &Value) -> HttpResponse {
+    send(world, Method::PUT, path, &[], &document.to_string()).await
+}
+
+/// Creates the example of every account-level collection, as the operator.
+pub(crate) async fn create_examples(world: &World) {
+    let operator =
+        Operator::authenticated("test").in_account::<WriteSettings>(AccountId::new(ACCOUNT));
+    for (kind, _, key, document) in account_examples() {
+        let document = SubmittedDocument::Json(document.as_object().unwrap().clone());
+        let editor = ResourceEditor::from(&operator);
+        resources::put(&world.app, &editor, kind, &key, document, Precondition::Unconditional)
+            .await
+            .unwrap_or_else(|refusal| panic!("{kind} {key}: {refusal}"));
+    }
+}
+
+/// Creates the example sub-account, as its parent.
+pub(crate) async fn create_sub_account(world: &World) {
+    let branch = json!({ "sid": "branch", "name": "Branch", "parent": ACCOUNT });
+    let created = put(world, "/api/v1/sub-accounts/branch", &branch).await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
+}
+
+/// Deletes a resource that is lent to the account, as the operator.
+pub(crate) async fn delete_as_operator(world: &World, kind: ResourceKind, key: &str) {
+    let operator =
+        Operator::authenticated("test").in_account::<WriteSettings>(AccountId::new(ACCOUNT));
+    let editor = ResourceEditor::from(&operator);
+    resources::delete(&world.app, &editor, kind, key, Precondition::Unconditional).await.unwrap();
+}
+
+/// Returns the plan for applying `text` as a file.
+async fn plan(world: &World, text: &str) -> apply::Plan {
+    let file = documents::read("got.yaml", text, world.folder.path(), &|_| None).unwrap();
+    apply::plan(&world.app, &[file], PlanOptions::default()).await.unwrap()
+}
+
+#[tokio::test]
+async fn every_resource_round_trips_as_json_and_yaml() {
+    let world = World::open().await;
+    create_examples(&world).await;
+    for (kind, path, key, document) in account_examples() {
+        let resource_path = format!("{path}/{key}");
+        let got = world.get(&resource_path).await;
+        assert_eq!(got.status, StatusCode::OK, "{resource_path}: {}", got.text);
+        assert_eq!(
+            (&got.body["key"], &got.body["document"]),
+            (&json!(key), &document),
+            "{resource_path}"
+        );
+        let version = got.body["version"].as_i64().unwrap();
+        assert_eq!(got.header("etag").unwrap(), format!("\"{version}\""));
+
+        let same = put(&world, &resource_path, &got.body["document"]).await;
+        assert_eq!(
+            (same.status, &same.body["resource"]),
+            (StatusCode::OK, &got.body),
+            "{resource_path}"
+        );
+        let page = world.get(path).await;
+        assert!(page.body["resources"].as_array().unwrap().contains(&got.body), "{}", page.text);
+
+        let yaml = send(&world, Method::GET, &resource_path, &[("accept", YAML)], "").await;
+        assert!(yaml.text.starts_with(&format!("# {kind}, version {version}, managed by ")));
+        let plan = plan(&world, &yaml.text).await;
+        assert!(
+            plan.is_empty() && plan.problems.is_empty(),
+            "{resource_path}: {plan}\n{}",
+            yaml.text
+        );
+        let again =
+            send(&world, Method::PUT, &resource_path, &[("content-type", YAML)], &yaml.text).await;
+        assert_eq!(again.body["resource"], got.body, "{resource_path}: {}", again.text);
+    }
+}
+
+#[tokio::test]
+async fn resource_is_created_planned_conditionally_updated_and_deleted() {
+    let world = World::open().await;
+    let path = "/api/v1/schedules/office";
+    let document = json!({ "name": "office", "hours": [{ "from": "09:00", "to": "18:00" }] });
+    let created = put(&world, path, &document).await;
+    assert_eq!((created.status, created.header("etag")), (StatusCode::CREATED, Some("\"1\"")));
+    assert_eq!(created.body["resource"]["owner"], "console");
+
+    let longer = json!({ "name": "office", "title": "Office", "hours": [{ "from": "08:00", "to": "18:00" }] });
+    let planned = put(&world, &format!("{path}?plan=true"), &longer).await;
+    let changed = json!([
+        { "path": "hours", "from": document["hours"], "to": longer["hours"] },
+        { "path": "title", "to": "Office" },
+    ]);
+    assert_eq!(planned.body, json!({ "changes": changed, "problems": [] }));
+    assert_eq!(world.get(path).await.body["version"], 1, "a plan changes nothing");
+
+    for (headers, status, code) in [
+        ([("if-match", "\"9\"")], 409, "conflict"),
+        ([("if-none-match", "*")], 409, "already_exists"),
+        ([("if-match", "office")], 400, "bad_parameter"),
+    ] {
+        let refused = send(&world, Method::PUT, path, &headers, &longer.to_string()).await;
+        assert_eq!((refused.status.as_u16(), &refused.body["code"]), (status, &json!(code)));
+    }
+    let guarded = [("if-match", "\"1\"")];
+    let changed = send(&world, Method::PUT, path, &guarded, &longer.to_string()).await;
+    assert_eq!((changed.status, changed.header("etag")), (StatusCode::OK, Some("\"2\"")));
+    assert_eq!(send(&world, Method::DELETE, path, &guarded, "").await.status, StatusCode::CONFLICT);
+    assert_eq!(send(&world, Method::DELETE, path, &[], "").await.status, StatusCode::NO_CONTENT);
+    assert_eq!(send(&world, Method::DELETE, path, &[], "").await.status, StatusCode::NOT_FOUND);
+    let nothing = send(&world, Method::PUT, path, &[("if-match", "*")], &longer.to_string()).await;
+    assert_eq!(nothing.status, StatusCode::NOT_FOUND);
+}
+
+#[tokio::test]
+async fn errors_name_the_field_and_the_yaml_position() {
+    let world = World::open().await;
+    let queue = "/api/v1/queues/q";
+    let cases = [
+        (queue, json!({ "name": "q", "ring_s": 1 }), 400, "ring_s", "from 5 to 120"),
+        (queue, json!({ "name": "q", "ring": 1 }), 400, "", "unknown field `ring`"),
+        (queue, json!({ "name": "other" }), 400, "", "found the queue \"other\""),
+        (queue, json!({ "name": "q", "schedule": "no" }), 422, "", "schedule \"no\" not found"),
+        (
+            queue,
+            json!({ "name": "q", "when_late": { "number": "13800100001" } }),
+            400,
+            "max_wait_s",
+            "is required",
+        ),
+        (queue, json!({ "name": "q", "application": APPID, "music": "no.wav" }), 422, "", "no.wav"),
+        (
+            "/api/v1/agents/1001",
+            json!({ "number": "1001", "password_file": "/etc/passwd" }),
+            400,
+            "password_file",
+            "cannot refer to local files",
+        ),
+        (
+            "/api/v1/agents/1001",
+            json!({ "number": "1001", "password": "short" }),
+            400,
+            "password",
+            "8 to 256",
+        ),
+        (
+            "/api/v1/agents/1001",
+            json!({ "number": "1001", "phone": "sip" }),
+            400,
+            "phone",
+            "sip_password",
+        ),
+        ("/api/v1/applications/x", json!({ "sid": "x", "name": "a\u{0}b" }), 400, "", "\\u0000"),
+        (
+            "/api/v1/applications/x",
+            json!({ "sid": "x", "media": [{ "name": "a", "file": "/etc/passwd" }] }),
+            400,
+            "media[0].file",
+            "cannot refer to local files",
+        ),
+    ];
+    for (path, document, status, field, detail) in cases {
+        let got = put(&world, path, &document).await;
+        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+        assert_eq!(got.body["field"].as_str().unwrap_or(""), field, "{}", got.text);
+        assert!(got.body["detail"].as_str().unwrap().contains(detail), "{detail}: {}", got.text);
+        assert_eq!(world.get(path).await.status, StatusCode::NOT_FOUND);
+    }
+    let text = format!(
+        "accounts:\n  - sid: {ACCOUNT}\n    existing: true\n    queues: [{{ name: q, ring_s: 1 }}]\n"
+    );
+    let got = send(&world, Method::PUT, queue, &[("content-type", YAML)], &text).await;
+    let detail = got.body["detail"].as_str().unwrap();
+    assert!(detail.starts_with("document.yaml:4:33 accounts[0].queues[0].ring_s: "), "{detail}");
+    let foreign = text.replace(ACCOUNT, "other").replace("ring_s: 1", "ring_s: 10");
+    let got = send(&world, Method::PUT, queue, &[("content-type", YAML)], &foreign).await;
+    assert_eq!(got.status, StatusCode::BAD_REQUEST, "another account's: {}", got.text);
+}
+
+#[tokio::test]
+async fn account_cannot_change_operator_settings() {
+    let world = World::open().await;
+    create_examples(&world).await;
+    let caller_id = "/api/v1/caller-ids/01080001001";
+    let stored = world.get(caller_id).await.body["document"].clone();
+    let with = |document: &Value, field: &str, value: Value| {
+        let mut document = document.clone();
+        document[field] = value;
+        document
+    };
+    let application = format!("/api/v1/applications/{APPID}");
+    let own = world.get(&application).await.body["document"].clone();
+    let another = json!({ "number": "01080001009", "trunks": ["carrier-a"] });
+    let cases = [
+        (caller_id, with(&stored, "applications", json!([APPID])), 200),
+        (caller_id, with(&stored, "trunks", json!([])), 403),
+        ("/api/v1/caller-ids/01080001009", another, 403),
+        (&application, with(&own, "destinations", json!(["mobile"])), 200),
+        (&application, with(&own, "destinations", json!(["mobile", "landline"])), 200),
+        (&application, with(&own, "destinations", json!(["mobile", "foreign"])), 403),
+    ];
+    for (path, document, status) in cases {
+        let got = put(&world, path, &document).await;
+        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+        if status == 403 {
+            assert_eq!(got.body["code"], "operators_setting", "{}", got.text);
+        }
+    }
+    let refused = send(&world, Method::DELETE, caller_id, &[], "").await;
+    assert_eq!(refused.body["code"], "operators_setting", "{}", refused.text);
+}
+
+#[tokio::test]
+async fn next_apply_keeps_api_changes() {
+    let world = World::open().await;
+    write_prompt(&world.folder);
+    let path = format!("/api/v1/applications/{APPID}");
+    let before = world.get(&path).await.body;
+    assert_eq!(before["owner"], "file:tenants.yaml");
+    let mut document = before["document"].clone();
+    document["notice_url"] = json!("http://127.0.0.1:9000/changed");
+    let changed = put(&world, &path, &document).await;
+    let resource = &changed.body["resource"];
+    assert_eq!((&resource["owner"], &resource["secrets"]), (&before["owner"], &before["secrets"]));
+
+    let as_file = |text: &str| {
+        let file = documents::read("tenants.yaml", text, world.folder.path(), &|_| None).unwrap();
+        async { apply::plan(&world.app, &[file], PlanOptions::default()).await.unwrap() }
+    };
+    assert!(as_file(TENANTS).await.is_empty(), "the file has not changed");
+    let moved = TENANTS.replace("9000/cdr", "9000/moved");
+    assert!(as_file(&moved).await.has_open_conflicts(), "both sides have");
+
+    let refused = send(&world, Method::DELETE, &path, &[], "").await;
+    assert!(
+        refused.body["detail"].as_str().unwrap().contains("detach it first"),
+        "{}",
+        refused.text
+    );
+    let detached = send(&world, Method::POST, &format!("{path}/detach"), &[], "").await;
+    assert_eq!(detached.body["owner"], "console");
+    assert_eq!(detached.body["document"]["notice_url"], "http://127.0.0.1:9000/changed");
+    assert_eq!(send(&world, Method::DELETE, &path, &[], "").await.status, StatusCode::NO_CONTENT);
+    let media = format!("{path}/media/prompt1.wav");
+    assert_eq!(world.get(&media).await.status, StatusCode::NOT_FOUND, "its library went with it");
+}
+
+#[tokio::test]
+async fn media_document_must_refer_to_the_accounts_own_upload() {
+    let world = World::open().await;
+    let at = |appid: &str, name: &str| format!("/api/v1/media-documents/{appid}%2F{name}");
+    let prompt = at(APPID, "prompt1.wav");
+    let shown = world.get(&prompt).await;
+    assert_eq!(shown.body["owner"], "file:tenants.yaml", "{}", shown.text);
+    let yaml = send(&world, Method::GET, &prompt, &[("accept", YAML)], "").await.text;
+    let plan = plan(&world, &yaml).await;
+    assert!(plan.is_empty() && plan.problems.is_empty(), "{plan}\n{yaml}");
+    let again = send(&world, Method::PUT, &prompt, &[("content-type", YAML)], &yaml).await;
+    assert_eq!(again.body["resource"], shown.body, "{}", again.text);
+
+    let sha256 = &shown.body["document"]["sha256"];
+    let own = |name: &str| json!({ "name": name, "sha256": sha256 });
+    let unknown = json!({ "name": "prompt1.wav", "sha256": "0".repeat(64) });
+    let local_file = json!({ "name": "prompt1.wav", "file": "prompt.wav" });
+    let unnormalised = json!({ "name": "prompt1.wav", "sha256": sha256, "normalise": false });
+    for (name, document, status, field, detail) in [
+        ("prompt1.wav", unknown, 400, "sha256", "upload it"),
+        ("prompt1.wav", local_file, 400, "file", "upload it"),
+        ("prompt1.wav", own("other.wav"), 400, "", "other.wav"),
+        ("prompt1.wav", unnormalised, 200, "", ""),
+        ("copy.wav", own("copy.wav"), 201, "", ""),
+    ] {
+        let got = put(&world, &at(APPID, name), &document).await;
+        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+        assert_eq!(got.body["field"].as_str().unwrap_or(""), field, "{}", got.text);
+        assert!(got.body["detail"].as_str().unwrap_or("").contains(detail), "{}", got.text);
+    }
+    for (name, normalised) in [("prompt1.wav", false), ("copy.wav", true)] {
+        let media = world.get(&format!("/api/v1/applications/{APPID}/media/{name}")).await.body;
+        assert_eq!((&media["sha256"], &media["normalised"]), (sha256, &json!(normalised)));
+        assert!(media["lengthMs"].as_u64().unwrap() > 0, "{name} has its sound");
+    }
+    let (path, foreign) = (at("33", "taken.wav"), basic(OTHER, OTHER_TOKEN));
+    let taken = world.request(Method::PUT, &path, &foreign, own("taken.wav")).await;
+    assert_eq!(taken.body["field"], "sha256", "nobody has another's by its hash: {}", taken.text);
+}
+
+#[tokio::test]
+async fn application_is_created_once_and_its_secret_returned_once() {
+    let world = World::open().await;
+    let create = async |key: &str, body: &str| {
+        let headers = [("idempotency-key", key)];
+        send(&world, Method::POST, "/api/v1/applications", &headers, body).await
+    };
+    let created = create("k1", "{\"name\":\"shop\"}").await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
+    let sid = created.body["resource"]["key"].as_str().unwrap().to_owned();
+    assert_eq!(sid.len(), 32);
+    assert_eq!(created.body["minted"][0]["name"], "webhook_secret");
+    assert!(created.body["minted"][0]["secret"].as_str().unwrap().starts_with("whsec_"));
+
+    let again = create("k1", "{\"name\":\"shop\"}").await;
+    assert_eq!(
+        (again.status, again.header("idempotent-replayed")),
+        (StatusCode::CREATED, Some("true"))
+    );
+    assert_eq!(again.body, json!({ "resource": created.body["resource"] }), "without the secret");
+    assert_eq!(create("k1", "{}").await.body["code"], "idempotency_conflict");
+    assert_ne!(create("k2", "").await.body["resource"]["key"], json!(sid), "an empty body will do");
+    assert_eq!(create("k3", "{\"sid\":\"x\"}").await.body["field"], "sid");
+
+    let (resource_path, other) = tokio::join!(create("k4", "{}"), create("k4", "{}"));
+    assert_eq!((resource_path.status, other.status), (StatusCode::CREATED, StatusCode::CREATED));
+    assert_eq!(
+        resource_path.body["resource"], other.body["resource"],
+        "sent twice at once, it is one"
+    );
+
+    // In a file, `webhook_secret` is only an initial value. The API rejects it, or it would seem to
+    // have been applied.
+    let path = format!("/api/v1/applications/{sid}");
+    let other = json!({ "sid": sid, "webhook_secret": "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3" });
+    assert_eq!(put(&world, &path, &other).await.body["field"], "webhook_secret");
+}
+
+#[tokio::test]
+async fn agent_passwords_are_shown_as_placeholders_and_can_be_replaced() {
+    let world = World::open().await;
+    let path = "/api/v1/agents/1001";
+    let agent = json!({ "number": "1001", "phone": "sip", "password": "first-one", "sip_password": "of-the-phone" });
+    let created = put(&world, path, &agent).await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", created.text);
+    let secrets = |got: &HttpResponse| got.body["resource"]["secrets"].clone();
+    let first = secrets(&created);
+    assert!(first["password"]["set"] == true && first["sip_password"]["set"] == true, "{first}");
+    assert!(!created.text.contains("first-one") && !created.text.contains("of-the-phone"));
+
+    let shown = created.body["resource"]["document"].clone();
+    assert_eq!(secrets(&put(&world, path, &shown).await), first, "left out, they stay");
+    let mut with_placeholders = shown.clone();
+    with_placeholders["password"] = first["password"].clone();
+    assert_eq!(
+        secrets(&put(&world, path, &with_placeholders).await),
+        first,
+        "sent back, they stay"
+    );
+    with_placeholders["password"] = json!("second-one");
+    let second = secrets(&put(&world, path, &with_placeholders).await);
+    assert_ne!(second["password"], first["password"]);
+    assert_eq!(second["sip_password"], first["sip_password"]);
+    with_placeholders["password"] = json!({ "set": false });
+    assert_eq!(secrets(&put(&world, path, &with_placeholders).await)["password"], Value::Null);
+
+    // Another agent's placeholders are rejected: the new agent has no password to keep.
+    with_placeholders["number"] = json!("1002");
+    with_placeholders["sip_password"] = first["sip_password"].clone();
+    let copied = put(&world, "/api/v1/agents/1002", &with_placeholders).await;
+    assert_eq!(copied.status, StatusCode::BAD_REQUEST, "{}", copied.text);
+    assert_eq!(copied.body["field"], "sip_password");
+}
+
+#[tokio::test]
+async fn operator_manages_accounts_trunks_and_routes() {
+    let world = World::open().await;
+    let token = format!("Bearer {}", world.operator_token());
+    let send_as_operator = async |method: Method, path: &str, body: Value| {
+        world.request(method, path, &token, body).await
+    };
+    let account =
+        send_as_operator(Method::POST, "/api/v1/accounts", json!({ "name": "New" })).await;
+    assert_eq!(account.status, StatusCode::CREATED, "{}", account.text);
+    let sid = account.body["resource"]["key"].as_str().unwrap();
+    let minted = account.body["minted"][0]["secret"].as_str().unwrap();
+    let own =
+        world.request(Method::GET, "/api/v1/applications", &basic(sid, minted), Value::Null).await;
+    assert_eq!(own.body, json!({ "resources": [] }), "its token opens it: {}", own.text);
+    let all = send_as_operator(Method::GET, "/api/v1/accounts", Value::Null).await;
+    assert_eq!(all.body["resources"].as_array().unwrap().len(), 4);
+
+    let route = json!({ "prefix": "+86139", "trunks": ["carrier-b"] });
+    let dangling = send_as_operator(Method::PUT, "/api/v1/routes/%2B86139", route.clone()).await;
+    assert_eq!(dangling.body["code"], "unknown_reference", "{}", dangling.text);
+    let trunk = json!({ "name": "carrier-b", "uri": "sip:127.0.0.1:5072" });
+    let trunk = send_as_operator(Method::PUT, "/api/v1/trunk-documents/carrier-b", trunk).await;
+    assert_eq!(trunk.status, StatusCode::CREATED, "{}", trunk.text);
+    let routed = send_as_operator(Method::PUT, "/api/v1/routes/%2B86139", route).await;
+    assert_eq!(routed.status, StatusCode::CREATED, "{}", routed.text);
+    let used =
+        send_as_operator(Method::DELETE, "/api/v1/trunk-documents/carrier-b", Value::Null).await;
+    assert_eq!(used.body["code"], "resource_in_use", "{}", used.text);
+    assert!(used.body["detail"].as_str().unwrap().contains("route +86139"), "{}", used.text);
+}
+
+#[tokio::test]
+async fn account_manages_only_its_own_sub_accounts() {
+    let world = World::open().await;
+    create_sub_account(&world).await;
+    let path = "/api/v1/sub-accounts";
+    let all = world.get(path).await;
+    let keys: Vec<&Value> =
+        all.body["resources"].as_array().unwrap().iter().map(|row| &row["key"]).collect();
+    assert_eq!(keys, ["branch"], "neither itself nor the others");
+    let minted = send(&world, Method::POST, path, &[], "{\"name\":\"Shop\"}").await;
+    assert_eq!(minted.body["resource"]["document"]["parent"], ACCOUNT, "{}", minted.text);
+    assert_eq!(minted.body["minted"][0]["name"], "token");
+
+    for (key, document, status) in [
+        ("other", json!({ "sid": "other", "parent": ACCOUNT }), 404),
+        (ACCOUNT, json!({ "sid": ACCOUNT, "name": "me" }), 404),
+        ("branch", json!({ "sid": "branch" }), 200),
+        ("branch", json!({ "sid": "branch", "parent": "other" }), 403),
+        ("mine", json!({ "sid": "mine", "parent": "other" }), 403),
+    ] {
+        let got = put(&world, &format!("{path}/{key}"), &document).await;
+        assert_eq!(got.status.as_u16(), status, "{document}: {}", got.text);
+    }
+    let gone = send(&world, Method::DELETE, &format!("{path}/branch"), &[], "").await;
+    assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", gone.text);
+}
+
+#[tokio::test]
+async fn deleted_accounts_sid_cannot_be_reused() {
+    let world = World::open().await;
+    let (editor, kind) =
+        (ResourceEditor::from(&Operator::authenticated("test")), ResourceKind::Account);
+    let document = SubmittedDocument::Json(json!({ "sid": "gone" }).as_object().unwrap().clone());
+    resources::put(&world.app, &editor, kind, "gone", document, Precondition::Unconditional)
+        .await
+        .unwrap();
+    resources::delete(&world.app, &editor, kind, "gone", Precondition::Unconditional)
+        .await
+        .unwrap();
+    create_sub_account(&world).await;
+    send(&world, Method::DELETE, "/api/v1/sub-accounts/branch", &[], "").await;
+
+    let refused = async |sid: &str| {
+        let document = json!({ "sid": sid, "parent": ACCOUNT });
+        let got = put(&world, &format!("/api/v1/sub-accounts/{sid}"), &document).await;
+        assert_eq!(got.status, StatusCode::NOT_FOUND, "{sid}: {}", got.text);
+        got.body["detail"].as_str().unwrap().replace(sid, "")
+    };
+    let expected_detail = refused("other").await;
+    assert_eq!(refused("gone").await, expected_detail, "nobody learns whether there is one");
+    assert_eq!(refused("branch").await, expected_detail, "not even one's own");
+    let gone = world.get("/api/v1/sub-accounts/never").await;
+    assert_eq!(gone.body["detail"].as_str().unwrap().replace("never", ""), expected_detail);
+}

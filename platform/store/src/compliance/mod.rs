@@ -1,0 +1,4 @@
+//! Do-not-call lists and caller-ID history.
+
+pub mod caller_ids;
+pub mod do_not_call;

@@ -1,0 +1,4 @@
+//! Configuration documents and audio files.
+
+pub mod media_blobs;
+pub mod resources;

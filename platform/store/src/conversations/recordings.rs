@@ -1,0 +1,432 @@
+//! Recording metadata: owner, state and file location. A row outlives its file, so that a link can
+//! report that the recording was deleted.
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId};
+
+use crate::db::compare;
+use crate::entity::conversations::recording::{ActiveModel, Column, Entity, Model};
+use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
+
+/// The state of a recording: writing → ready → deleted, or writing → failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum RecordingState {
+    Writing,
+    /// The file is complete and can be downloaded.
+    Ready,
+    /// No file was produced.
+    Failed,
+    Deleted,
+}
+
+impl RecordingState {
+    const ALL: [Self; 4] = [Self::Writing, Self::Ready, Self::Failed, Self::Deleted];
+
+    /// Returns the name used in the database and the API.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Writing => "writing",
+            Self::Ready => "ready",
+            Self::Failed => "failed",
+            Self::Deleted => "deleted",
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum RecordingLocation {
+    /// In the recording node's directory.
+    Disk,
+    ObjectStore,
+}
+
+impl RecordingLocation {
+    const ALL: [Self; 2] = [Self::Disk, Self::ObjectStore];
+
+    /// Returns the stored name.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Disk => "disk",
+            Self::ObjectStore => "objects",
+        }
+    }
+}
+
+/// A recording that is about to start.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewRecording {
+    pub id: RecordingId,
+    pub account: AccountId,
+    pub application: ApplicationId,
+    pub conversation: ConversationId,
+    /// The recording node.
+    pub node: String,
+    /// The file's path under the directory or bucket prefix: `{node}/{day}/{file}`.
+    pub key: String,
+    pub created_at: Micros,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Recording {
+    /// The fields set when the recording started.
+    pub initial: NewRecording,
+    pub state: RecordingState,
+    pub location: RecordingLocation,
+    pub ready_at: Option<Micros>,
+    pub deleted_at: Option<Micros>,
+    pub duration_ms: u64,
+    pub bytes: u64,
+    /// Audio that could not be written in time and is silent in the file.
+    pub lost_ms: u64,
+    /// Why the file is missing or incomplete.
+    pub failure: Option<String>,
+}
+
+/// The result of a recording.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RecordingEnd {
+    pub at: Micros,
+    pub duration_ms: u64,
+    /// The file size. 0 means that there is no file and the recording failed.
+    pub bytes: u64,
+    /// Audio that could not be written in time.
+    pub lost_ms: u64,
+    pub failure: Option<String>,
+}
+
+/// A filter for listing recordings. All conditions must match.
+#[derive(Debug, Clone, Default)]
+pub struct RecordingFilter {
+    pub application: Option<ApplicationId>,
+    pub conversation: Option<ConversationId>,
+    pub created: TimeRange,
+}
+
+impl TryFrom<Model> for Recording {
+    type Error = StoreError;
+
+    fn try_from(row: Model) -> Result<Self, StoreError> {
+        let undecodable = |detail: String| StoreError::Undecodable { table: "recording", detail };
+        let state = RecordingState::ALL.into_iter().find(|state| state.as_str() == row.state);
+        let location =
+            RecordingLocation::ALL.into_iter().find(|location| location.as_str() == row.place);
+        Ok(Self {
+            state: state.ok_or_else(|| undecodable(format!("the state {:?}", row.state)))?,
+            location: location.ok_or_else(|| undecodable(format!("the place {:?}", row.place)))?,
+            initial: NewRecording {
+                id: RecordingId::new(row.id),
+                account: AccountId::new(row.account),
+                application: ApplicationId::new(row.application),
+                conversation: ConversationId::new(row.conversation_id),
+                node: row.node,
+                key: row.key,
+                created_at: Micros(row.created_at),
+            },
+            ready_at: row.ready_at.map(Micros),
+            deleted_at: row.deleted_at.map(Micros),
+            duration_ms: row.duration_ms.unsigned_abs(),
+            bytes: row.octets.unsigned_abs(),
+            lost_ms: row.lost_ms.unsigned_abs(),
+            failure: row.failure,
+        })
+    }
+}
+
+fn from_rows(rows: Vec<Model>) -> Result<Vec<Recording>, StoreError> {
+    rows.into_iter().map(Recording::try_from).collect()
+}
+
+fn saturating_i64(value: u64) -> i64 {
+    i64::try_from(value).unwrap_or(i64::MAX)
+}
+
+/// Stores a recording that is about to start.
+///
+/// # Errors
+/// [`StoreError::Conflict`] if the ID exists.
+pub async fn insert(tx: &impl ConnectionTrait, new: &NewRecording) -> Result<(), StoreError> {
+    let row = ActiveModel {
+        id: Set(new.id.to_string()),
+        account: Set(new.account.to_string()),
+        application: Set(new.application.to_string()),
+        conversation_id: Set(new.conversation.to_string()),
+        node: Set(new.node.clone()),
+        state: Set(RecordingState::Writing.as_str().to_owned()),
+        place: Set(RecordingLocation::Disk.as_str().to_owned()),
+        key: Set(new.key.clone()),
+        created_at: Set(new.created_at.0),
+        ready_at: Set(None),
+        deleted_at: Set(None),
+        duration_ms: Set(0),
+        octets: Set(0),
+        lost_ms: Set(0),
+        failure: Set(None),
+    };
+    Entity::insert(row).exec_without_returning(tx).await?;
+    Ok(())
+}
+
+/// Deletes the row of a recording that never started.
+pub async fn discard(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+) -> Result<(), StoreError> {
+    Entity::delete_many()
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Writing.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
+}
+
+/// Stores a recording's result. Returns false, changing nothing, if it already has one.
+pub async fn end(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    end: &RecordingEnd,
+) -> Result<bool, StoreError> {
+    let state = if end.bytes > 0 { RecordingState::Ready } else { RecordingState::Failed };
+    let changed = Entity::update_many()
+        .col_expr(Column::State, Expr::value(state.as_str()))
+        .col_expr(Column::ReadyAt, Expr::value(Some(end.at.0)))
+        .col_expr(Column::DurationMs, Expr::value(saturating_i64(end.duration_ms)))
+        .col_expr(Column::Octets, Expr::value(saturating_i64(end.bytes)))
+        .col_expr(Column::LostMs, Expr::value(saturating_i64(end.lost_ms)))
+        .col_expr(Column::Failure, Expr::value(end.failure.clone()))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Writing.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(changed.rows_affected == 1)
+}
+
+/// Marks a recording as deleted. Returns false if it was not in the ready state.
+pub async fn mark_deleted(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    now: Micros,
+) -> Result<bool, StoreError> {
+    let changed = Entity::update_many()
+        .col_expr(Column::State, Expr::value(RecordingState::Deleted.as_str()))
+        .col_expr(Column::DeletedAt, Expr::value(Some(now.0)))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Ready.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(changed.rows_affected == 1)
+}
+
+/// Marks a recording as deleted because its file is missing from the node's disk; `reason`
+/// describes how this was detected. Returns false, changing nothing, if it has since been moved or
+/// deleted.
+pub async fn mark_missing(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    now: Micros,
+    reason: &str,
+) -> Result<bool, StoreError> {
+    let changed = Entity::update_many()
+        .col_expr(Column::State, Expr::value(RecordingState::Deleted.as_str()))
+        .col_expr(Column::DeletedAt, Expr::value(Some(now.0)))
+        .col_expr(Column::Failure, Expr::value(Some(reason)))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Ready.as_str()))
+        .filter(Column::Place.eq(RecordingLocation::Disk.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(changed.rows_affected == 1)
+}
+
+/// Updates the file's location. Returns false, changing nothing, if the recording is not in the
+/// ready state, in which case the file is not needed.
+pub async fn mark_moved(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    location: RecordingLocation,
+) -> Result<bool, StoreError> {
+    let changed = Entity::update_many()
+        .col_expr(Column::Place, Expr::value(location.as_str()))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Ready.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(changed.rows_affected == 1)
+}
+
+pub async fn get(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+) -> Result<Option<Recording>, StoreError> {
+    Entity::find_by_id(id.as_str())
+        .filter(Column::Account.eq(account.as_str()))
+        .one(connection)
+        .await?
+        .map(Recording::try_from)
+        .transpose()
+}
+
+/// Returns a conversation's first recording.
+pub async fn for_conversation(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversation: &ConversationId,
+) -> Result<Option<Recording>, StoreError> {
+    Entity::find()
+        .filter(Column::ConversationId.eq(conversation.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .order_by_asc(Column::CreatedAt)
+        .order_by_asc(Column::Id)
+        .one(connection)
+        .await?
+        .map(Recording::try_from)
+        .transpose()
+}
+
+/// Returns the recordings of these conversations, oldest first.
+pub async fn for_conversations(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversations: &[ConversationId],
+) -> Result<Vec<Recording>, StoreError> {
+    if conversations.is_empty() {
+        return Ok(Vec::new());
+    }
+    let rows = Entity::find()
+        .filter(compare::keys_in_account(
+            Column::ConversationId,
+            conversations.iter().map(ConversationId::as_str),
+            Column::Account,
+            account.as_str(),
+        ))
+        .order_by_asc(Column::CreatedAt)
+        .order_by_asc(Column::Id)
+        .all(connection)
+        .await?;
+    rows.into_iter().map(Recording::try_from).collect()
+}
+
+/// Lists the account's recordings, newest first.
+pub async fn list(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: &RecordingFilter,
+    page: &PageRequest,
+) -> Result<Page<Recording>, StoreError> {
+    let mut find = Entity::find()
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(compare::within(Column::CreatedAt, filter.created));
+    if let Some(application) = &filter.application {
+        find = find.filter(Column::Application.eq(application.as_str()));
+    }
+    if let Some(conversation) = &filter.conversation {
+        find = find.filter(Column::ConversationId.eq(conversation.as_str()));
+    }
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
+    Ok(Page::from_rows(from_rows(rows)?, page, |row| Cursor {
+        at: row.initial.created_at,
+        id: row.initial.id.to_string(),
+    }))
+}
+
+/// Cross-tenant operations.
+pub mod platform_side {
+    use sea_orm::Select;
+    use sea_orm::sea_query::ExprTrait as _;
+
+    use super::{
+        AccountId, ApplicationId, Column, ColumnTrait, ConnectionTrait, Entity, EntityTrait,
+        Micros, QueryFilter, QueryOrder, QuerySelect, Recording, RecordingId, RecordingLocation,
+        RecordingState, StoreError, from_rows,
+    };
+
+    /// Returns the recording named by a signed link, whose signature replaces the account check.
+    pub async fn get(
+        connection: &impl ConnectionTrait,
+        id: &RecordingId,
+    ) -> Result<Option<Recording>, StoreError> {
+        let row = Entity::find_by_id(id.as_str()).one(connection).await?;
+        row.map(Recording::try_from).transpose()
+    }
+
+    /// Returns the node's recordings that are still in the writing state.
+    pub async fn unfinished(
+        connection: &impl ConnectionTrait,
+        node: &str,
+    ) -> Result<Vec<Recording>, StoreError> {
+        let rows = Entity::find()
+            .filter(Column::State.eq(RecordingState::Writing.as_str()))
+            .filter(Column::Node.eq(node))
+            .order_by_asc(Column::CreatedAt)
+            .all(connection)
+            .await?;
+        from_rows(rows)
+    }
+
+    /// Returns the ready recordings on a node's disk, oldest first, starting after `after`.
+    pub async fn on_disk(
+        connection: &impl ConnectionTrait,
+        node: &str,
+        after: Option<(Micros, &RecordingId)>,
+        limit: u64,
+    ) -> Result<Vec<Recording>, StoreError> {
+        let find = Entity::find()
+            .filter(Column::State.eq(RecordingState::Ready.as_str()))
+            .filter(Column::Place.eq(RecordingLocation::Disk.as_str()))
+            .filter(Column::Node.eq(node));
+        page(connection, find, after, limit).await
+    }
+
+    async fn page(
+        connection: &impl ConnectionTrait,
+        mut find: Select<Entity>,
+        after: Option<(Micros, &RecordingId)>,
+        limit: u64,
+    ) -> Result<Vec<Recording>, StoreError> {
+        if let Some((at, id)) = after {
+            let later = Column::CreatedAt.gt(at.0);
+            let same = Column::CreatedAt.eq(at.0).and(Column::Id.gt(id.as_str()));
+            find = find.filter(later.or(same));
+        }
+        let rows = find
+            .order_by_asc(Column::CreatedAt)
+            .order_by_asc(Column::Id)
+            .limit(limit)
+            .all(connection)
+            .await?;
+        from_rows(rows)
+    }
+
+    /// Returns the ready recordings in `location` that started before `before`, for one application
+    /// or for all. They are listed oldest first, starting after `after`.
+    pub async fn created_before(
+        connection: &impl ConnectionTrait,
+        location: RecordingLocation,
+        owner: Option<(&AccountId, &ApplicationId)>,
+        before: Micros,
+        after: Option<(Micros, &RecordingId)>,
+        limit: u64,
+    ) -> Result<Vec<Recording>, StoreError> {
+        let mut find = Entity::find()
+            .filter(Column::State.eq(RecordingState::Ready.as_str()))
+            .filter(Column::Place.eq(location.as_str()))
+            .filter(Column::CreatedAt.lt(before.0));
+        if let Some((account, application)) = owner {
+            find = find
+                .filter(Column::Account.eq(account.as_str()))
+                .filter(Column::Application.eq(application.as_str()));
+        }
+        page(connection, find, after, limit).await
+    }
+}

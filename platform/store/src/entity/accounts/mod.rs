@@ -1,0 +1,9 @@
+//! The tables of users and credentials.
+
+pub(crate) mod audit;
+pub(crate) mod credential;
+pub(crate) mod invitation;
+pub(crate) mod letter;
+pub(crate) mod session;
+pub(crate) mod signing_key;
+pub(crate) mod user_fact;

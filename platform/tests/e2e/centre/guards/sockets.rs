@@ -1,0 +1,50 @@
+//! One client cannot exhaust a node's connections.
+
+use serde_json::json;
+use tokio_tungstenite::tungstenite::Error;
+
+use crate::support::centre::{self, A};
+use crate::support::clients::conversations::ConversationWorld;
+use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::records::text;
+
+async fn start_centre() -> ConversationWorld {
+    centre::start(json!({ "agents": [A.document(json!({ "password": PASSWORD }))] })).await
+}
+
+#[tokio::test]
+async fn an_address_holds_few_sockets_that_have_not_authenticated() {
+    let ConversationWorld { world, .. } = &start_centre().await;
+    let (mut page, _) = Page::open(&world.node, A).await.unwrap();
+    let mut silent = Vec::new();
+    let refusal = loop {
+        match Page::connect(&world.node, "/cti").await {
+            Ok(socket) => silent.push(socket),
+            Err(error) => break *error,
+        }
+        assert!(silent.len() < 300, "no socket was refused");
+    };
+    assert!(matches!(&refusal, Error::Http(reply) if reply.status() == 429), "{refusal}");
+    assert!(silent.len() >= 128, "an authenticated socket does not count");
+    page.request("ping", json!({})).await.unwrap();
+    assert_eq!(world.api.get("/api/v1/wallboard").await.status, 200);
+
+    let mut last = silent.pop().unwrap();
+    last.request("auth", Page::auth(A, &json!({ "pwd": PASSWORD }))).await.unwrap();
+    Page::connect(&world.node, "/cti").await.expect("its slot is free again");
+}
+
+#[tokio::test]
+async fn a_new_sip_socket_replaces_the_pages_old_one() {
+    let ConversationWorld { world, .. } = &start_centre().await;
+    let (mut page, state) = Page::open(&world.node, A).await.unwrap();
+    let address = text(&state, "wsAddr");
+    let path = &address[address.find("/sip/").unwrap()..];
+    let mut old = Page::connect(&world.node, path).await.unwrap();
+    let mut new = Page::connect(&world.node, path).await.unwrap();
+    tokio::select! {
+        _ = old.until(|_| false) => {}
+        _ = new.until(|_| false) => panic!("the new socket was closed"),
+        _ = page.until(|_| false) => panic!("the CTI socket was closed"),
+    }
+}

@@ -1,0 +1,178 @@
+//! One contact centre, used through every node of a cluster.
+
+#![expect(clippy::unwrap_used, reason = "tests")]
+
+use reqwest::Method;
+use serde_json::json;
+
+use crate::support::audio::audio_receiver::{AudioReceiver as _, connected};
+use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, dial, wait_for_conversation};
+use crate::support::clients::agent::Agent;
+use crate::support::clients::conversations::ConversationWorld;
+use crate::support::clients::page::{PASSWORD, Page};
+use crate::support::node::Node;
+use crate::support::phones::handsets::CALLER_HZ;
+use crate::support::records::text;
+use crate::support::servers::bot::{BOT_HZ, Bot};
+use crate::support::servers::postgres::Server;
+use crate::support::{POLL_INTERVAL, TIMEOUT};
+
+/// Starts two nodes. The first is the account's home, and `world.api` points at the second.
+async fn two_nodes(server: &Server) -> (ConversationWorld, Node) {
+    let settings =
+        json!({ "database": { "url": server.database().await }, "calls": { "drain_s": 120 } });
+    let supervisor =
+        json!({ "email": "lead@example.com", "password": PASSWORD, "role": "supervisor" });
+    let account = json!({
+        "users": [supervisor],
+        "queues": [centre::queue(json!({ "wrap_up_s": 0 }))],
+        "agents": [
+            A.document(json!({ "password": PASSWORD })),
+            B.document(json!({ "password": PASSWORD, "user": "lead@example.com" })),
+        ],
+    });
+    let mut setup = centre::start_configured(&settings, account, |_| {}).await;
+    Agent::new(&setup.world, A).wait_for("agentNo", A.number).await;
+    let second = setup.world.node.add_second().await;
+    setup.world.api = second.api();
+    (setup, second)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_voicemail_is_deleted_through_another_node() {
+    let server = Server::start().await;
+    let settings = json!({ "database": { "url": server.database().await } });
+    let voicemail = json!({ "say": centre::say(centre::PROMPT), "max_s": 5, "next": "end" });
+    let steps = json!({ "start": { "voicemail": voicemail }, "end": { "hang_up": {} } });
+    let account = json!({ "flows": [centre::flow(steps)] });
+    let ConversationWorld { world, .. } =
+        &centre::start_configured(&settings, account, |_| {}).await;
+    let (second, _caller) = (world.node.add_second().await, dial(world, 0, json!({})).await);
+    let (api, path) = (second.api(), "/api/v1/voicemails");
+    let inbox = api.poll(path, |inbox| inbox["voicemails"][0].is_object()).await;
+    let message = format!("{path}/{}", text(&inbox["voicemails"][0], "recordingId"));
+    let reply = api.send(Method::DELETE, &message, None).await;
+    assert_eq!(reply.status, 204, "{reply:?}");
+    assert_eq!(world.api.get(path).await.body["voicemails"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn callers_and_agents_on_different_nodes_share_one_queue() {
+    let server = Server::start().await;
+    let (ConversationWorld { world, .. }, second) = &two_nodes(&server).await;
+    let first_caller = dial(world, 0, json!({ "address": second.sip() })).await;
+    first_caller.has_heard(MUSIC.hz).await;
+    let second_caller = dial(world, 1, json!({})).await;
+    second_caller.has_heard(MUSIC.hz).await;
+    world.api.poll("/api/v1/wallboard", |board| board["queues"][0]["waiting"] == 2).await;
+
+    let (a, b) = (A.answering_phone(world).await, B.answering_phone(world).await);
+    let (mut page, _) = Page::open(second, A).await.unwrap();
+    page.request("login", json!({})).await.unwrap();
+    let event = page.until(|frame| frame["name"] == "call").await.unwrap();
+    assert_eq!(event["data"]["userNumber"], CUSTOMERS[0]);
+    connected((&first_caller, CALLER_HZ), (&a, A.hz)).await;
+    second_caller.hang_up().await;
+    wait_for_conversation(world, "from", CUSTOMERS[1]).await.wait_for_cdr().await;
+
+    let supervisor = Agent::login(world, B).await;
+    supervisor.act_with("monitor", json!({ "agentNo": A.number })).await;
+    b.hears_only(&[CALLER_HZ, A.hz]).await;
+    supervisor.act("hangup").await;
+    supervisor.wait_for("activity", "ready").await;
+    page.request("transfer", json!({ "agentNo": B.number })).await.unwrap();
+    first_caller.hears_only(&[B.hz]).await;
+    first_caller.hang_up().await;
+    wait_for_conversation(world, "from", CUSTOMERS[0]).await.wait_for_cdr().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
+    let server = Server::start().await;
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
+    {
+        let world = &world;
+        let a = A.answering_phone(world).await;
+        let (mut page, _) = Page::open(&second, A).await.unwrap();
+        page.request("login", json!({})).await.unwrap();
+        let talking = dial(world, 0, json!({})).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        let waiting = dial(world, 1, json!({})).await;
+        waiting.has_heard(MUSIC.hz).await;
+
+        world.node.process().signal("TERM");
+        while !world.node.log().contains("handed a contact centre over") {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        // This call arrives at the draining node and is queued at its successor.
+        let later = dial(world, 2, json!({})).await;
+        later.has_heard(MUSIC.hz).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        assert_eq!(a.count("invite"), 1, "the agent is offered no second call");
+
+        Agent::new(world, A).act("hangup").await;
+        waiting.hears_only(&[A.hz]).await;
+        later.hears_only(&[MUSIC.hz]).await;
+        waiting.hang_up().await;
+        later.hears_only(&[A.hz]).await;
+        assert_eq!(page.until(|_| false).await, None, "the page is told to reconnect");
+        let (_, state) = Page::open(&second, A).await.unwrap();
+        assert_eq!(state["workStatus"], "1");
+        assert_eq!(a.count("invite"), 3);
+    }
+    // Only wait: a second SIGTERM would stop the node at once.
+    while world.node.exited().is_none() {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    assert!(world.node.exited().unwrap().success());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn agents_survive_their_home_node_and_get_no_second_call() {
+    let server = Server::start().await;
+    let (ConversationWorld { mut world, _library }, second) = two_nodes(&server).await;
+    {
+        let a = A.answering_phone(&world).await;
+        Agent::login(&world, A).await;
+        let talking = dial(&world, 0, json!({})).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        Agent::login(&world, B).await;
+    }
+    world.node.kill_9();
+    let deadline = std::time::Instant::now() + TIMEOUT;
+    while Page::open(&second, B).await.is_none() {
+        assert!(std::time::Instant::now() < deadline, "the account got no new home");
+        tokio::time::sleep(POLL_INTERVAL * 10).await;
+    }
+    let (a, b) = (A.answering_phone(&world).await, B.answering_phone(&world).await);
+    let caller = dial(&world, 1, json!({ "address": second.sip() })).await;
+    connected((&caller, CALLER_HZ), (&b, B.hz)).await;
+    let waiting = dial(&world, 2, json!({ "address": second.sip() })).await;
+    waiting.has_heard(MUSIC.hz).await;
+    assert_eq!(a.count("invite"), 1, "the agent in the dead node's call stays busy");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn another_node_starts_and_stops_a_media_stream() {
+    let (server, bot) = (Server::start().await, Bot::start().await);
+    let (ConversationWorld { world, .. }, _second) = &two_nodes(&server).await;
+    let caller = dial(world, 0, json!({})).await;
+    caller.has_heard(MUSIC.hz).await;
+    let call = wait_for_conversation(world, "from", CUSTOMERS[0]).await;
+    let streams = format!("/api/v1/conversations/{}/streams", call.sid);
+
+    let started = world.api.send(Method::POST, &streams, Some(&json!({ "url": bot.url() }))).await;
+    assert_eq!(started.status, 201, "{started:?}");
+    let session = bot.session(0).await;
+    session.hears("inbound", CALLER_HZ).await;
+    session.send_tone(100, "long");
+    caller.hears_only(&[BOT_HZ]).await;
+
+    session.send(json!({ "event": "clear" }));
+    let stop = format!("{streams}/{}/stop", text(&started.body, "streamSid"));
+    let to = json!({ "to": { "queue": "support" } });
+    assert_eq!(world.api.send(Method::POST, &stop, Some(&to)).await.status, 204);
+    session.wait_for("stop", 0).await;
+    caller.hears_only(&[MUSIC.hz]).await;
+    assert_eq!(bot.connections(), 1);
+}

@@ -1,0 +1,94 @@
+//! Assigns all of an owner's legs to one shard, so that they can hear each other.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use yunling_switch_contract::Owner;
+
+/// The shard of each owner that has legs.
+#[derive(Debug, Default)]
+pub(crate) struct ShardAffinity(Mutex<HashMap<Owner, Assignment>>);
+
+#[derive(Debug)]
+struct Assignment {
+    shard: usize,
+    legs: usize,
+}
+
+/// Keeps an owner on its shard until dropped.
+#[derive(Debug)]
+pub(crate) struct ShardLease {
+    owner: Owner,
+    shard: usize,
+    affinity: Arc<ShardAffinity>,
+}
+
+impl ShardAffinity {
+    /// Returns a lease on the owner's shard, calling `choose` if it has none yet. Returns `None` if
+    /// `choose` does.
+    pub(crate) fn assign(
+        self: &Arc<Self>,
+        owner: Owner,
+        choose: impl FnOnce() -> Option<usize>,
+    ) -> Option<ShardLease> {
+        let mut assignments = self.0.lock();
+        let shard = match assignments.get_mut(&owner) {
+            Some(assignment) => {
+                assignment.legs += 1;
+                assignment.shard
+            }
+            None => {
+                let shard = choose()?;
+                assignments.insert(owner, Assignment { shard, legs: 1 });
+                shard
+            }
+        };
+        Some(ShardLease { owner, shard, affinity: Arc::clone(self) })
+    }
+
+    /// The owner's shard, if it has any legs.
+    pub(crate) fn shard_of(&self, owner: Owner) -> Option<usize> {
+        self.0.lock().get(&owner).map(|assignment| assignment.shard)
+    }
+}
+
+impl ShardLease {
+    pub(crate) fn shard(&self) -> usize {
+        self.shard
+    }
+}
+
+impl Drop for ShardLease {
+    fn drop(&mut self) {
+        let mut assignments = self.affinity.0.lock();
+        if let Some(assignment) = assignments.get_mut(&self.owner) {
+            assignment.legs -= 1;
+            if assignment.legs == 0 {
+                assignments.remove(&self.owner);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_owners_legs_stay_together_until_the_last_has_gone() {
+        let affinity = Arc::<ShardAffinity>::default();
+        let one = affinity.assign(Owner(1), || Some(3)).unwrap();
+        let two = affinity.assign(Owner(1), || panic!("it is settled")).unwrap();
+        assert_eq!((one.shard(), two.shard()), (3, 3));
+        assert_eq!(affinity.assign(Owner(2), || Some(5)).unwrap().shard(), 5);
+        drop(one);
+        assert_eq!(affinity.assign(Owner(1), || panic!("one is left")).unwrap().shard(), 3);
+        assert_eq!((affinity.shard_of(Owner(1)), affinity.shard_of(Owner(9))), (Some(3), None));
+        drop(two);
+        assert_eq!(affinity.assign(Owner(1), || Some(7)).unwrap().shard(), 7);
+        assert!(affinity.0.lock().is_empty());
+        assert!(affinity.assign(Owner(1), || None).is_none());
+    }
+}
