@@ -28,7 +28,7 @@ class Generated(ClientTest):
         self.assertEqual([one for one in report["problems"] if "example" in one["ruleId"]], [])
 
     def test_java(self):
-        guide = (ROOT / "docs/guides/en/first-notice.md").read_text("utf-8").replace("\\\n", "")
+        guide = (ROOT / "docs/guides/first-notice.md").read_text("utf-8").replace("\\\n", "")
         command = re.search(r"^openapi-generator-cli .*", guide, re.M)[0]
         self.execute(*shlex.split(command.replace("$YUNLING/openapi.json", f"'{DOCUMENT}'")))
         sources = list(self.folder.glob("yunling-java/src/main/**/*.java"))

@@ -1,5 +1,5 @@
-//! The guides at `/docs/guides`: the Markdown files in docs/guides, rendered with this server's
-//! address in their commands.
+//! The guides at `/docs/guides`: the Markdown files in docs/guides and docs/zh/guides, rendered
+//! with this server's address in their commands.
 
 use std::fmt::Write as _;
 
@@ -35,10 +35,10 @@ struct Locale {
 }
 
 macro_rules! guide {
-    ($lang:literal, $name:literal) => {
+    ($dir:literal, $name:literal) => {
         Guide {
             name: $name,
-            text: include_str!(concat!("../../../../docs/guides/", $lang, "/", $name, ".md")),
+            text: include_str!(concat!("../../../../docs/", $dir, "/", $name, ".md")),
         }
     };
 }
@@ -50,11 +50,11 @@ const LOCALES: [Locale; 2] = [
         reference_label: "接口文档",
         errors_label: "错误码",
         guides: [
-            guide!("zh", "first-notice"),
-            guide!("zh", "callbacks"),
-            guide!("zh", "click-to-call"),
-            guide!("zh", "campaigns"),
-            guide!("zh", "phonekit"),
+            guide!("zh/guides", "first-notice"),
+            guide!("zh/guides", "callbacks"),
+            guide!("zh/guides", "click-to-call"),
+            guide!("zh/guides", "campaigns"),
+            guide!("zh/guides", "phonekit"),
         ],
     },
     Locale {
@@ -63,11 +63,11 @@ const LOCALES: [Locale; 2] = [
         reference_label: "API reference",
         errors_label: "Error codes",
         guides: [
-            guide!("en", "first-notice"),
-            guide!("en", "callbacks"),
-            guide!("en", "click-to-call"),
-            guide!("en", "campaigns"),
-            guide!("en", "phonekit"),
+            guide!("guides", "first-notice"),
+            guide!("guides", "callbacks"),
+            guide!("guides", "click-to-call"),
+            guide!("guides", "campaigns"),
+            guide!("guides", "phonekit"),
         ],
     },
 ];
