@@ -9,11 +9,11 @@ services:
     # The image needs bash, and a glibc at least as new as that of the build machine.
     image: ${YUNLING_IMAGE:-debian:bookworm-slim}
     command: ["/usr/local/bin/yunling", "serve", "--config", "/etc/yunling/yunling.yaml"]
-    # Host networking: a range of thousands of RTP ports does not go through a port mapping well,
-    # and SIP must see the carriers' true addresses.
+    # Host networking: port mapping handles thousands of RTP ports poorly,
+    # and SIP must see the carriers' real addresses.
     network_mode: host
     restart: unless-stopped
-    # calls.drain_s of yunling.yaml, and some seconds to flush
+    # calls.drain_s of yunling.yaml, plus time to flush.
     stop_grace_period: 60s
     init: true
     read_only: true
@@ -28,15 +28,15 @@ services:
       YUNLING_DEMO_TOKEN:
     volumes:
       - ../yunling:/usr/local/bin/yunling:ro
-      # Keep certificates in this folder. Mounted singly, they would keep their old content on renewal.
+      # Keep certificates in this folder. Files mounted individually keep their old content on renewal.
       - .:/etc/yunling:ro
-      # the host's trusted roots, for callbacks over https
+      # The host's root certificates, for HTTPS callbacks.
       - /etc/ssl/certs:/etc/ssl/certs:ro
       # For hosts such as RHEL, where that folder holds only links to files outside it.
       - ${YUNLING_CA_BUNDLE:-/dev/null}:/etc/ssl/cert.pem:ro
       - data:/var/lib/yunling
     healthcheck:
-      # the image has no curl; bash speaks enough HTTP
+      # The image has no curl, so bash sends the HTTP request.
       test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8080 && printf 'GET /healthz HTTP/1.0\\r\\n\\r\\n' >&3 && head -n 1 <&3 | grep -q ' 200 '"]
       interval: 10s
       timeout: 3s

@@ -37,7 +37,7 @@ http:
   # How the other nodes of a cluster reach `listen`. Default: the address of `listen`, or, if that is
   # a wildcard, the address from which this machine reaches the database.
   # node_url: "http://10.0.0.11:8080"
-  # A separate address for /metrics, which `listen` then does not serve. It also answers /healthz.
+  # A separate address for /metrics, which `listen` then does not serve. It also serves /healthz.
   # Default: none.
   # metrics_listen: "127.0.0.1:9464"
   # Reverse proxies whose X-Forwarded-For header is trusted for the client address, which sign-in

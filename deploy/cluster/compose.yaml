@@ -28,7 +28,7 @@ services:
     volumes:
       - ../nginx-main.conf:/etc/nginx/nginx.conf:ro
       - ./nginx.conf:/etc/nginx/conf.d/default.conf:ro
-      # yunling.pem and yunling.key. Mounted singly, they would keep their old content on renewal.
+      # yunling.pem and yunling.key. Files mounted individually keep their old content on renewal.
       - ./tls:/etc/ssl/certs:ro
       - ./tls:/etc/ssl/private:ro
 

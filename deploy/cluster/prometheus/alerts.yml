@@ -99,7 +99,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} keeps dropping SIP messages because a queue is full."
 
-      # `pace` and `ring` are limits by design, not overload.
+      # `pace` (rate limit) and `ring` (trace buffer) are configured limits, not overload.
       - alert: YunlingDiagnosticsDropped
         expr: sum by (instance) (increase(yunling_request_log_dropped_total{why!="pace"}[5m])) > 0 or sum by (instance) (increase(yunling_sip_trace_dropped_total{why!="ring"}[5m])) > 0 or sum by (instance) (increase(yunling_trace_spans_dropped_total[5m])) > 0
         for: 10m
