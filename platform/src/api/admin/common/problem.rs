@@ -18,7 +18,7 @@ const CONTENT_TYPE: &str = "application/problem+json";
 
 /// An error response of the admin API.
 #[derive(Debug)]
-pub(in crate::api) struct Problem(pub(in crate::api) AppError);
+pub(crate) struct Problem(pub(in crate::api) AppError);
 
 /// An error response (RFC 9457).
 #[derive(Debug, Object)]
