@@ -39,7 +39,11 @@ impl Dist {
         console::build(workspace)?;
         phonekit::build(workspace)?;
         workspace.claim_target_dir()?;
-        run(workspace.cargo("build").args(["--release", "--package", "yunling"]))?;
+        // The release profile has no debug info, which would slow down `cargo install`.
+        run(workspace
+            .cargo("build")
+            .env("CARGO_PROFILE_RELEASE_DEBUG", "line-tables-only")
+            .args(["--release", "--package", "yunling"]))?;
         let name = format!("yunling-{}-{}", env!("CARGO_PKG_VERSION"), host_triple()?);
         let out = self.out.unwrap_or_else(|| workspace.target_dir().join("dist"));
         let (stripped, symbols) = split_symbols(&workspace.binary("release"), &name, &out)?;

@@ -9,6 +9,9 @@ use crate::packages;
 use crate::suite::Suite;
 use crate::workspace::{Workspace, run};
 
+/// nextest's configuration, relative to the repository root.
+pub(crate) const CONFIG: &str = ".config/nextest.toml";
+
 /// The version to install when the machine has none that `.config/nextest.toml` accepts.
 const VERSION: &str = "0.9.143";
 
@@ -49,4 +52,32 @@ fn with_tools(workspace: &Workspace, mut command: Command) -> Result<Command> {
         command.env("PATH", packages::path_with(&tools)?);
     }
     Ok(command)
+}
+
+/// Returns the `test(…)` patterns in nextest's configuration that match none of `names`. Without
+/// this check, a renamed test would silently lose its weight and priority.
+///
+/// A pattern must be `/text/` or `/^text/`, so that each alternative is checked on its own.
+pub(crate) fn unmatched_patterns<'a>(config: &'a str, names: &[&str]) -> Vec<&'a str> {
+    let patterns = config.split("test(").skip(1).filter_map(|rest| rest.split(')').next());
+    let matches = |pattern: &str| {
+        let text = pattern.trim_matches('/');
+        names.iter().any(|name| match text.strip_prefix('^') {
+            Some(prefix) => name.starts_with(prefix),
+            None => name.contains(text),
+        })
+    };
+    patterns.filter(|pattern| !matches(pattern)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reports_each_pattern_that_matches_no_test() {
+        let config =
+            "filter = 'kind(test) & (test(/^a::/) | test(/^b/) | test(/b$/) | test(/::b/))'";
+        assert_eq!(unmatched_patterns(config, &["a::b"]), ["/^b/", "/b$/"]);
+    }
 }

@@ -93,6 +93,9 @@ impl Test {
         } else {
             ran.iter_mut().for_each(SuiteResult::fail_if_empty);
         }
+        if self.filter.is_none() && self.suites.is_empty() {
+            check_nextest_config(workspace, &mut ran)?;
+        }
         print_summary(&ran)
     }
 
@@ -164,6 +167,17 @@ impl SuiteResult {
             }
         }
     }
+}
+
+/// Fails a full run if a pattern in nextest's configuration matches no test.
+fn check_nextest_config(workspace: &Workspace, ran: &mut [SuiteResult]) -> Result<()> {
+    let config = std::fs::read_to_string(workspace.root().join(nextest::CONFIG))?;
+    let names: Vec<&str> =
+        ran.iter().flat_map(|ran| &ran.tally.tests).map(|test| test.name.as_str()).collect();
+    for pattern in nextest::unmatched_patterns(&config, &names) {
+        ran[0].tally.fail(format!("{}: no test matches {pattern}", nextest::CONFIG));
+    }
+    Ok(())
 }
 
 /// Prints the table of suites and the machine-readable total. Fails if any test failed.

@@ -1,6 +1,6 @@
 //! Extracts a resource's name from a configuration file.
 
-use crate::{TokenKind, highlight};
+use crate::{TokenKind, tokenize};
 
 /// Returns `field` of the first entry of `list` in a `yunling apply` file.
 pub fn resource_name(file: &str, list: &str, field: &str) -> Option<String> {

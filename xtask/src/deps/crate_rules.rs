@@ -132,7 +132,7 @@ pub(crate) fn violations(graph: &Graph) -> Vec<String> {
     for (name, found) in &graph.members {
         let Some(rule) = CRATE_RULES.iter().find(|rule| rule.name == name) else {
             violations.push(format!(
-                "{name} is not in the table of rooms: add it to xtask/src/deps/rooms.rs"
+                "{name} is not in the table of crates: add it to xtask/src/deps/crate_rules.rs"
             ));
             continue;
         };
@@ -199,7 +199,7 @@ mod tests {
             ("yunling-app", "yunling", "", Some("yunling-app imports yunling;")),
             ("yunling-domain", "", "tokio", Some("yunling-domain links tokio")),
             ("yunling-app", "sea-orm", "", Some("only yunling-store")),
-            ("yunling-extra", "", "", Some("not in the table of rooms")),
+            ("yunling-extra", "", "", Some("not in the table of crates")),
         ];
         for (name, uses, links, expected) in cases {
             let found = violations(&graph(name, uses, links));

@@ -1,8 +1,8 @@
 //! `cargo xtask deps`: checks the import rules of ARCHITECTURE.md.
 
 mod crate_rules;
-mod features;
 mod graph;
+mod layers;
 mod sources;
 
 use anyhow::{Result, bail};
@@ -18,16 +18,21 @@ pub(crate) fn run(workspace: &Workspace) -> Result<()> {
     let mut violations = crate_rules::violations(&graph);
     let files = sources::read(workspace.root())?;
     violations.extend(sources::violations(&files));
-    violations.extend(files.iter().flat_map(features::violations));
+    violations.extend(files.iter().flat_map(layers::violations));
+    violations.extend(sources::crowded_folders(&files));
     if violations.is_empty() {
-        println!("{} crates and {} source files keep the rules", crate_rules::count(), files.len());
+        println!(
+            "{} crates and {} source files follow the rules",
+            crate_rules::count(),
+            files.len()
+        );
         return Ok(());
     }
     for violation in &violations {
         println!("{violation}");
     }
     bail!(
-        "{} breach(es) of the rules in ARCHITECTURE.md: move the code to the room that may do it, or change the table in xtask/src/deps/ together with ARCHITECTURE.md",
+        "{} violation(s) of the rules in ARCHITECTURE.md: move the code, or change the table in xtask/src/deps/ together with ARCHITECTURE.md",
         violations.len()
     )
 }

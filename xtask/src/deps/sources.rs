@@ -1,6 +1,7 @@
 //! Rules checked on the source text: where the SIP stack may be used, which APIs pure code must not
-//! call, and file length.
+//! call, and the sizes of files and folders.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context, Result};
@@ -9,6 +10,11 @@ use anyhow::{Context, Result};
 const MAX_LINES: usize = 500;
 const LONG_BECAUSE: &str = "//! Long because";
 const HEAD_LINES: usize = 40;
+
+/// The limit on a folder's Rust files and source subfolders.
+const MAX_FOLDER_ENTRIES: usize = 25;
+/// Exempt from that limit, because it is one ordered list and released files never move.
+const MIGRATIONS_DIR: &str = "platform/store/src/migration";
 
 /// The only directory that may use the SIP stack, so that the stack can be replaced.
 const SIP_STACK_DIR: &str = "switch/src/sip/stack";
@@ -69,6 +75,22 @@ pub(crate) fn violations(sources: &[Source]) -> Vec<String> {
             [check_length(source), check_sip_stack(source), check_purity(source)].concat()
         })
         .collect()
+}
+
+/// Returns a message for each folder with too many entries.
+pub(crate) fn crowded_folders(sources: &[Source]) -> Vec<String> {
+    let mut folders = BTreeMap::<&str, BTreeSet<&str>>::new();
+    for source in sources {
+        let mut path = source.path.as_str();
+        while let Some((folder, entry)) = path.rsplit_once('/') {
+            folders.entry(folder).or_default().insert(entry);
+            path = folder;
+        }
+    }
+    folders.remove(MIGRATIONS_DIR);
+    folders.retain(|_, entries| entries.len() > MAX_FOLDER_ENTRIES);
+    let message = |folder| format!("{folder}: over {MAX_FOLDER_ENTRIES} entries; group by feature");
+    folders.into_keys().map(message).collect()
 }
 
 fn check_length(source: &Source) -> Vec<String> {
@@ -139,6 +161,16 @@ mod tests {
             violations_of("a.rs", &format!("//! Long because it is a table.\n{long}")),
             [""; 0]
         );
+    }
+
+    #[test]
+    fn a_subfolder_counts_as_one_entry() {
+        let source = |path: String| Source { path, text: String::new() };
+        let mut sources: Vec<_> = (0..25).map(|n| source(format!("a/b/{n}.rs"))).collect();
+        sources.push(source("a/c.rs".into()));
+        assert_eq!(crowded_folders(&sources), [""; 0]);
+        sources.push(source("a/b/d/e.rs".into()));
+        assert_eq!(crowded_folders(&sources), ["a/b: over 25 entries; group by feature"]);
     }
 
     #[test]
