@@ -21,15 +21,15 @@ pub fn view() -> AnyView {
         data.track();
         session::acting_account();
         if is_welcome.get() {
-            return view! { {preferences(data)}{pages::auth::welcome()} }.into_any();
+            return view! { {preferences(data)}{pages::welcome()} }.into_any();
         }
         match auth_state.get() {
             AuthState::Restoring => view! { <main class="door">{skeleton()}</main> }.into_any(),
             AuthState::SignedOut if is_forgot_password.get() => {
-                view! { {preferences(data)}{pages::auth::forgot_password()} }.into_any()
+                view! { {preferences(data)}{pages::forgot_password()} }.into_any()
             }
             AuthState::SignedOut => {
-                view! { {preferences(data)}{pages::auth::sign_in()} }.into_any()
+                view! { {preferences(data)}{pages::sign_in()} }.into_any()
             }
             AuthState::SignedIn(me) => signed_in_layout(&me, data),
         }

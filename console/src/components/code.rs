@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use serde_json::Value;
-use yunling_console_pure::{TokenKind, highlight};
+use yunling_console_pure::{TokenKind, tokenize};
 
 use super::copy;
 

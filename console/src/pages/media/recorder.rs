@@ -10,7 +10,7 @@ use web_sys::{
     AudioBuffer, AudioContext, Blob, BlobEvent, MediaRecorder, MediaStream, MediaStreamConstraints,
     MediaStreamTrack,
 };
-use yunling_console_pure::wav;
+use yunling_console_pure::encode_wav;
 
 use crate::components::{icon, object_url};
 use crate::lang::t;

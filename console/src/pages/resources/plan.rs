@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use serde::Deserialize;
 use serde_json::Value;
-use yunling_console_pure::{DiffLine, diff};
+use yunling_console_pure::{DiffLine, diff_lines};
 
 use super::{Resource, WriteResult};
 use crate::api::Request;
