@@ -1,17 +1,20 @@
-//! Dials a leg: passes the gate, acquires a trunk channel, commits the leg as invited, then sends
-//! the INVITE.
+//! Dials every outgoing leg, through [`Task::dial_leg`].
+//!
+//! A leg to a number passes the gate, acquires a trunk channel, is committed as invited, and then
+//! sends its INVITE. A leg to an agent's SIP phone or WebPhone is stored and then rung.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_app::requests::trace_context;
 use yunling_domain::centre::PhoneType;
+use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::event::EventBody;
 use yunling_domain::policy::Rule;
 use yunling_domain::{EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::AttemptLane;
-use yunling_switch_contract::{Command, Dial};
+use yunling_switch_contract::{Command, Dial, DialPhone, PhoneId};
 
 use super::invitation::InviteError;
 use super::leg::{LegStage, TrunkRoute};
@@ -33,7 +36,8 @@ enum ChannelResult {
 }
 
 impl Task<'_> {
-    pub(super) async fn dial(
+    /// Dials a leg of any call type. An `attempt` above 0 fails over to the route's next trunk.
+    pub(super) async fn dial_leg(
         &mut self,
         at: Micros,
         party: Party,
@@ -54,15 +58,15 @@ impl Task<'_> {
         let leg = self.leg_mut(party);
         (leg.attempt, leg.stage) = (attempt, LegStage::Pending);
         leg.deadline = Instant::now() + Duration::from_secs(wait_s.into());
-        self.try_dial(at, party).await
+        self.dial_trunk(at, party).await
     }
 
-    /// Dials if a channel is free. Otherwise sets a timer, so that the task can serve other legs
-    /// while it waits.
-    pub(super) async fn try_dial(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+    /// Dials a number if a channel is free. Otherwise sets a timer, so that the task can serve
+    /// other legs while it waits.
+    pub(super) async fn dial_trunk(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
         let is_first = self.leg(party).attempt == 0;
         match if is_first { self.acquire_channel(at, party) } else { self.fail_over(at, party) } {
-            ChannelResult::Acquired => self.invite(at, party).await?,
+            ChannelResult::Acquired => self.commit_invite(at, party).await?,
             ChannelResult::RetryIn(ms) => {
                 self.feed(at, Input::Leg(party, LegInput::WaitingForLine));
                 self.timers.arm(Alarm::Channel(party), Instant::now(), ms);
@@ -160,7 +164,8 @@ impl Task<'_> {
         }
     }
 
-    async fn invite(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+    /// Commits the leg as invited, then sends the INVITE at once or in its pacing slot.
+    async fn commit_invite(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
@@ -214,15 +219,56 @@ impl Task<'_> {
             max_forwards: self.max_forwards,
             port: leg.permit.as_mut().and_then(|permit| permit.port.take()),
         };
-        leg.stage = LegStage::InEngine;
         // Read before sending, so that no response has an earlier timestamp.
         let sent_at = self.anchor.now();
-        if self.engine.send(Command::Dial(Box::new(dial))).await {
+        if self.send_to_engine(at, party, Command::Dial(Box::new(dial))).await {
             self.context.monitor.dialled(&chosen.name, at);
             self.feed(sent_at, Input::Leg(party, LegInput::InviteSent));
-        } else {
+        }
+    }
+
+    /// Rings an agent's SIP phone or WebPhone, which takes no trunk channel.
+    async fn dial_phone(&mut self, at: Micros, party: Party, info: LegInfo) {
+        let agent = self.agent_ref(info.agent.unwrap_or_default());
+        let is_browser = info.endpoint == PhoneType::Browser;
+        let from = match self.leg(party).colleague.clone() {
+            // A WebPhone page gets the number from its events, masked if necessary.
+            _ if is_browser => String::new(),
+            Some(colleague) => colleague.to_string(),
+            None => self.customer_display_number(&agent.number),
+        };
+        let leg = &mut self.legs[usize::from(party.0)];
+        if !leg.writer.ensure_stored(&leg.row, None).await {
+            return self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
+        }
+        if let Some(initiated) = leg.initiated.take() {
+            self.outbox.emit(initiated);
+        }
+        let page = is_browser.then(|| {
+            self.context
+                .hub
+                .with_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
+        });
+        let dial = DialPhone {
+            leg: leg.id.clone(),
+            owner: self.route.owner(),
+            phone: PhoneId { account: agent.account.as_str().into(), user: agent.number },
+            page,
+            from,
+            auto_answer: leg.auto_answer,
+            max_forwards: self.max_forwards,
+        };
+        self.send_to_engine(at, party, Command::DialPhone(Box::new(dial))).await;
+    }
+
+    /// Sends a dial command. If the engine is overloaded, ends the leg and returns false.
+    async fn send_to_engine(&mut self, at: Micros, party: Party, command: Command) -> bool {
+        self.leg_mut(party).stage = LegStage::InEngine;
+        let is_sent = self.engine.send(command).await;
+        if !is_sent {
             self.fail(at, party, EndKind::NoCapacity, "the call engine is overloaded");
         }
+        is_sent
     }
 
     /// Ends a leg that is not in the engine.

@@ -214,7 +214,7 @@ impl<'a> Task<'a> {
             event = self.route.next() => self.on_engine_event(event),
             alarm = self.timers.next() => match alarm {
                 Alarm::Machine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
-                Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
+                Alarm::Channel(party) => self.dial_trunk(self.anchor.now(), party).await?,
                 Alarm::Invite(party) => self.send_invite(self.anchor.now(), party).await,
                 Alarm::HangUp(party, reason) => self.hang_up(self.anchor.now(), party, reason).await,
             },
@@ -299,7 +299,7 @@ impl<'a> Task<'a> {
 
     async fn execute(&mut self, at: Micros, output: Output) -> Result<Option<Outcome>, NotStarted> {
         match output {
-            Output::Dial { party, attempt } => self.dial(at, party, attempt).await?,
+            Output::Dial { party, attempt } => self.dial_leg(at, party, attempt).await?,
             Output::Play { party, play, segment: content } => {
                 self.play(at, party, play, content).await
             }

@@ -19,7 +19,7 @@ use crate::calls::centre::stream::{Customer, flag};
 use crate::calls::runtime::task::Task;
 
 impl Task<'_> {
-    pub(super) fn agent_ref(&self, number: Name) -> AgentRef {
+    pub(crate) fn agent_ref(&self, number: Name) -> AgentRef {
         AgentRef {
             account: self.row.queued.account.clone(),
             application: self.row.queued.application.clone(),

@@ -3,12 +3,12 @@
 use serde_json::json;
 use yunling_app::compliance::caller_id_pools;
 use yunling_app::requests::click_spec::PartySpec;
-use yunling_domain::centre::{Name, PhoneType};
+use yunling_domain::centre::Name;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
 use yunling_domain::{EndKind, Micros, Number};
 use yunling_switch_contract as engine;
-use yunling_switch_contract::{Codec, PhoneId};
+use yunling_switch_contract::Codec;
 
 use crate::calls::centre::loops::Forward;
 use crate::calls::runtime::leg::LegStage;
@@ -128,45 +128,8 @@ impl Task<'_> {
         self.leg_mut(party).forward = forward;
     }
 
-    /// Rings an agent's SIP phone or WebPhone, which takes no trunk channel.
-    pub(crate) async fn dial_phone(&mut self, at: Micros, party: Party, info: LegInfo) {
-        let agent = self.agent_ref(info.agent.unwrap_or_default());
-        let is_browser = info.endpoint == PhoneType::Browser;
-        let from = match self.leg(party).colleague.clone() {
-            // A WebPhone page gets the number from its events, masked if necessary.
-            _ if is_browser => String::new(),
-            Some(colleague) => colleague.to_string(),
-            None => self.customer_display_number(&agent.number),
-        };
-        let leg = &mut self.legs[usize::from(party.0)];
-        if !leg.writer.ensure_stored(&leg.row, None).await {
-            return self.fail(at, party, EndKind::NoCapacity, "failed to store the leg");
-        }
-        if let Some(initiated) = leg.initiated.take() {
-            self.outbox.emit(initiated);
-        }
-        let page = is_browser.then(|| {
-            self.context
-                .hub
-                .with_stream(&agent, |stream| stream.assign_web_leg(&leg.id, leg.auto_answer))
-        });
-        let dial = engine::DialPhone {
-            leg: leg.id.clone(),
-            owner: self.route.owner(),
-            phone: PhoneId { account: agent.account.as_str().into(), user: agent.number },
-            page,
-            from,
-            auto_answer: leg.auto_answer,
-            max_forwards: self.max_forwards,
-        };
-        leg.stage = LegStage::InEngine;
-        if !self.engine.send(engine::Command::DialPhone(Box::new(dial))).await {
-            self.fail(at, party, EndKind::NoCapacity, "the call engine is overloaded");
-        }
-    }
-
     /// Returns the customer's number for a SIP phone's display, or an empty string if it is masked.
-    fn customer_display_number(&mut self, agent: &Name) -> String {
+    pub(crate) fn customer_display_number(&mut self, agent: &Name) -> String {
         let customer = self.customer_for(agent);
         if customer.is_masked { String::new() } else { customer.number.clone() }
     }
