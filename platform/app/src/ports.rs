@@ -22,7 +22,8 @@ use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use crate::AppError;
-use crate::requests::click_spec::{AddCallSpec, PartySpec};
+use crate::requests::click_spec::AddCallSpec;
+use crate::requests::gate::PartySpec;
 use crate::secrets::PlainSecret;
 
 /// The only source of time.

@@ -7,6 +7,7 @@ pub mod preview;
 pub mod render;
 pub mod speech;
 pub mod upload;
+pub mod voices;
 
 pub use get::get;
 pub(crate) use import::import;

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use yunling_domain::conversation::{RecordMode, Ringback};
 
+use super::gate::PartySpec;
+
 /// A click2call request as stored, with all defaults resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClickSpec {
@@ -39,17 +41,6 @@ impl ClickSpec {
         let names = [greet, ringback, fail, caller, callee, &self.last_minute_voice];
         names.into_iter().filter_map(Option::as_deref)
     }
-}
-
-/// The numbers used to call one party.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PartySpec {
-    /// The number as it is stored and dialled ([`yunling_domain::Number::stored`]).
-    pub number: String,
-    /// The national form, as shown in callbacks.
-    pub shown: String,
-    /// The caller ID presented to the party, in stored form.
-    pub line: String,
 }
 
 /// Prompts, by name in the application's media library. `None` selects the default, if there is

@@ -6,6 +6,7 @@ pub mod click_spec;
 pub mod condition;
 pub(crate) mod control;
 pub mod fields;
+pub mod gate;
 pub mod idempotency;
 pub mod json_body;
 pub mod list_text;

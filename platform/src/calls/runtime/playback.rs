@@ -7,7 +7,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
 use yunling_app::config::directory::Application;
 use yunling_app::media::render::{Piece, RenderedNotice, render_prompt};
-use yunling_app::outbound::click_to_call::voices;
+use yunling_app::media::voices;
 use yunling_app::requests::click_spec::VoiceNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;

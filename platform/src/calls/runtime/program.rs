@@ -10,7 +10,8 @@ use yunling_app::media::speech::SynthesisedTexts;
 use yunling_app::outbound::campaigns::prepare_call;
 use yunling_app::outbound::campaigns::prepare_call::PreparedCall;
 use yunling_app::requests::cache::request_of;
-use yunling_app::requests::click_spec::{ClickSpec, PartySpec, VoiceNames};
+use yunling_app::requests::click_spec::{ClickSpec, VoiceNames};
+use yunling_app::requests::gate::PartySpec;
 use yunling_app::{App, AppError, media};
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{

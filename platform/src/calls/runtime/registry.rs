@@ -12,7 +12,8 @@ use yunling_app::ports::{
     AgentRef, Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations,
     Reply, ReplyFuture,
 };
-use yunling_app::requests::click_spec::{AddCallSpec, PartySpec};
+use yunling_app::requests::click_spec::AddCallSpec;
+use yunling_app::requests::gate::PartySpec;
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::conversation::centre::Message;

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_app::ports::LiveLeg;
-use yunling_app::requests::click_spec::PartySpec;
+use yunling_app::requests::gate::PartySpec;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
     Addition, CallStatus, Conversation, DialOptions, HangUpReason, Input, LegOutcome, Outcome,

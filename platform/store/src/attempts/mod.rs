@@ -56,7 +56,7 @@ pub mod platform_side {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[repr(i16)]
 pub enum AttemptLane {
-    /// Click-to-call: a person is waiting for the phone to ring. Negative because stored rows use
+    /// Click-to-call and contact-centre legs: a person is waiting. Negative because stored rows use
     /// the values from 0 up.
     Interactive = -1,
     /// A verification code: a person is waiting at a login page.

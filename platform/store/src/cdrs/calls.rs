@@ -55,9 +55,9 @@ pub struct Cdr {
     pub rule: Option<String>,
     /// The leg's position in the conversation, published as `callSeq`.
     pub leg: u16,
-    /// How the conversation ended, for click-to-call.
+    /// How the conversation ended, if it is multi-leg.
     pub bye_type: Option<ByeType>,
-    /// The `hangupReason` API addition, for click-to-call.
+    /// The `hangupReason` API addition, for multi-leg conversations.
     pub hangup_reason: Option<String>,
     /// The number of the agent whose phone was called.
     pub agent: Option<String>,

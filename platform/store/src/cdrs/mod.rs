@@ -71,7 +71,7 @@ pub struct CdrFilter {
     /// 0 if and only if the callee answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<u8>,
-    /// How a click-to-call conversation ended.
+    /// How a multi-leg conversation ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bye_type: Option<ByeType>,
     #[serde(skip_serializing_if = "Option::is_none")]

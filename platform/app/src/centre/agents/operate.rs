@@ -14,8 +14,8 @@ use super::centre;
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
 use crate::config::directory::Account;
-use crate::outbound::click_to_call::submit::gate;
 use crate::ports::AgentRef;
+use crate::requests::gate;
 use crate::secrets::{PlainSecret, SealedValue};
 use crate::{App, AppError, Granted};
 

@@ -15,7 +15,7 @@ use crate::auth::{Dial, ReadCalls};
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::directory::{Account, Application};
 use crate::conversations::ownership;
-use crate::outbound::click_to_call::submit::gate;
+use crate::requests::gate;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, Granted};
 

@@ -7,12 +7,13 @@ use yunling_domain::error_code::{
 use yunling_domain::{ApplicationId, CallId, ConversationId};
 use yunling_store::conversations::conversation_ends;
 
-use super::submit::{ClickRequest, gate, validate};
+use super::submit::{ClickRequest, validate};
 use crate::auth::{Dial, Granted};
 use crate::compliance::caller_id_pools;
 use crate::conversations::{find, ownership};
 use crate::ports::{Command, CommandError};
 use crate::requests::click_spec::AddCallSpec;
+use crate::requests::gate;
 use crate::{App, AppError};
 
 /// Validates the request, applies the gate and dials the third party. Returns the new call's ID

@@ -5,7 +5,6 @@ pub mod cancel;
 pub mod get;
 pub mod list;
 pub mod submit;
-pub mod voices;
 
 pub use add_party::add_party;
 pub use cancel::cancel;

@@ -8,7 +8,8 @@ use yunling_app::ports::{
     Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations, Reply,
     ReplyFuture,
 };
-use yunling_app::requests::click_spec::{AddCallSpec, PartySpec};
+use yunling_app::requests::click_spec::AddCallSpec;
+use yunling_app::requests::gate::PartySpec;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 
 /// Records requests and returns the configured errors.

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use yunling_app::compliance::caller_id_pools;
-use yunling_app::requests::click_spec::PartySpec;
+use yunling_app::requests::gate::PartySpec;
 use yunling_domain::centre::Name;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};

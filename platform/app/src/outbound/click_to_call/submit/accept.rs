@@ -9,9 +9,10 @@ use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 use super::validate::CheckedClick;
-use super::{Accepted, Envelope, ROUTE, gate};
+use super::{Accepted, Envelope, ROUTE};
 use crate::config::directory::{Account, Application};
-use crate::requests::click_spec::{ClickSpec, PartySpec};
+use crate::requests::click_spec::ClickSpec;
+use crate::requests::gate::{self, PartySpec};
 use crate::{App, AppError, callbacks, requests};
 
 /// A call that is not dialled within this time is dropped, because the user will have left.

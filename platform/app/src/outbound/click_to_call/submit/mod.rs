@@ -2,7 +2,6 @@
 //! row and wakes the dispatcher. The response never waits for SIP.
 
 mod accept;
-pub(crate) mod gate;
 mod request;
 pub(crate) mod validate;
 
@@ -13,8 +12,8 @@ use yunling_domain::{ApplicationId, ConversationId, RequestId};
 
 use crate::auth::{Dial, Granted, PageGrant};
 use crate::compliance::caller_id_pools;
-use crate::requests::idempotency;
 use crate::requests::idempotency::Idempotency;
+use crate::requests::{gate, idempotency};
 use crate::{App, AppError};
 
 /// The route that scopes this use case's idempotency keys.

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::{
     ACCOUNT_AT_LIMIT, ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, TRUNK_AT_LIMIT,
 };
@@ -11,11 +12,21 @@ use yunling_domain::{Micros, Number};
 
 use crate::config::directory::Application;
 use crate::ports::Busy;
-use crate::requests::click_spec::PartySpec;
 use crate::{App, AppError};
 
 /// The suggested retry delay when no line is free.
 const LINE_RETRY_S: u32 = 5;
+
+/// The numbers used to call one party.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PartySpec {
+    /// The number as it is stored and dialled ([`yunling_domain::Number::stored`]).
+    pub number: String,
+    /// The national form, as shown in callbacks.
+    pub shown: String,
+    /// The caller ID presented to the party, in stored form.
+    pub line: String,
+}
 
 /// Applies the gate to one party. Returns how to dial it and the rule that allowed it.
 ///
