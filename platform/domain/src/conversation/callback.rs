@@ -4,11 +4,10 @@
 use chrono_tz::Tz;
 use serde::Serialize;
 
-use super::{CallStatus, Ending};
+use super::CallStatus;
 use crate::Micros;
 use crate::records::call_cause::CallCause;
-use crate::records::cdr;
-use crate::records::cdr::{CdrLegFacts, CdrLegObject, string_or_empty};
+use crate::records::cdr::{CdrFacts, CdrLegObject, CdrObject, string_or_empty};
 
 /// The inputs to a status callback.
 #[derive(Debug, Clone)]
@@ -90,27 +89,8 @@ impl StatusCallback {
     }
 }
 
-/// The inputs to a conversation's CDR callback.
-#[derive(Debug, Clone)]
-pub struct CdrFacts<'a> {
-    pub account: &'a str,
-    pub application: &'a str,
-    pub conversation: &'a str,
-    /// Set if the recording is already available.
-    pub recording_url: Option<&'a str>,
-    pub recording_duration_s: Option<u64>,
-    /// Echoed from the request.
-    pub user_data: Option<&'a str>,
-    pub ending: Ending,
-    /// Additive `hangupReason`.
-    pub hangup_reason: &'a str,
-    /// Ordered by `callSeq`.
-    pub legs: Vec<CdrLegFacts<'a>>,
-    /// The account's time zone.
-    pub zone: Tz,
-}
-
-/// The body of the CDR callback (RESOLUTIONS, CDR), in the sample's order.
+/// The body of the CDR callback (RESOLUTIONS, CDR), in the sample's order: the first fields of
+/// [`CdrObject`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CdrCallback {
@@ -122,63 +102,24 @@ pub struct CdrCallback {
     user_data: String,
     bye_type: String,
     cdrs: Vec<CdrLegObject>,
-    ended_by: &'static str,
+    ended_by: String,
     hangup_reason: String,
-}
-
-impl CdrFacts<'_> {
-    /// Converts to the full record, which contact-centre calls send instead of [`CdrCallback`].
-    pub fn into_record(self, request: &str, kind: &str) -> cdr::CdrObject {
-        let Self {
-            account,
-            application,
-            conversation,
-            recording_url,
-            recording_duration_s,
-            user_data,
-            ending,
-            hangup_reason,
-            legs,
-            zone,
-        } = self;
-        let result = u8::from(ending.bye_type.number() < super::ByeType::CallerHungUp.number());
-        let ending = Some(cdr::CdrEnding {
-            bye_type: ending.bye_type.number(),
-            by: ending.by.as_str(),
-            hangup_reason,
-        });
-        cdr::CdrObject::new(&cdr::CdrFacts {
-            account,
-            application,
-            conversation,
-            request,
-            kind,
-            recording_url,
-            recording_duration_s,
-            user_data,
-            ending,
-            result,
-            reason: None,
-            input_key: None,
-            legs,
-            zone,
-        })
-    }
 }
 
 impl CdrCallback {
     pub fn new(facts: &CdrFacts<'_>) -> Self {
+        let record = CdrObject::new(facts);
         Self {
-            account_sid: facts.account.to_owned(),
-            app_sid: facts.application.to_owned(),
-            conversation_sid: facts.conversation.to_owned(),
-            recording_url: facts.recording_url.unwrap_or_default().to_owned(),
-            recording_duration: string_or_empty(facts.recording_duration_s),
-            user_data: facts.user_data.unwrap_or_default().to_owned(),
-            bye_type: facts.ending.bye_type.number().to_string(),
-            cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
-            ended_by: facts.ending.by.as_str(),
-            hangup_reason: facts.hangup_reason.to_owned(),
+            account_sid: record.account_sid,
+            app_sid: record.app_sid,
+            conversation_sid: record.conversation_sid,
+            recording_url: record.recording_url,
+            recording_duration: record.recording_duration,
+            user_data: record.user_data,
+            bye_type: record.bye_type,
+            cdrs: record.cdrs,
+            ended_by: record.ended_by,
+            hangup_reason: record.hangup_reason,
         }
     }
 

@@ -1,7 +1,8 @@
 use chrono_tz::Asia::Shanghai;
 
 use super::*;
-use crate::conversation::{ByeType, EndedBy};
+use crate::conversation::{ByeType, EndedBy, Ending};
+use crate::records::cdr::{CdrEnding, CdrLegFacts};
 
 /// Returns the time `second` seconds after the sample's first timestamp, 2019-08-14 12:26:54 in
 /// Shanghai.
@@ -38,17 +39,22 @@ fn sample() -> CdrFacts<'static> {
         hangup_reason: "remote_bye",
         ..caller.clone()
     };
+    let ending = Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee };
     CdrFacts {
         account: "400a8e279a5b7f0f33c1d8b58bcfe3dd",
         application: "aebd5b2621c64582a69474382d253530",
         conversation: "CV50001201908141226560665400000001",
+        request: "RQ1",
+        kind: "click",
         recording_url: Some(
             "http://test.com/record/100001/20190814/RE1000200000184_D_2_20190814122702.wav",
         ),
         recording_duration_s: Some(14),
         user_data: Some("13800138001_2_13800138000"),
-        ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
-        hangup_reason: "remote_bye",
+        ending: Some(CdrEnding::new(ending, "remote_bye")),
+        result: 0,
+        reason: None,
+        input_key: None,
         legs: vec![caller, callee],
         zone: Shanghai,
     }
@@ -126,12 +132,13 @@ fn unanswered_call_has_empty_timestamps() {
         sip_code: Some(486),
         ..facts.legs[0].clone()
     };
+    let ending = Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller };
     let facts = CdrFacts {
         recording_url: None,
         recording_duration_s: None,
         user_data: None,
-        ending: Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller },
-        hangup_reason: "rejected",
+        ending: Some(CdrEnding::new(ending, "rejected")),
+        result: 1,
         legs: vec![caller],
         ..facts
     };

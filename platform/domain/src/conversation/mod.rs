@@ -21,7 +21,7 @@ mod outcome;
 mod output;
 mod party;
 
-pub use callback::{CdrCallback, CdrFacts, StatusCallback, StatusFacts};
+pub use callback::{CdrCallback, StatusCallback, StatusFacts};
 use click_to_call::ClickToCall;
 pub use click_to_call::{Addition, ConversationPhase, RecordMode, Ringback, Voices};
 pub use input::{Input, LegInput, PlayEnd, Timer};

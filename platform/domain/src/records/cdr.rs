@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::Micros;
 use crate::callback::duration_s;
+use crate::conversation::Ending;
 use crate::records::call_outcome::CallOutcome;
 use crate::records::call_quality::Mos;
 
@@ -21,7 +22,7 @@ pub struct CdrFacts<'a> {
     pub conversation: &'a str,
     /// The request that started the conversation.
     pub request: &'a str,
-    /// `notice`, `captcha`, `batch` or `click`.
+    /// The request's kind, such as `notice`, `click` or `inbound`.
     pub kind: &'a str,
     pub recording_url: Option<&'a str>,
     pub recording_duration_s: Option<u64>,
@@ -40,7 +41,7 @@ pub struct CdrFacts<'a> {
     pub zone: Tz,
 }
 
-/// How a click-to-call conversation ended.
+/// How a multi-leg conversation ended.
 #[derive(Debug, Clone, Copy)]
 pub struct CdrEnding<'a> {
     /// The published `byeType`.
@@ -49,6 +50,12 @@ pub struct CdrEnding<'a> {
     pub by: &'a str,
     /// Additive `hangupReason`.
     pub hangup_reason: &'a str,
+}
+
+impl<'a> CdrEnding<'a> {
+    pub fn new(ending: Ending, hangup_reason: &'a str) -> Self {
+        Self { bye_type: ending.bye_type.number(), by: ending.by.as_str(), hangup_reason }
+    }
 }
 
 /// The inputs to one leg's CDR.
@@ -98,14 +105,14 @@ pub struct CdrObject {
     pub recording_duration: String,
     /// Echoed from the request.
     pub user_data: String,
-    /// How a click-to-call conversation ended, 0 to 5.
+    /// How a multi-leg conversation ended, 0 to 5.
     pub bye_type: String,
     /// The legs, newest first.
     pub cdrs: Vec<CdrLegObject>,
     /// The party or event that ended the conversation.
     pub ended_by: String,
     pub hangup_reason: String,
-    /// `notice`, `captcha`, `batch` or `click`.
+    /// The request's kind, such as `notice`, `click` or `inbound`.
     pub call_type: String,
     /// The request that started the conversation.
     pub request_id: String,
@@ -192,7 +199,7 @@ impl CdrObject {
 }
 
 impl CdrLegObject {
-    pub(crate) fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
+    fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
         let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         Self {
             call_seq: leg.seq.to_string(),
@@ -226,7 +233,7 @@ mod tests {
     use serde_json::Value;
 
     use super::*;
-    use crate::conversation::{self, ByeType, CdrCallback, EndedBy, Ending};
+    use crate::conversation::CdrCallback;
 
     const START: Micros = Micros(1_795_500_000_000_000);
 
@@ -274,19 +281,7 @@ mod tests {
     #[test]
     fn click_to_call_cdr_starts_with_its_callback_fields() {
         let facts = click();
-        let callback = CdrCallback::new(&conversation::CdrFacts {
-            account: facts.account,
-            application: facts.application,
-            conversation: facts.conversation,
-            recording_url: facts.recording_url,
-            recording_duration_s: facts.recording_duration_s,
-            user_data: facts.user_data,
-            ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
-            hangup_reason: "normal",
-            legs: facts.legs.clone(),
-            zone: facts.zone,
-        });
-        let sent = callback.to_json();
+        let sent = CdrCallback::new(&facts).to_json();
         let object = CdrObject::new(&facts).to_json();
         let common = sent.strip_suffix('}').unwrap();
         assert!(object.starts_with(common), "{sent}\n{object}");

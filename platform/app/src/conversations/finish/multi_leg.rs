@@ -1,7 +1,8 @@
 //! The end of a multi-leg conversation: its `byeType`, agents, masking and CDR callback.
 
-use yunling_domain::conversation::{CdrCallback, CdrFacts, Ending, Role};
+use yunling_domain::conversation::{CdrCallback, Ending, Role};
 use yunling_domain::numbers::masked;
+use yunling_domain::records::cdr::{CdrEnding, CdrFacts, CdrObject};
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
@@ -10,7 +11,7 @@ use yunling_store::requests::NewRequest;
 use super::{ConversationFacts, LegRecord, Records, RequestResult, base_cdr};
 use crate::App;
 use crate::callbacks::urls;
-use crate::cdrs::compose::leg_facts;
+use crate::cdrs::compose::{callee_answered, leg_facts};
 use crate::compliance::number_privacy::national;
 
 pub(super) fn records(
@@ -48,21 +49,26 @@ pub(super) fn records(
         .iter()
         .zip(&numbers)
         .map(|(call, (from, to))| leg_facts(call, from, to, Some(&facts.dispositions)));
-    let body = CdrFacts {
+    let cdr = CdrFacts {
         account: row.account.as_str(),
         application: row.application.as_str(),
         conversation: row.conversation_id.as_str(),
+        request: request.id.as_str(),
+        kind: request.kind.as_str(),
         recording_url: recording.and_then(|recording| recording.url.as_deref()),
         recording_duration_s: recording.and_then(|recording| recording.duration_s),
         user_data: request.userdata.as_deref(),
-        ending,
-        hangup_reason,
+        ending: Some(CdrEnding::new(ending, hangup_reason)),
+        result: u8::from(!callee_answered(ending.bye_type)),
+        reason: None,
+        input_key: None,
         legs: legs.collect(),
         zone: account.map_or(app.settings().zone.0, |account| account.zone),
     };
     let body = match request.kind {
-        yunling_store::RequestKind::Click => CdrCallback::new(&body).to_json(),
-        kind => body.into_record(request.id.as_str(), kind.as_str()).to_json(),
+        yunling_store::RequestKind::Click => CdrCallback::new(&cdr).to_json(),
+        // Contact-centre calls send the full record.
+        _ => CdrObject::new(&cdr).to_json(),
     };
     let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
     let target = urls::resolve(&request.urls, UrlSource::Cdr, application);
