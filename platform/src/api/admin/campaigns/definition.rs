@@ -100,6 +100,7 @@ pub(super) struct NewCampaign {
 
 /// One item of the message.
 #[derive(Debug, Object)]
+#[oai(remote = "ContentInput")]
 pub(super) struct CampaignContent {
     /// `voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
     /// the `text` that it has now.
@@ -113,6 +114,7 @@ pub(super) struct CampaignContent {
 
 /// A time range on given days of the week.
 #[derive(Debug, Object)]
+#[oai(remote = "WindowInput")]
 pub(super) struct CallingWindow {
     /// `mon` to `sun`. Empty means every day.
     #[oai(default)]
@@ -146,7 +148,7 @@ pub(super) struct CampaignRetry {
 
 /// The call outcome that triggers a retry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
-#[oai(rename_all = "snake_case")]
+#[oai(rename_all = "snake_case", remote = "RetryOn")]
 pub(super) enum RetryAfter {
     /// The callee was busy.
     Busy,
@@ -158,30 +160,10 @@ pub(super) enum RetryAfter {
     Unconfirmed,
 }
 
-impl RetryAfter {
-    const fn to_domain(self) -> RetryOn {
-        match self {
-            Self::Busy => RetryOn::Busy,
-            Self::NoAnswer => RetryOn::NoAnswer,
-            Self::Failed => RetryOn::Failed,
-            Self::Unconfirmed => RetryOn::Unconfirmed,
-        }
-    }
-
-    const fn from_domain(on: RetryOn) -> Self {
-        match on {
-            RetryOn::Busy => Self::Busy,
-            RetryOn::NoAnswer => Self::NoAnswer,
-            RetryOn::Failed => Self::Failed,
-            RetryOn::Unconfirmed => Self::Unconfirmed,
-        }
-    }
-}
-
 /// Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
 /// time zone.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", remote = "Caps")]
 pub(super) struct CampaignCaps {
     #[oai(skip_serializing_if_is_none)]
     a_day: Option<u32>,
@@ -216,7 +198,7 @@ pub(super) struct CampaignCallerIds {
 
 /// Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", remote = "RestRule")]
 pub(super) struct CallerIdRest {
     below_percent: u8,
     over_calls: u32,
@@ -232,15 +214,12 @@ impl NewCampaign {
                 .map(|range| range.from)
                 .map_err(|error| AppError::field(error.code, field, error.detail.clone()))
         };
-        let caps = self
-            .caps
-            .map_or(Caps::default(), |caps| Caps { a_day: caps.a_day, a_week: caps.a_week });
         let starts_at = parse_instant("startsAt", self.starts_at.as_deref())?;
         let ends_at = parse_instant("endsAt", self.ends_at.as_deref())?;
         let mut definition = CampaignDefinition {
             name: self.name,
             appid: self.appid,
-            contents: self.contents.into_iter().map(CampaignContent::into_text).collect(),
+            contents: self.contents.into_iter().map(Into::into).collect(),
             queue: self.queue,
             flow: self.flow,
             lang: self.lang,
@@ -253,14 +232,14 @@ impl NewCampaign {
             finished_url: self.finished_url,
             starts_at,
             ends_at,
-            windows: self.windows.into_iter().map(CallingWindow::into_text).collect(),
+            windows: self.windows.into_iter().map(Into::into).collect(),
             holidays: self.holidays,
             schedule: self.schedule,
             national_calendar: self.national_calendar.unwrap_or(false),
             zone: self.zone,
             zones: self.zones.into_iter().map(|entry| (entry.prefix, entry.zone)).collect(),
-            retries: self.retries.into_iter().map(CampaignRetry::into_text).collect(),
-            caps,
+            retries: self.retries.into_iter().map(CampaignRetry::into_input).collect(),
+            caps: self.caps.map_or_else(Caps::default, Into::into),
             cron: self.cron,
             ..CampaignDefinition::default()
         };
@@ -270,11 +249,7 @@ impl NewCampaign {
             definition.rotate = ids.rotate;
             definition.sticky = ids.sticky;
             definition.local_presence = ids.local_presence;
-            definition.rest = ids.rest.map(|rest| RestRule {
-                below_percent: rest.below_percent,
-                over_calls: rest.over_calls,
-                rest_min: rest.rest_min,
-            });
+            definition.rest = ids.rest.map(Into::into);
         }
         Ok(definition)
     }
@@ -294,7 +269,7 @@ impl NewCampaign {
             zone: zone.name().to_owned(),
         });
         let retries = rules.retries.iter().map(|rule| CampaignRetry {
-            on: RetryAfter::from_domain(rule.on),
+            on: rule.on.into(),
             after_min: rule.after_min.clone(),
             other_caller_id: rule.other_caller_id,
         });
@@ -322,24 +297,14 @@ impl NewCampaign {
             zone: Some(rules.zones.default_zone().name().to_owned()),
             zones: zones.collect(),
             retries: retries.collect(),
-            caps: Some(CampaignCaps { a_day: rules.caps.a_day, a_week: rules.caps.a_week }),
+            caps: Some(rules.caps.into()),
             caller_ids: Some(CampaignCallerIds::from_rules(rules)),
             cron: campaign.cron.clone(),
         }
     }
 }
 
-impl CampaignContent {
-    fn into_text(self) -> ContentInput {
-        ContentInput { kind: self.kind, content: self.content, lang: self.lang }
-    }
-}
-
 impl CallingWindow {
-    fn into_text(self) -> WindowInput {
-        WindowInput { days: self.days, from: self.from, to: self.to }
-    }
-
     fn from_window(window: &Window) -> Self {
         Self {
             days: window.days.iter().map(|day| day.to_string().to_lowercase()).collect(),
@@ -350,9 +315,9 @@ impl CallingWindow {
 }
 
 impl CampaignRetry {
-    fn into_text(self) -> RetryInput {
+    fn into_input(self) -> RetryInput {
         RetryInput {
-            on: self.on.to_domain().name().to_owned(),
+            on: RetryOn::from(self.on).name().to_owned(),
             after_min: self.after_min,
             other_caller_id: self.other_caller_id,
         }
@@ -361,18 +326,14 @@ impl CampaignRetry {
 
 impl CampaignCallerIds {
     fn from_rules(rules: &Rules) -> Self {
-        let lines = &rules.caller_ids;
+        let ids = &rules.caller_ids;
         Self {
-            numbers: lines.numbers.iter().map(|number| to_national(number)).collect(),
+            numbers: ids.numbers.iter().map(|number| to_national(number)).collect(),
             pool: None,
-            rotate: lines.rotate,
-            sticky: lines.sticky,
-            local_presence: lines.local_presence,
-            rest: lines.rest.map(|rest| CallerIdRest {
-                below_percent: rest.below_percent,
-                over_calls: rest.over_calls,
-                rest_min: rest.rest_min,
-            }),
+            rotate: ids.rotate,
+            sticky: ids.sticky,
+            local_presence: ids.local_presence,
+            rest: ids.rest.map(CallerIdRest::from),
         }
     }
 }

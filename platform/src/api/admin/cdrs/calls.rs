@@ -9,14 +9,14 @@ use serde_json::Value;
 use yunling_app::auth::ReadCalls;
 use yunling_app::cdrs::get_call::CallView;
 use yunling_app::{App, AppError, cdrs, conversations};
-use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER, INTERNAL};
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::records::call_quality::Mos;
-use yunling_domain::{ApplicationId, CallId, ConversationId, Number, RequestId};
+use yunling_domain::{ApplicationId, CallId, ConversationId, RequestId};
 use yunling_store::attempts::Attempt;
 use yunling_store::cdrs::calls::{CallFilter, Cdr};
 
-use super::conditions::CallType;
+use super::conditions::{CallType, parse_number};
 use crate::api::admin::Problem;
 use crate::api::admin::common::caller::Caller;
 use crate::api::admin::common::query::{format_time, page, time_range};
@@ -274,7 +274,7 @@ impl CallsApi {
             request_id: request_id.0.map(RequestId::new),
             result: result.0,
             masked_numbers: false,
-            kind: call_type.0.map(CallType::kind),
+            kind: call_type.0.map(Into::into),
             agent: agent.0,
             queue: queue.0,
             customers_only: false,
@@ -336,12 +336,4 @@ impl CallsApi {
         let sip = has_sip_trace.then(|| crate::api::admin::conversations::sip_path(&id));
         Ok(Json(Conversation { conversation_id: id.to_string(), events, sip }))
     }
-}
-
-/// Parses a phone number into its stored form.
-fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
-    let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
-    text.map(parse)
-        .transpose()
-        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }

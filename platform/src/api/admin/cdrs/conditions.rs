@@ -5,6 +5,7 @@ use serde_json::json;
 use yunling_app::AppError;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
+use yunling_domain::records::call_cause::CallCause;
 use yunling_domain::records::call_outcome::CallOutcome;
 use yunling_domain::requests::parameter::MAX_USERDATA_BYTES;
 use yunling_domain::{ApplicationId, Number, RequestId};
@@ -86,7 +87,7 @@ pub(crate) enum Outcome {
 
 /// The call type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
-#[oai(rename_all = "lowercase")]
+#[oai(rename_all = "lowercase", remote = "RequestKind")]
 pub(crate) enum CallType {
     /// A voice notification to one number.
     Notice,
@@ -110,7 +111,7 @@ pub(crate) enum CallType {
 
 /// Why a leg ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
-#[oai(rename = "CallCause", rename_all = "kebab-case")]
+#[oai(rename = "CallCause", rename_all = "kebab-case", remote = "CallCause")]
 pub(crate) enum Cause {
     /// The call was answered.
     Completed,
@@ -120,33 +121,6 @@ pub(crate) enum Cause {
     TimeOut,
     /// Any other failure.
     Failed,
-}
-
-impl CallType {
-    pub(crate) const fn kind(self) -> RequestKind {
-        match self {
-            Self::Notice => RequestKind::Notice,
-            Self::Captcha => RequestKind::Captcha,
-            Self::Batch => RequestKind::Batch,
-            Self::Click => RequestKind::Click,
-            Self::Campaign => RequestKind::Campaign,
-            Self::Inbound => RequestKind::Inbound,
-            Self::Agent => RequestKind::Agent,
-            Self::Queue => RequestKind::Queue,
-            Self::Flow => RequestKind::Flow,
-        }
-    }
-}
-
-impl Cause {
-    const fn as_str(self) -> &'static str {
-        match self {
-            Self::Completed => "completed",
-            Self::NoAnswer => "no-answer",
-            Self::TimeOut => "time-out",
-            Self::Failed => "failed",
-        }
-    }
 }
 
 impl Conditions {
@@ -175,10 +149,10 @@ impl Conditions {
             agent: self.agent,
             queue: self.queue,
             trunk: self.trunk,
-            cause: self.cause.map(|cause| cause.as_str().to_owned()),
+            cause: self.cause.map(|cause| CallCause::from(cause).as_str().to_owned()),
             application: self.application.map(ApplicationId::new),
             request_id: self.request_id.map(RequestId::new),
-            kind: self.call_type.map(CallType::kind),
+            kind: self.call_type.map(RequestKind::from),
             result: self.result,
             bye_type,
             started: time_range(self.since.as_deref(), self.until.as_deref())?,
@@ -215,7 +189,7 @@ pub(crate) fn filter_to_json(filter: &CdrFilter) -> serde_json::Value {
 }
 
 /// Parses a phone number into its stored form.
-fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+pub(super) fn parse_number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
     let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
     text.map(parse)
         .transpose()

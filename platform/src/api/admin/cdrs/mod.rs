@@ -64,7 +64,7 @@ struct CallDetailRecord {
 
 /// A leg of a call detail record.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", remote = "CdrLegObject")]
 struct CallDetailLeg {
     /// The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
     call_seq: String,
@@ -119,30 +119,6 @@ impl From<CdrObject> for CallDetailRecord {
             reason: record.reason,
             input_key: record.input_key,
             outcome: record.outcome.map(Outcome::from),
-        }
-    }
-}
-
-impl From<CdrLegObject> for CallDetailLeg {
-    fn from(leg: CdrLegObject) -> Self {
-        Self {
-            call_seq: leg.call_seq,
-            call_sid: leg.call_sid,
-            from: leg.from,
-            to: leg.to,
-            start_time: leg.start_time,
-            ring_time: leg.ring_time,
-            answer_time: leg.answer_time,
-            stop_time: leg.stop_time,
-            duration: leg.duration,
-            cause: leg.cause,
-            hangup_reason: leg.hangup_reason,
-            sip_code: leg.sip_code,
-            agent_no: leg.agent_no,
-            queue: leg.queue,
-            no_media: leg.no_media,
-            mos: leg.mos,
-            disposition: leg.disposition,
         }
     }
 }
