@@ -11,7 +11,7 @@ use crate::api::admin::common::query::{format_time, time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct NewCampaign {
     /// A display name.
     name: String,
@@ -23,45 +23,32 @@ pub(super) struct NewCampaign {
     contents: Vec<CampaignContent>,
     /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
     /// then an optional greeting, played once.
-    #[oai(skip_serializing_if_is_none)]
     queue: Option<String>,
     /// Starts customers who answer in this flow, instead of playing `contents`. The contact list's
     /// columns become call variables.
-    #[oai(skip_serializing_if_is_none)]
     flow: Option<String>,
     /// The default language of the contents: `zh` or `en`.
-    #[oai(skip_serializing_if_is_none)]
     lang: Option<String>,
     /// The play count, 1 to 3. Default: 2.
-    #[oai(skip_serializing_if_is_none)]
     times: Option<u8>,
     /// The confirmation key.
-    #[oai(skip_serializing_if_is_none)]
     finishkey: Option<String>,
     /// The replay key.
-    #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<String>,
     /// The audio file played after the confirmation key.
-    #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<String>,
     /// Returned in result callbacks for rows without their own `userdata`.
-    #[oai(skip_serializing_if_is_none)]
     userdata: Option<String>,
     /// URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
     /// it to keep it, or send an empty string to return to the default.
-    #[oai(skip_serializing_if_is_none)]
     cdr_url: Option<String>,
     /// Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits.
-    #[oai(skip_serializing_if_is_none)]
     inherited_cdr_url: Option<String>,
     /// The URL that receives one `campaignFinished` callback when the campaign ends. Default: none.
-    #[oai(skip_serializing_if_is_none)]
     finished_url: Option<String>,
     /// The earliest time to place calls (RFC 3339).
-    #[oai(skip_serializing_if_is_none)]
     starts_at: Option<String>,
     /// No calls are placed at or after this time (RFC 3339).
-    #[oai(skip_serializing_if_is_none)]
     ends_at: Option<String>,
     /// Calling hours in the callee's time zone. Default: the hours that the operator allows.
     #[oai(default)]
@@ -71,14 +58,11 @@ pub(super) struct NewCampaign {
     holidays: Vec<String>,
     /// A `schedules` resource of the account. Calls are made only while it is open, including its
     /// make-up workdays.
-    #[oai(skip_serializing_if_is_none)]
     schedule: Option<String>,
     /// Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
     /// make-up workdays if `windows` cover Monday to Friday.
-    #[oai(skip_serializing_if_is_none)]
     national_calendar: Option<bool>,
     /// The time zone used if it cannot be derived from the number. Default: the account's.
-    #[oai(skip_serializing_if_is_none)]
     zone: Option<String>,
     /// Time zones by number prefix. They override the built-in ones.
     #[oai(default)]
@@ -87,20 +71,17 @@ pub(super) struct NewCampaign {
     #[oai(default)]
     retries: Vec<CampaignRetry>,
     /// Call limits per callee, across all of the account's campaigns.
-    #[oai(skip_serializing_if_is_none)]
     caps: Option<CampaignCaps>,
     /// Caller ID selection. Default: the application's first caller ID.
-    #[oai(skip_serializing_if_is_none)]
     caller_ids: Option<CampaignCallerIds>,
     /// Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
     /// run calls the whole list.
-    #[oai(skip_serializing_if_is_none)]
     cron: Option<String>,
 }
 
 /// One item of the message.
 #[derive(Debug, Object)]
-#[oai(remote = "ContentInput")]
+#[oai(remote = "ContentInput", skip_serializing_if_is_none)]
 pub(super) struct CampaignContent {
     /// `voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
     /// the `text` that it has now.
@@ -108,7 +89,6 @@ pub(super) struct CampaignContent {
     kind: String,
     content: String,
     /// `zh` or `en`.
-    #[oai(skip_serializing_if_is_none)]
     lang: Option<String>,
 }
 
@@ -163,24 +143,21 @@ pub(super) enum RetryAfter {
 /// Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
 /// time zone.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase", remote = "Caps")]
+#[oai(rename_all = "camelCase", remote = "Caps", skip_serializing_if_is_none)]
 pub(super) struct CampaignCaps {
-    #[oai(skip_serializing_if_is_none)]
     a_day: Option<u32>,
     /// The weekly limit. Weeks start on Monday.
-    #[oai(skip_serializing_if_is_none)]
     a_week: Option<u32>,
 }
 
 /// Caller ID selection.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct CampaignCallerIds {
     /// Caller IDs that the application can use, in order.
     #[oai(default)]
     numbers: Vec<String>,
     /// A caller ID pool to use instead of the other fields, with its current settings.
-    #[oai(skip_serializing_if_is_none)]
     pool: Option<String>,
     /// Uses the caller IDs in turn. Otherwise the first eligible one is used.
     #[oai(default)]
@@ -192,7 +169,6 @@ pub(super) struct CampaignCallerIds {
     #[oai(default)]
     local_presence: bool,
     /// When to suspend a caller ID temporarily.
-    #[oai(skip_serializing_if_is_none)]
     rest: Option<CallerIdRest>,
 }
 

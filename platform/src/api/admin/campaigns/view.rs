@@ -16,7 +16,7 @@ use crate::api::language::request_language;
 
 /// A campaign's progress.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct CampaignSummary {
     campaign_id: String,
     name: String,
@@ -26,22 +26,16 @@ pub(super) struct CampaignSummary {
     state: String,
     /// Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
     /// Resume it once the cause is fixed.
-    #[oai(skip_serializing_if_is_none)]
     pause_reason: Option<String>,
     /// For a run, the recurring campaign that it belongs to.
-    #[oai(skip_serializing_if_is_none)]
     run_of: Option<String>,
     /// For a recurring campaign, the start of the next run.
-    #[oai(skip_serializing_if_is_none)]
     next_run_at: Option<String>,
     /// For a recurring campaign, the last run skipped because the previous one was still active.
-    #[oai(skip_serializing_if_is_none)]
     skipped_run_at: Option<String>,
     created_at: String,
-    #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
     /// When the last number was completed.
-    #[oai(skip_serializing_if_is_none)]
     finished_at: Option<String>,
     /// The count of numbers, which is the sum of the counts by outcome.
     total: u32,
@@ -128,17 +122,15 @@ impl From<&CampaignProgress> for CampaignSummary {
 
 /// A campaign.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct Campaign {
     progress: CampaignSummary,
     /// The submitted definition, with defaults filled in.
     definition: NewCampaign,
     /// While the state is `loading`: how many numbers of the incoming list are stored so far.
-    #[oai(skip_serializing_if_is_none)]
     stored_numbers: Option<u32>,
     /// After a create or update: the unknown fields that were ignored, at most 50, and the callback
     /// URLs that this server blocks.
-    #[oai(skip_serializing_if_is_none)]
     warnings: Option<Vec<String>>,
 }
 
@@ -161,36 +153,31 @@ impl From<CampaignView> for Campaign {
 
 /// A page of campaigns.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct CampaignPage {
     /// Newest first.
     pub(super) campaigns: Vec<CampaignSummary>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     pub(super) next_cursor: Option<String>,
 }
 
 /// One number of a campaign.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct CampaignNumber {
     /// The number in national format.
     number: String,
     /// The row's own user data, returned in its callbacks.
-    #[oai(skip_serializing_if_is_none)]
     userdata: Option<String>,
     /// `waiting`, `out` or `done`.
     state: String,
     /// The outcome, named as in the counts.
-    #[oai(skip_serializing_if_is_none)]
     result: Option<String>,
     /// The rule that delays the number, or that ended it without a call.
-    #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
     /// The number of dialled calls that have ended.
     calls: u32,
     /// When the number is next evaluated.
-    #[oai(skip_serializing_if_is_none)]
     next_at: Option<String>,
 }
 
@@ -245,12 +232,11 @@ impl CampaignNumberStatus {
 
 /// A page of a campaign's numbers.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct CampaignNumberPage {
     /// In list order.
     pub(super) numbers: Vec<CampaignNumber>,
     /// The `after` value for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     pub(super) next_after: Option<u32>,
 }
 
@@ -297,23 +283,19 @@ pub(super) struct PlannedHour {
 
 /// The dry-run result for one number.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct PlannedNumber {
     /// The number in national format.
     number: String,
     /// `called`, `later`, `never` or `refused`.
     fate: String,
     /// The caller ID that would be used.
-    #[oai(skip_serializing_if_is_none)]
     caller_id: Option<String>,
     /// The earliest call time.
-    #[oai(skip_serializing_if_is_none)]
     at: Option<String>,
     /// The deciding rule.
-    #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
     /// A description of the rule.
-    #[oai(skip_serializing_if_is_none)]
     because: Option<String>,
 }
 

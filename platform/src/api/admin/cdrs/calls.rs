@@ -25,7 +25,7 @@ use crate::api::voice::live_state;
 
 /// A call: one leg of a conversation.
 #[derive(Debug, Object)]
-#[oai(rename = "Call", rename_all = "camelCase")]
+#[oai(rename = "Call", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Call {
     call_id: String,
     conversation_id: String,
@@ -37,62 +37,42 @@ struct Call {
     /// The called number, in E.164 if possible.
     to: String,
     /// The caller ID, in E.164 if possible.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
     /// The last trunk used.
-    #[oai(skip_serializing_if_is_none)]
     trunk: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
     /// The time of the first 180 or 183 response.
-    #[oai(skip_serializing_if_is_none)]
     ring_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     answered_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
     /// Talk time in seconds, from answer to hang-up.
-    #[oai(skip_serializing_if_is_none)]
     duration_s: Option<u32>,
     /// 0 if the callee answered, otherwise 1.
-    #[oai(skip_serializing_if_is_none)]
     result: Option<u8>,
     /// 1 for a ring timeout, 2 for any other failure.
-    #[oai(skip_serializing_if_is_none)]
     reason: Option<u8>,
     /// `completed`, `no-answer`, `time-out` or `failed`.
-    #[oai(skip_serializing_if_is_none)]
     cause: Option<String>,
     /// The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, …
-    #[oai(skip_serializing_if_is_none)]
     fault: Option<String>,
     /// The final SIP status.
-    #[oai(skip_serializing_if_is_none)]
     sip_code: Option<u16>,
     /// The Q.850 cause, if the network sent one.
-    #[oai(skip_serializing_if_is_none)]
     q850: Option<u8>,
     /// The confirmation key that was pressed.
-    #[oai(skip_serializing_if_is_none)]
     input_key: Option<String>,
     /// The outbound policy rule that decided the call.
-    #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
     /// Media statistics.
-    #[oai(skip_serializing_if_is_none)]
     figures: Option<Any<Value>>,
     /// The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5.
-    #[oai(skip_serializing_if_is_none)]
     mos: Option<f64>,
     /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
     /// (only rung or consulted) or `supervisor`.
-    #[oai(skip_serializing_if_is_none)]
     role: Option<String>,
     /// The agent on this leg.
-    #[oai(skip_serializing_if_is_none)]
     agent_no: Option<String>,
     /// The queue that the call came through.
-    #[oai(skip_serializing_if_is_none)]
     queue: Option<String>,
 }
 
@@ -167,24 +147,22 @@ impl From<Attempt> for Call {
 
 /// A page of calls.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CallPage {
     /// Newest first.
     calls: Vec<Call>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
 /// A conversation with its events.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Conversation {
     conversation_id: String,
     /// In chronological order.
     events: Vec<TimelineEvent>,
     /// The location of the SIP trace, if it was stored.
-    #[oai(skip_serializing_if_is_none)]
     sip: Option<String>,
 }
 

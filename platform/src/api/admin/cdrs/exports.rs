@@ -29,24 +29,20 @@ use crate::api::tags::Tags;
 
 /// An export of call detail records.
 #[derive(Debug, Object)]
-#[oai(rename = "CdrExport", rename_all = "camelCase")]
+#[oai(rename = "CdrExport", rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(crate) struct CdrExport {
     id: String,
     format: Format,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
-    #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
-    #[oai(skip_serializing_if_is_none)]
     language: Option<Language>,
     /// `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`.
     state: String,
     /// The record filters.
     conditions: Any<Value>,
     /// The schedule that created the export.
-    #[oai(skip_serializing_if_is_none)]
     schedule_id: Option<String>,
     /// The application whose `cdr_url` is notified when the export is ready or fails.
-    #[oai(skip_serializing_if_is_none)]
     notify_application: Option<String>,
     created_at: String,
     /// The number of records written so far. The total is not known in advance.
@@ -54,19 +50,14 @@ pub(crate) struct CdrExport {
     /// The file size so far, in bytes.
     octets: u64,
     /// The start time of the last record written. Records are written newest first.
-    #[oai(skip_serializing_if_is_none)]
     reached_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     finished_at: Option<String>,
     /// When the file is deleted.
-    #[oai(skip_serializing_if_is_none)]
     expires_at: Option<String>,
     /// The failure reason.
-    #[oai(skip_serializing_if_is_none)]
     failure: Option<String>,
     /// A new, expiring download link that needs no credentials. Absent if the file is not ready or
     /// contains data that the credential cannot read.
-    #[oai(skip_serializing_if_is_none)]
     url: Option<String>,
 }
 
@@ -98,12 +89,11 @@ impl CdrExport {
 
 /// A page of exports.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CdrExportPage {
     /// Newest first.
     exports: Vec<CdrExport>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
@@ -126,7 +116,7 @@ struct NewExport {
 
 /// A recurring export.
 #[derive(Debug, Object)]
-#[oai(rename = "CdrExportSchedule", rename_all = "camelCase")]
+#[oai(rename = "CdrExportSchedule", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CdrExportSchedule {
     id: String,
     /// A cron expression: minute, hour, day of month, month and day of week.
@@ -135,9 +125,7 @@ struct CdrExportSchedule {
     zone: String,
     format: Format,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
-    #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
-    #[oai(skip_serializing_if_is_none)]
     language: Option<Language>,
     /// The record filters.
     conditions: Any<Value>,
@@ -147,7 +135,6 @@ struct CdrExportSchedule {
     /// The end of the period that the next export covers.
     next_at: String,
     /// The application whose `cdr_url` is notified of each export.
-    #[oai(skip_serializing_if_is_none)]
     notify_application: Option<String>,
 }
 

@@ -31,7 +31,7 @@ use crate::api::tags::Tags;
 /// value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
 /// zone.
 #[derive(Debug, Object)]
-#[oai(rename = "CallDetailRecord", rename_all = "camelCase")]
+#[oai(rename = "CallDetailRecord", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CallDetailRecord {
     account_sid: String,
     app_sid: String,
@@ -58,13 +58,12 @@ struct CallDetailRecord {
     /// The confirmation key that was pressed.
     input_key: String,
     /// Absent from the callback that is sent when a call ends.
-    #[oai(skip_serializing_if_is_none)]
     outcome: Option<Outcome>,
 }
 
 /// A leg of a call detail record.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase", remote = "CdrLegObject")]
+#[oai(rename_all = "camelCase", remote = "CdrLegObject", skip_serializing_if_is_none)]
 struct CallDetailLeg {
     /// The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
     call_seq: String,
@@ -89,14 +88,11 @@ struct CallDetailLeg {
     /// none.
     queue: String,
     /// `1` if the call was answered but no media arrived from this party; otherwise left out.
-    #[oai(skip_serializing_if_is_none)]
     no_media: Option<String>,
     /// The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
     /// not answered or not measured.
-    #[oai(skip_serializing_if_is_none)]
     mos: Option<String>,
     /// The disposition that this leg's agent chose. Left out if there is none.
-    #[oai(skip_serializing_if_is_none)]
     disposition: Option<String>,
 }
 
@@ -125,17 +121,15 @@ impl From<CdrObject> for CallDetailRecord {
 
 /// A page of call detail records.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CdrPage {
     /// Newest first.
     cdrs: Vec<CallDetailRecord>,
     /// The cursor for the next page. Absent after the last record. A short or empty page can still have
     /// one; see `scannedUntil`.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
     /// Set if unindexed filters reached the scan limit before the page was full. All records that
     /// started after this time have been scanned.
-    #[oai(skip_serializing_if_is_none)]
     scanned_until: Option<String>,
 }
 
@@ -155,13 +149,11 @@ struct CdrPush {
 
 /// The result of a CDR resend.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CdrPushed {
     /// The `webhook-id` of each queued callback.
-    #[oai(skip_serializing_if_is_none)]
     callbacks: Option<Vec<String>>,
     /// For a range, the background export that sends it and reports progress.
-    #[oai(skip_serializing_if_is_none)]
     export: Option<CdrExport>,
 }
 
