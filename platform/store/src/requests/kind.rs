@@ -30,6 +30,11 @@ impl RequestKind {
         matches!(self, Self::Inbound | Self::Agent | Self::Queue | Self::Flow)
     }
 
+    /// Whether this is a click-to-call or a contact-centre call with its own request.
+    pub const fn is_multi_leg(self) -> bool {
+        matches!(self, Self::Click) || self.is_contact_centre()
+    }
+
     /// Whether the callee did not request the call, so that the account's do-not-call list and caps
     /// apply. The callee requests a captcha, and one party of a click-to-call is waiting for the
     /// call.

@@ -4,7 +4,6 @@ use serde_json::{Value, json};
 use yunling_domain::Micros;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::i18n::{self, LocalisedText};
-use yunling_store::RequestKind;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 
@@ -58,17 +57,15 @@ impl Entry {
         }
     }
 
-    /// Creates the entry for an event in a conversation of this kind.
-    pub(super) fn from_event(kind: RequestKind, event: &ConversationEvent) -> Self {
+    /// Creates the entry for an event.
+    pub(super) fn from_event(event: &ConversationEvent, is_multi_leg: bool) -> Self {
         // The body is an enum of text and numbers, so serialising cannot fail.
         let mut detail = serde_json::to_value(&event.body).unwrap_or_default();
         if let Some(fields) = detail.as_object_mut() {
             fields.remove("kind");
         }
         // A single-leg call's events name no party, so they belong to leg 0.
-        let only_leg =
-            (kind != RequestKind::Click && !kind.is_contact_centre() && event.body.is_leg_event())
-                .then_some(0);
+        let only_leg = (!is_multi_leg && event.body.is_leg_event()).then_some(0);
         Self {
             seq: event.seq,
             at: event.at,

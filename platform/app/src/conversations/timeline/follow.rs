@@ -4,8 +4,8 @@ use std::collections::{HashSet, VecDeque};
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
+use yunling_store::StoreError;
 use yunling_store::conversations::conversation_starts;
-use yunling_store::{RequestKind, StoreError};
 
 use super::entry::Entry;
 use super::find::{find, not_found};
@@ -21,7 +21,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// A subscription to one conversation's timeline.
 pub struct TimelineFollower {
     app: App,
-    kind: RequestKind,
+    is_multi_leg: bool,
     events: conversations::follow::Follower,
     stage: Stage,
     ready: VecDeque<Entry>,
@@ -53,8 +53,7 @@ pub async fn follow(
     let events = conversations::follow(app, caller, conversation, None).await?;
     Ok(TimelineFollower {
         app: app.clone(),
-        // Only a multi-leg conversation's events name a party.
-        kind: start.map_or(RequestKind::Notice, |_| RequestKind::Click),
+        is_multi_leg: start.is_some(),
         events: events.ok_or_else(|| not_found(id))?,
         stage: Stage::Events,
         ready: VecDeque::new(),
@@ -72,7 +71,7 @@ impl TimelineFollower {
             match self.stage {
                 Stage::Events => match self.events.next().await {
                     Some(FollowEvent::Event(event)) => {
-                        return Some(Entry::from_event(self.kind, &event));
+                        return Some(Entry::from_event(&event, self.is_multi_leg));
                     }
                     Some(FollowEvent::Stopped(reason, at)) => {
                         self.stage = Stage::Closed;

@@ -87,8 +87,11 @@ pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Tim
     }
     let is_ended = !post_call.records.is_empty();
     let (is_answered, failure_reason) = outcome(&legs, &post_call.records);
-    let mut entries: Vec<Entry> =
-        event_log.events.iter().map(|event| Entry::from_event(kind, event)).collect();
+    let mut entries: Vec<Entry> = event_log
+        .events
+        .iter()
+        .map(|event| Entry::from_event(event, kind.is_multi_leg()))
+        .collect();
     entries.extend(post_call.entries());
     entries.sort_by_key(|entry| (entry.at, entry.seq));
     Ok(Timeline {
