@@ -15,7 +15,7 @@ const STAMP: &str = ".installed-from";
 
 /// Returns a virtual environment with the packages in `requirements`, creating it if needed. It is
 /// stored in the target directory under the file's hash, so that clones share it.
-pub(crate) fn python(workspace: &Workspace, requirements: &Path) -> Result<PathBuf> {
+pub fn python(workspace: &Workspace, requirements: &Path) -> Result<PathBuf> {
     let contents = read(requirements)?;
     let mut hasher = DefaultHasher::new();
     contents.hash(&mut hasher);

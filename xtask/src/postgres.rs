@@ -18,7 +18,7 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A running server; stopped and removed when dropped.
-pub(crate) struct Server {
+pub struct Server {
     dir: PathBuf,
     port: u16,
     process: Child,
@@ -26,7 +26,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Creates and starts a server, and waits until it is ready.
-    pub(crate) fn start() -> Result<Self> {
+    pub fn start() -> Result<Self> {
         let dir = std::env::temp_dir().join(format!("yunling-postgres-{}", std::process::id()));
         std::fs::create_dir_all(&dir).with_context(|| format!("cannot make {}", dir.display()))?;
         let is_root = provision::is_root();
@@ -75,8 +75,8 @@ impl Server {
         Ok(())
     }
 
-    /// Returns the URL to put in [`URL_ENV_VAR`].
-    pub(crate) fn url(&self) -> String {
+    /// Returns the URL to put in `URL_ENV_VAR`.
+    pub fn url(&self) -> String {
         format!("postgres://{USER}@127.0.0.1:{}/postgres", self.port)
     }
 

@@ -4,7 +4,7 @@ use std::process::{Command, Stdio};
 
 /// Kills a process and its descendants. The descendants are read from `/proc` first, because they
 /// cannot be identified once their parent is gone.
-pub(crate) fn kill(root_pid: u32) {
+pub fn kill(root_pid: u32) {
     let mut pids = descendants(root_pid, &parents());
     pids.insert(0, root_pid);
     let outcome = Command::new("kill")

@@ -10,7 +10,7 @@ use crate::workspace::run;
 
 /// A program that a command needs.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Tool {
+pub struct Tool {
     /// The executable to find on the PATH.
     pub(crate) program: &'static str,
     /// If not empty, the program must also succeed with these arguments.
@@ -44,20 +44,20 @@ impl Tool {
 
 /// For every build. SQLite and the cryptographic library compile C. They ship prebuilt bindings and
 /// assembly, so cmake, perl and libclang are not needed.
-pub(crate) const BUILD: &[Tool] =
+pub const BUILD: &[Tool] =
     &[Tool::new("cc", &["gcc", "libc6-dev"], "compiles SQLite and the cryptographic library")];
 
 const SIPP: Tool = Tool::new("sipp", &["sip-tester"], "plays the carrier in the SIP tests");
 
 const NGINX: Tool = Tool::new("nginx", &["nginx-light"], "runs the sample proxy configurations");
 
-pub(crate) const POSTGRES: Tool = Tool::new(
+pub const POSTGRES: Tool = Tool::new(
     "initdb",
     &["postgresql", "postgresql-client"],
     "makes a temporary PostgreSQL server",
 );
 
-pub(crate) const PYTHON: Tool = Tool {
+pub const PYTHON: Tool = Tool {
     program: "python3",
     probe_args: &["-c", "import ensurepip, venv"],
     packages: &["python3", "python3-venv"],
@@ -120,16 +120,16 @@ pub(crate) const WASM: &[Tool] = &[Tool::new(
 )];
 
 /// For the benchmarks.
-pub(crate) const BENCH: &[Tool] = &[SIPP];
+pub const BENCH: &[Tool] = &[SIPP];
 
 /// For the speech quality benchmark.
-pub(crate) const PESQ: &[Tool] = &[
+pub const PESQ: &[Tool] = &[
     PYTHON,
     Tool::new("python3-config", &["python3-dev"], "comes with the headers that `pesq` is built on"),
 ];
 
 /// For the CDR benchmark.
-pub(crate) const DUMPS: &[Tool] = &[
+pub const DUMPS: &[Tool] = &[
     Tool::new("sqlite3", &["sqlite3"], "writes a table as CSV, to compare"),
     Tool::new("psql", &["postgresql-client"], "writes a table as CSV, too"),
 ];
@@ -149,7 +149,7 @@ const SERVICES: &[(&str, &str)] = &[
 
 /// Installs any missing `tools` with apt. If that is not possible for this user, fails with
 /// instructions.
-pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
+pub fn ensure(tools: &[Tool]) -> Result<()> {
     let missing: Vec<&Tool> = tools.iter().filter(|tool| !tool.is_installed()).collect();
     if missing.is_empty() {
         return Ok(());
@@ -222,7 +222,7 @@ fn disable_service(name: &str) {
 }
 
 /// Finds a program on the PATH, in `/usr/sbin`, or in the newest PostgreSQL installation.
-pub(crate) fn find(program: &str) -> Option<PathBuf> {
+pub fn find(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let versions = std::fs::read_dir(POSTGRES_VERSIONS_DIR).into_iter().flatten().flatten();
     let mut servers: Vec<PathBuf> = versions.map(|entry| entry.path().join("bin")).collect();

@@ -180,7 +180,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
 ];
 
 /// Returns the `PYTHONPATH` for scripts.
-pub(crate) fn python_path(workspace: &Workspace) -> Result<OsString> {
+pub fn python_path(workspace: &Workspace) -> Result<OsString> {
     Ok(std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?)
 }
 

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
-pub(crate) use yunling_web_build::command::{format_command, run};
+pub use yunling_web_build::command::{format_command, run};
 use yunling_web_build::{command, install};
 
 /// The file that names the clone that last used the target directory.
 const CLONE_STAMP: &str = ".yunling-clone";
 
 /// This clone of the repository, and the target directory that it shares with other clones.
-pub(crate) struct Workspace {
+pub struct Workspace {
     root: PathBuf,
     target_dir: PathBuf,
     given_binary: Option<PathBuf>,
@@ -20,12 +20,13 @@ pub(crate) struct Workspace {
 impl Workspace {
     /// Finds the workspace from the environment that `cargo xtask` sets. Compile-time paths would
     /// be wrong if this program was built in another clone.
-    pub(crate) fn find() -> Result<Self> {
+    pub fn find() -> Result<Self> {
         let manifest_dir = std::env::var_os("CARGO_MANIFEST_DIR")
             .context("CARGO_MANIFEST_DIR is not set: start this program as `cargo xtask …`")?;
         let root = Path::new(&manifest_dir)
-            .parent()
-            .context("xtask/ has no parent directory: start this program as `cargo xtask …`")?
+            .ancestors()
+            .find(|dir| dir.join("xtask/Cargo.toml").exists())
+            .context("cannot find the root of the clone: start this program as `cargo xtask …`")?
             .to_path_buf();
         let target_dir = match std::env::var_os("CARGO_TARGET_DIR").filter(|dir| !dir.is_empty()) {
             Some(dir) => std::path::absolute(dir)?,
@@ -35,7 +36,7 @@ impl Workspace {
     }
 
     /// Returns a copy that uses the executable given by a `--binary` option.
-    pub(crate) fn with_binary(&self, binary: Option<PathBuf>) -> Result<Self> {
+    pub fn with_binary(&self, binary: Option<PathBuf>) -> Result<Self> {
         let resolve = |file: PathBuf| {
             file.canonicalize().with_context(|| format!("--binary {}", file.display()))
         };
@@ -44,23 +45,23 @@ impl Workspace {
     }
 
     /// Returns the `yunling` executable to use instead of building one.
-    pub(crate) fn given_binary(&self) -> Option<&Path> {
+    pub fn given_binary(&self) -> Option<&Path> {
         self.given_binary.as_deref()
     }
 
-    pub(crate) fn root(&self) -> &Path {
+    pub fn root(&self) -> &Path {
         &self.root
     }
 
     /// Returns `$CARGO_TARGET_DIR`, or else a directory in the user's cache, so that a fresh clone
     /// reuses the compiled dependencies.
-    pub(crate) fn target_dir(&self) -> &Path {
+    pub fn target_dir(&self) -> &Path {
         &self.target_dir
     }
 
     /// Returns a cargo command that runs in the workspace root and uses the shared target
     /// directory.
-    pub(crate) fn cargo(&self, subcommand: &str) -> Command {
+    pub fn cargo(&self, subcommand: &str) -> Command {
         let mut command = command::cargo(&self.root, &self.target_dir);
         // xtask builds the console and PhoneKit itself, where a command needs them.
         command.args(subcommand.split(' ')).env(install::SKIP_ENV_VAR, "1");
@@ -76,7 +77,7 @@ impl Workspace {
     /// times, so in a shared directory it could reuse another clone's output. When the clone
     /// changes, this cleans the workspace's crates. The dependencies, which are most of the build,
     /// remain.
-    pub(crate) fn claim_target_dir(&self) -> Result<()> {
+    pub fn claim_target_dir(&self) -> Result<()> {
         std::fs::create_dir_all(&self.target_dir).with_context(|| {
             format!(
                 "cannot create the target directory {}: set CARGO_TARGET_DIR to a writable folder",
@@ -115,7 +116,7 @@ impl Workspace {
     }
 
     /// Returns the path of the `yunling` binary in a profile's directory (`debug`, `release`).
-    pub(crate) fn binary(&self, profile_dir: &str) -> PathBuf {
+    pub fn binary(&self, profile_dir: &str) -> PathBuf {
         self.target_dir.join(profile_dir).join(format!("yunling{}", std::env::consts::EXE_SUFFIX))
     }
 

@@ -92,6 +92,12 @@ const CRATE_RULES: &[CrateRule] = &[
         test_imports: &[],
         never_links: &["sea-orm", "sqlx", "poem"],
     },
+    CrateRule {
+        name: "yunling-bench-runner",
+        imports: &["xtask"],
+        test_imports: &[],
+        never_links: &["tokio"],
+    },
     CrateRule { name: "yunling-fuzz", imports: &[], test_imports: &[], never_links: IMPURE },
     CrateRule { name: "yunling-test-ports", imports: &[], test_imports: &[], never_links: &[] },
     CrateRule {

@@ -1,0 +1,308 @@
+//! `bench bridge`: the CPU cost, round-trip latency and packet loss of two- and three-party
+//! conversations.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, bail, ensure};
+use serde_json::{Value, json};
+use xtask::provision;
+use xtask::workspace::Workspace;
+
+use crate::harness::child::ChildProcess;
+use crate::harness::engine_only::ENGINE_IP;
+use crate::harness::far_end::{Codec, FarEnd, MediaMode, free_udp};
+use crate::harness::peer::{Peer, PeerBridgeStats, Recorded};
+use crate::harness::table::{Row, Target};
+use crate::harness::{RunLength, Tools, finish, log_progress};
+
+/// The parts, in the order in which they run.
+const PARTS: &[char] = &['a', 'b', 'c', 'd', 'e', 'f'];
+
+/// How long a steady load is measured.
+const WINDOW: Duration = Duration::from_secs(8);
+/// The time allowed for packets still in flight.
+const DRAIN_TIME: Duration = Duration::from_millis(500);
+/// The rate at which conversations are started.
+const CONVERSATIONS_PER_S: f64 = 50.0;
+
+/// Options of `bench bridge`.
+#[derive(clap::Args)]
+pub(super) struct Bridges {
+    /// A folder with another engine's scripts, measured in the same run
+    #[arg(long, value_name = "DIR")]
+    peer: Option<PathBuf>,
+    /// Skip the peer's run with 300 conversations
+    #[arg(long)]
+    quick: bool,
+    /// Only these parts: a, b, c, d, e, f
+    #[arg(long, value_delimiter = ',', value_name = "PART,…")]
+    only: Vec<char>,
+    /// Use the existing build
+    #[arg(long)]
+    no_build: bool,
+}
+
+/// The conversations of one run.
+#[derive(Debug, Clone, Copy)]
+struct Load {
+    conversations: u32,
+    parties: u32,
+    recorded: Recorded,
+    /// The codec of the second and third parties.
+    codec: Codec,
+}
+
+struct Measurement {
+    /// Percent of a core per 100 conversations.
+    percent_per_100: f64,
+    round_trip_p50_ms: f64,
+    round_trip_p99_ms: f64,
+    /// Packets that the first parties sent and did not get back.
+    lost: f64,
+    detail: Value,
+}
+
+impl Load {
+    fn plain(conversations: u32) -> Self {
+        Self { conversations, parties: 2, recorded: Recorded::No, codec: Codec::Pcma }
+    }
+}
+
+impl Bridges {
+    pub(super) fn run(self, workspace: &Workspace) -> Result<()> {
+        let chosen = if self.only.is_empty() { PARTS } else { &self.only };
+        if let Some(unknown) = chosen.iter().find(|part| !PARTS.contains(part)) {
+            bail!("--only: there is no part `{unknown}`; expected some of a,b,c,d,e,f");
+        }
+        let parts: BTreeSet<char> = chosen.iter().copied().collect();
+        provision::ensure(provision::BUILD)?;
+        provision::ensure(provision::BENCH)?;
+        let targets: &[&str] = if self.no_build { &[] } else { &["--bin", "yunling-bench"] };
+        let tools = Tools::build(workspace, targets)?;
+        let mut rows = Vec::new();
+        let outcome = self.measure(&tools, &parts, &mut rows);
+        finish(&tools, "bridge", rows)?;
+        outcome
+    }
+
+    /// Keeps the rows measured so far if a part fails.
+    fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
+        let length = if self.quick { RunLength::Quick } else { RunLength::Full };
+        let has = |part: char| parts.contains(&part);
+        let peer =
+            self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out_dir)).transpose()?;
+        // Each of the peer's runs comes just before ours with the same load.
+        let on_peer = |count, recorded| {
+            peer.as_ref().map(|peer| peer.measure_bridges(count, recorded)).transpose()
+        };
+        let mut sides = Sides {
+            tools,
+            callers: FarEnd::start_named(tools, "caller", MediaMode::Talker)?,
+            callees: FarEnd::start_named(tools, "callee", MediaMode::Echo)?,
+        };
+        if has('a') || has('e') {
+            log_progress("(a) bridges");
+            let plain = on_peer(100, Recorded::No)?;
+            let measurement = sides.run(Load::plain(100))?;
+            if has('a') {
+                let label = "100 conversations, undecoded: % of a core";
+                rows.push(measurement.cost('a', label, plain));
+                rows.extend(measurement.peer_ratio('a', plain, 6.0));
+            }
+            if has('e') {
+                rows.push(measurement.round_trip(100, plain));
+            }
+        }
+        if has('b') {
+            log_progress("(b) recordings");
+            let recorded = on_peer(100, Recorded::Yes)?;
+            let measurement = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
+            let label = "100 conversations, recorded: % of a core";
+            rows.push(measurement.cost('b', label, recorded));
+            rows.extend(measurement.peer_ratio('b', recorded, 7.5));
+        }
+        if has('c') {
+            log_progress("(c) A-law and µ-law");
+            let measurement = sides.run(Load { codec: Codec::Pcmu, ..Load::plain(100) })?;
+            let label = "100 conversations, one law into the other: % of a core";
+            rows.push(measurement.cost('c', label, None));
+        }
+        if has('d') {
+            log_progress("(d) three parties");
+            let measurement = sides.run(Load { parties: 3, ..Load::plain(100) })?;
+            let label = "100 conversations of three, mixed: % of a core";
+            rows.push(measurement.cost('d', label, None));
+        }
+        if has('e') {
+            log_progress("(e) the way through");
+            let peer_at_300 =
+                if length == RunLength::Full { on_peer(300, Recorded::No)? } else { None };
+            rows.push(sides.run(Load::plain(300))?.round_trip(300, peer_at_300));
+        }
+        if has('f') {
+            log_progress("(f) a thousand legs");
+            let measurement = sides.run(Load::plain(500))?;
+            let label = format!(
+                "1,000 legs: packets lost ({:.0} % of a core per 100 conversations)",
+                measurement.percent_per_100
+            );
+            // Duplicates can make the loss negative.
+            rows.push(
+                Row::new('f', label, measurement.lost.abs(), measurement.detail)
+                    .target(Target::AtMost(0.0)),
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Measurement {
+    fn cost(&self, part: char, label: &str, peer: Option<PeerBridgeStats>) -> Row {
+        Row::new(part, label, self.percent_per_100, self.detail.clone())
+            .peer(peer.map(|peer| peer.percent_per_100))
+    }
+
+    fn peer_ratio(&self, part: char, peer: Option<PeerBridgeStats>, min_ratio: f64) -> Option<Row> {
+        let ratio = peer?.percent_per_100 / self.percent_per_100;
+        Some(
+            Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null)
+                .target(Target::AtLeast(min_ratio)),
+        )
+    }
+
+    fn round_trip(&self, conversations: u32, peer: Option<PeerBridgeStats>) -> Row {
+        let label = format!(
+            "{conversations} conversations: through the engine twice, ms, p99 (p50 {:.2})",
+            self.round_trip_p50_ms
+        );
+        Row::new('e', label, self.round_trip_p99_ms, self.detail.clone())
+            .target(Target::AtMost(1.0))
+            .peer(peer.map(|peer| peer.round_trip_p99_ms))
+    }
+}
+
+/// Both sides of the conversations.
+struct Sides<'a> {
+    tools: &'a Tools,
+    /// The side that sends audio and times its return.
+    callers: FarEnd<'a>,
+    /// The side that echoes what it receives.
+    callees: FarEnd<'a>,
+}
+
+impl Sides<'_> {
+    fn run(&mut self, load: Load) -> Result<Measurement> {
+        self.callees.set_codec(load.codec);
+        let callers = self.callers.answer(load.conversations)?;
+        let callees = self.callees.answer(load.conversations * (load.parties - 1))?;
+        let folder = self.tools.out_dir.join("recordings");
+        let conversations = Conversations::start(
+            self.tools,
+            (&callers.address.to_string(), &callees.address.to_string()),
+            load.conversations,
+            load.parties,
+            (load.recorded == Recorded::Yes).then_some(&folder),
+        )?;
+        // Each first party receives silence from its leg, and so learns where to send.
+        self.callers.send_command("talk")?;
+        std::thread::sleep(Duration::from_secs(2));
+        self.callers.reset()?;
+        self.callees.reset()?;
+        let before = conversations.engine.usage()?;
+        std::thread::sleep(WINDOW);
+        let after = conversations.engine.usage()?;
+        self.callers.send_command("hush")?;
+        std::thread::sleep(DRAIN_TIME);
+        let (caller_stats, callee_stats) =
+            (self.callers.media_stats()?, self.callees.media_stats()?);
+        let ended = conversations.end()?;
+        let signalling = (callers.end()?.to_json(), callees.end()?.to_json());
+        let _ = std::fs::remove_dir_all(&folder);
+        ensure!(
+            caller_stats["streams"] == load.conversations,
+            "not all were spoken to: {caller_stats}"
+        );
+        // Mixed or transcoded packets do not return unchanged.
+        if load.parties == 2 && load.codec == Codec::Pcma {
+            ensure!(
+                caller_stats["returned"].as_u64() > Some(0),
+                "nothing came back: {caller_stats}"
+            );
+        }
+        let number = |value: &Value| value.as_f64().context("the media tool names no figure");
+        let cpu = after - before;
+        Ok(Measurement {
+            percent_per_100: 1e4 * cpu.core_share() / f64::from(load.conversations),
+            round_trip_p50_ms: number(&caller_stats["round_trip_p50_ms"])?,
+            round_trip_p99_ms: number(&caller_stats["round_trip_p99_ms"])?,
+            lost: number(&caller_stats["sent"])? - number(&caller_stats["returned"])?,
+            detail: json!({
+                "callers": caller_stats,
+                "callees": callee_stats,
+                "engine": ended,
+                "sipp": [signalling.0, signalling.1],
+            }),
+        })
+    }
+}
+
+/// The engine in its own process, with connected conversations.
+pub(super) struct Conversations {
+    engine: ChildProcess,
+    recordings: u32,
+    timeout: Duration,
+}
+
+impl Conversations {
+    /// Dials each first party at `callers` and the others at `callees`, and waits for all answers.
+    /// With `record`, conversation N is recorded to `N.wav` in that folder.
+    pub(super) fn start(
+        tools: &Tools,
+        (callers, callees): (&str, &str),
+        count: u32,
+        parties: u32,
+        record: Option<&Path>,
+    ) -> Result<Self> {
+        let mut arguments = vec![
+            "bridge".to_owned(),
+            "--address".into(),
+            free_udp(ENGINE_IP)?.to_string(),
+            "--callers".into(),
+            callers.into(),
+            "--callees".into(),
+            callees.into(),
+            "--conversations".into(),
+            count.to_string(),
+            "--per-s".into(),
+            CONVERSATIONS_PER_S.to_string(),
+            "--parties".into(),
+            parties.to_string(),
+        ];
+        if let Some(folder) = record {
+            // Left by the last run.
+            let _ = std::fs::remove_dir_all(folder);
+            arguments.extend(["--record".into(), folder.to_string_lossy().into_owned()]);
+        }
+        let log = tools.out_dir.join("bridge.log");
+        let mut engine = ChildProcess::start_and_wait("the engine", &tools.bench, arguments, &log)?;
+        let timeout = Duration::from_secs_f64(f64::from(count) / CONVERSATIONS_PER_S + 60.0);
+        engine.send_line("go")?;
+        let up = engine.wait_for("up", timeout)?;
+        ensure!(up["conversations"] == count, "not all were answered: {up}");
+        Ok(Self { engine, recordings: record.map_or(0, |_| count), timeout })
+    }
+
+    /// Hangs up and returns the engine's stats. Fails if a call or a recording failed.
+    pub(super) fn end(mut self) -> Result<Value> {
+        self.engine.send_line("end")?;
+        let ended = self.engine.wait_for("ended", self.timeout)?;
+        self.engine.stop(Duration::from_secs(5));
+        let none_failed = ended["failures"].as_object().is_some_and(serde_json::Map::is_empty);
+        ensure!(none_failed, "something failed: {ended}");
+        let is_all_recorded = ended["recorded"] == self.recordings;
+        ensure!(is_all_recorded && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
+        Ok(ended)
+    }
+}

@@ -1,0 +1,98 @@
+//! `bench cluster`: (a) the CPU per call of three nodes against one, and (b) the takeover time.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use serde_json::json;
+use xtask::postgres::Server;
+use xtask::provision;
+
+use crate::harness::centre::Options;
+use crate::harness::end_to_end::EndToEndBench;
+use crate::harness::engine_only::Load;
+use crate::harness::far_end::FarEnd;
+use crate::harness::node::{NodeSetup, Testbed};
+use crate::harness::rounds::Series;
+use crate::harness::table::{Row, Target};
+use crate::harness::{Tools, log_progress};
+
+const NODES: u8 = 3;
+/// The number of calls on the node that is killed.
+const ORPHANED_CALLS: u32 = 30;
+/// Less than the 120 s for which the callees wait for a BYE.
+const TIMEOUT: Duration = Duration::from_secs(115);
+
+pub(super) fn measure(tools: &Tools, options: &Options, rows: &mut Vec<Row>) -> Result<()> {
+    provision::ensure(provision::BENCH)?;
+    provision::ensure(&[provision::POSTGRES])?;
+    let mut callees = FarEnd::start(tools)?;
+    if options.has('a') {
+        rows.extend(costs(&mut EndToEndBench { tools, callees: &mut callees }, options)?);
+    }
+    if options.has('b') {
+        log_progress("(b) takeover");
+        rows.push(takeover(tools, &mut callees)?);
+    }
+    Ok(())
+}
+
+fn costs(bench: &mut EndToEndBench<'_, '_>, options: &Options) -> Result<Vec<Row>> {
+    let (concurrent, calls, rounds) = options.length().choose((300.0, 900, 3), (30.0, 45, 1));
+    let full_load = Load::steady(concurrent, 8.0, calls);
+    let third_of_load = Load::steady(concurrent / f64::from(NODES), 8.0, calls / u32::from(NODES));
+    let [mut one, mut three, mut light] = <[Series; 3]>::default();
+    for round in 1..=rounds {
+        log_progress(&format!("(a) costs, round {round} of {rounds}"));
+        for (series, load, nodes) in [
+            (&mut one, full_load, 1),
+            (&mut three, full_load, NODES),
+            (&mut light, third_of_load, 1),
+        ] {
+            let database = Server::start()?;
+            series.add(bench.cost(load, Some(&database.url()), nodes)?);
+        }
+    }
+    let same_load = three.divided_by(&one).row('a', "three nodes ÷ one, same total load");
+    let rows = [
+        one.row('a', "one node: CPU-s per 1,000 notices"),
+        three.row('a', "three nodes: CPU-s per 1,000 notices"),
+        same_load.map(|row| row.target(Target::AtMost(1.15))),
+        three.divided_by(&light).row('a', "three nodes ÷ one, same load per node"),
+    ];
+    Ok(rows.into_iter().flatten().collect())
+}
+
+fn takeover(tools: &Tools, callees: &mut FarEnd<'_>) -> Result<Row> {
+    let database = Server::start()?;
+    let url = database.url();
+    let sipp = callees.answer(ORPHANED_CALLS)?;
+    let setup =
+        NodeSetup { database: Some(&url), trunk: sipp.address, trunk_calls: None, prompt_s: 300.0 };
+    // The others join later, so that the first node has all the calls.
+    let mut testbed = Testbed::start(tools, &setup)?;
+    testbed.customer.send_line(&format!("{ORPHANED_CALLS} 20 13800 -"))?;
+    wait_until("all callees hear audio", || {
+        Ok(callees.media_stats()?["streams"] == ORPHANED_CALLS)
+    })?;
+    let _others = (1..NODES).map(|index| testbed.join(tools, index)).collect::<Result<Vec<_>>>()?;
+    ensure!(sipp.stats()?.successful == 0, "a call ended before its node was killed");
+    let killed_at = Instant::now();
+    testbed.kill_first();
+    wait_until("all callees have a BYE", || {
+        // sipp may be writing the file.
+        Ok(sipp.stats().is_ok_and(|stats| stats.successful == u64::from(ORPHANED_CALLS)))
+    })?;
+    let label = "from kill -9 until the node's last call is hung up, s";
+    let row =
+        Row::new('b', label, killed_at.elapsed().as_secs_f64(), json!({ "calls": ORPHANED_CALLS }));
+    Ok(row.target(Target::AtMost(35.0)))
+}
+
+fn wait_until(description: &str, mut condition: impl FnMut() -> Result<bool>) -> Result<()> {
+    let start = Instant::now();
+    while !condition()? {
+        ensure!(start.elapsed() < TIMEOUT, "not within {} s: {description}", TIMEOUT.as_secs());
+        std::thread::sleep(Duration::from_millis(100));
+    }
+    Ok(())
+}
