@@ -28,10 +28,9 @@ fn run() -> Result<(), Box<dyn Error>> {
     if is_for_deployment(root, &env::var("PROFILE")?) {
         println!("cargo::rerun-if-env-changed={SKIP_ENV_VAR}");
         if env::var_os(SKIP_ENV_VAR).is_none_or(|skip| skip != "1") {
-            for folder in [console::SOURCES, phonekit::SOURCES] {
-                for file in sources::files(&root.join(folder))? {
-                    println!("cargo::rerun-if-changed={}", file.display());
-                }
+            let phonekit_inputs = sources::files(&root.join(phonekit::SOURCES))?;
+            for file in console::inputs(root)?.into_iter().chain(phonekit_inputs) {
+                println!("cargo::rerun-if-changed={}", file.display());
             }
             assets = Assets::build(&root.canonicalize()?, &out)?;
         }

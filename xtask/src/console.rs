@@ -10,9 +10,8 @@ use anyhow::{Context, Result};
 use yunling_web_build::console::{self, EMBEDDED, Toolchain};
 use yunling_web_build::sources::{self, STAMP};
 
-use crate::openapi::DESCRIPTION;
 use crate::workspace::Workspace;
-use crate::{console_api, packages, provision};
+use crate::{packages, provision};
 
 /// Earlier builds are kept for switching between branches.
 const MAX_CACHED_BUILDS: usize = 8;
@@ -20,8 +19,7 @@ const MAX_CACHED_BUILDS: usize = 8;
 /// Builds the console if its sources changed since it was last embedded.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
     let source_dir = workspace.root().join(console::SOURCES);
-    refresh_api(workspace)?;
-    let hash = sources::hash_inputs(&source_dir)?;
+    let hash = console::hash_inputs(workspace.root())?;
     let embedded = workspace.root().join(EMBEDDED);
     if sources::is_built(&embedded, &hash) {
         return Ok(());
@@ -46,19 +44,6 @@ pub(crate) fn build(workspace: &Workspace) -> Result<()> {
 pub(crate) fn provision_browser_tests(workspace: &Workspace) -> Result<()> {
     provision::ensure(provision::BROWSER)?;
     packages::npm(&workspace.root().join("console/tests"))
-}
-
-/// Regenerates the console's API types from the committed OpenAPI description.
-fn refresh_api(workspace: &Workspace) -> Result<()> {
-    let description = fs::read_to_string(workspace.root().join(DESCRIPTION))
-        .with_context(|| format!("cannot read {DESCRIPTION}"))?;
-    for (file, text) in console_api::files(&description)? {
-        let path = workspace.root().join(file);
-        if fs::read_to_string(&path).ok().as_ref() != Some(&text) {
-            fs::write(&path, text).with_context(|| format!("cannot write {file}"))?;
-        }
-    }
-    Ok(())
 }
 
 /// Copies the build to where the binary embeds it. The folder itself and its `.gitignore` are part of

@@ -8,6 +8,9 @@
 mod bench;
 mod cluster;
 mod console;
+// The console is a separate workspace, so its generator's tests run here.
+#[cfg(test)]
+#[path = "../../console/codegen.rs"]
 mod console_api;
 mod deps;
 mod dev_server;

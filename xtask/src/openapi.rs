@@ -1,5 +1,5 @@
 //! `cargo xtask openapi`: keeps the committed OpenAPI description in sync with the code, and the
-//! console's and SDKs' generated code in sync with the description.
+//! SDKs' generated code in sync with the description.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -8,7 +8,7 @@ use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
 use crate::workspace::Workspace;
-use crate::{console_api, json_drift, provision, sdk};
+use crate::{json_drift, provision, sdk};
 
 /// The path of the OpenAPI description.
 pub(crate) const DESCRIPTION: &str = "openapi/openapi.json";
@@ -37,7 +37,6 @@ impl Openapi {
         for (file, arguments) in DOCUMENTS {
             let text = generate(&binary, arguments)?;
             if *file == DESCRIPTION {
-                files.extend(console_api::files(&text)?);
                 files.extend(sdk::files(&text)?);
             }
             files.push((*file, text));
@@ -63,7 +62,7 @@ impl Openapi {
     }
 }
 
-/// Parses the description for our own generators, which accept every type that the server does.
+/// Parses the description for the SDK generators, which accept every type that the server does.
 pub(crate) fn parse(description: &str) -> Result<Value> {
     let mut document =
         serde_json::from_str(description).with_context(|| format!("{DESCRIPTION} is not JSON"))?;

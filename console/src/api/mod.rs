@@ -1,12 +1,16 @@
-//! The API client. Its types and operations are generated from openapi.json.
+//! The API client. `build.rs` generates its types and operations from openapi.json.
 
 mod failure;
 mod request;
 mod stream;
-#[rustfmt::skip]
-pub mod operations;
-#[rustfmt::skip]
-pub mod types;
+
+pub mod operations {
+    include!(concat!(env!("OUT_DIR"), "/operations.rs"));
+}
+
+pub mod types {
+    include!(concat!(env!("OUT_DIR"), "/types.rs"));
+}
 
 pub use failure::Failure;
 pub use request::{Raw, Request};

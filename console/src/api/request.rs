@@ -1,4 +1,4 @@
-//! Builds and sends the typed requests that operations.rs returns.
+//! Builds and sends the typed requests that [`super::operations`] returns.
 
 use std::marker::PhantomData;
 

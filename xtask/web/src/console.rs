@@ -1,12 +1,13 @@
 //! Compiles the console to WebAssembly and bundles it for browsers.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::Result;
 
 use crate::command::{self, run};
+use crate::sources;
 
 /// The console's sources, relative to the root of the clone.
 pub const SOURCES: &str = "console";
@@ -16,6 +17,9 @@ pub const EMBEDDED: &str = "platform/assets/console";
 pub const DEBIAN_LINKER: &str = "wasm-ld-16";
 /// The packages of [`Toolchain::Debian`].
 pub const DEBIAN_PACKAGES: &[&str] = &["rustc-web", "cargo-web", "rust-web-src", "lld-16"];
+
+/// `console/build.rs` generates the API client from this file.
+const API_DESCRIPTION: &str = "openapi/openapi.json";
 
 pub(crate) const TARGET: &str = "wasm32-unknown-unknown";
 
@@ -39,6 +43,18 @@ impl Toolchain {
     pub fn choose() -> Self {
         if has_target() || (add_target() && has_target()) { Self::Current } else { Self::Debian }
     }
+}
+
+/// The console's build inputs in the clone at `root`.
+pub fn inputs(root: &Path) -> Result<Vec<PathBuf>> {
+    let mut files = sources::files(&root.join(SOURCES))?;
+    files.push(root.join(API_DESCRIPTION));
+    Ok(files)
+}
+
+/// Hashes the names and contents of [`inputs`].
+pub fn hash_inputs(root: &Path) -> Result<String> {
+    sources::hash_files(root, &inputs(root)?)
 }
 
 /// Builds the console in `sources` into `out`. Intermediate files go to `target_dir`, and `flags`

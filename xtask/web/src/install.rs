@@ -31,11 +31,9 @@ impl Assets {
     /// Uses the clone's builds if they are up to date, and builds the others in `out`.
     pub fn build(root: &Path, out: &Path) -> Result<Self> {
         let mut assets = Self::in_clone(root);
-        let is_built = |built: &Path, folder: &str| -> Result<bool> {
-            Ok(sources::is_built(built, &sources::hash_inputs(&root.join(folder))?))
-        };
         // PhoneKit takes seconds and the console minutes, so a missing npm is reported at once.
-        if !is_built(&assets.phonekit, phonekit::SOURCES)? {
+        let phonekit_hash = sources::hash_inputs(&root.join(phonekit::SOURCES))?;
+        if !sources::is_built(&assets.phonekit, &phonekit_hash) {
             require(
                 "npm",
                 "PhoneKit needs Node.js 18 or later and npm. Install them (Debian: `apt-get install nodejs npm`)",
@@ -45,7 +43,7 @@ impl Assets {
             phonekit::build(&copy)?;
             assets.phonekit = copy.join(phonekit::EMBEDDED);
         }
-        if !is_built(&assets.console, console::SOURCES)? {
+        if !sources::is_built(&assets.console, &console::hash_inputs(root)?) {
             let toolchain = Toolchain::choose();
             if toolchain == Toolchain::Debian {
                 let remedy = format!(
@@ -127,11 +125,14 @@ mod tests {
 
     #[test]
     fn current_builds_in_the_clone_are_reused() {
-        let root = clone_with("reuse", &["console/src/lib.rs", "phonekit/src/index.ts"]);
+        let inputs = ["console/src/lib.rs", "openapi/openapi.json", "phonekit/src/index.ts"];
+        let root = clone_with("reuse", &inputs);
         let assets = Assets::in_clone(&root);
-        for (built, folder) in [(&assets.console, "console"), (&assets.phonekit, "phonekit")] {
+        for (built, hash) in [
+            (&assets.console, console::hash_inputs(&root).unwrap()),
+            (&assets.phonekit, sources::hash_inputs(&root.join("phonekit")).unwrap()),
+        ] {
             fs::create_dir_all(built).unwrap();
-            let hash = sources::hash_inputs(&root.join(folder)).unwrap();
             fs::write(built.join(sources::STAMP), hash).unwrap();
         }
         assert_eq!(Assets::build(&root, &root.join("out")).unwrap(), assets);

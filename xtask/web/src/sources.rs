@@ -18,10 +18,16 @@ pub fn is_built(built: &Path, hash: &str) -> bool {
 
 /// Hashes the names and contents of the build inputs in `folder`.
 pub fn hash_inputs(folder: &Path) -> Result<String> {
+    hash_files(folder, &files(folder)?)
+}
+
+/// Hashes the contents of `files` and their names relative to `base`.
+pub(crate) fn hash_files(base: &Path, files: &[PathBuf]) -> Result<String> {
     let mut hasher = DefaultHasher::new();
-    for file in files(folder)? {
-        file.strip_prefix(folder).unwrap_or(&file).hash(&mut hasher);
-        fs::read(&file)?.hash(&mut hasher);
+    for file in files {
+        file.strip_prefix(base).unwrap_or(file).hash(&mut hasher);
+        let contents = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        contents.hash(&mut hasher);
     }
     Ok(format!("{:016x}", hasher.finish()))
 }
