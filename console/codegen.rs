@@ -149,7 +149,7 @@ fn rust_type(schema: &Value) -> String {
 
 fn operations(api: &Value) -> String {
     let mut out = format!(
-        "{FILE_HEADER}\nuse super::request::{{Raw, Request, part}};\nuse super::types::*;\n"
+        "{FILE_HEADER}\nuse super::request::{{Raw, Request}};\nuse super::types::*;\nuse crate::router::encode_component;\n"
     );
     let empty = Map::new();
     for (path, methods) in api["paths"].as_object().unwrap_or(&empty) {
@@ -172,7 +172,7 @@ fn function(path: &str, method: &str, operation: &Value) -> String {
             Some((text, parameter)) => {
                 let argument = snake_case(parameter.trim_end_matches('}'));
                 arguments.push(format!("{argument}: &str"));
-                path_arguments.push(format!("part({argument})"));
+                path_arguments.push(format!("encode_component({argument})"));
                 pattern += text;
                 pattern += "{}";
             }
@@ -312,7 +312,7 @@ mod tests {
         let code = collapse_whitespace(&operations(&api));
         for expected in [
             "pub fn put_part(thing_id: &str, body: &Thing) -> Request<Thing> { \
-             Request::new(\"PUT\", format!(\"/api/v1/things/{}/parts\", part(thing_id))).json(body) }",
+             Request::new(\"PUT\", format!(\"/api/v1/things/{}/parts\", encode_component(thing_id))).json(body) }",
             "pub fn delete_part(thing_id: &str) -> Request<()>",
             "pub fn things() -> Request<Raw> { Request::new(\"GET\", \"/api/v1/things.csv\".to_owned()) }",
         ] {

@@ -182,19 +182,21 @@ pub fn set_query(changes: &[(&str, &str)]) {
 
 /// Appends a query to a path.
 pub fn with_query(path: &str, query: &[(String, String)]) -> String {
-    let pairs: Vec<String> =
-        query.iter().map(|(name, value)| format!("{}={}", part(name), part(value))).collect();
+    let pairs: Vec<String> = query
+        .iter()
+        .map(|(name, value)| format!("{}={}", encode_component(name), encode_component(value)))
+        .collect();
     if pairs.is_empty() { path.to_owned() } else { format!("{path}?{}", pairs.join("&")) }
 }
 
 /// Percent-encodes a URL component.
-pub fn part(text: &str) -> String {
+pub fn encode_component(text: &str) -> String {
     js_sys::encode_uri_component(text).into()
 }
 
 /// Decodes a percent-encoded URL component.
-pub fn decode_component(part: &str) -> String {
-    js_sys::decode_uri_component(part).map_or_else(|_| part.to_owned(), String::from)
+pub fn decode_component(text: &str) -> String {
+    js_sys::decode_uri_component(text).map_or_else(|_| text.to_owned(), String::from)
 }
 
 fn parse(search: &str) -> Query {

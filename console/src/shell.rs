@@ -178,11 +178,11 @@ fn search() -> AnyView {
             return;
         }
         if ["CV", "CA", "RQ"].iter().any(|kind| wanted.starts_with(kind)) {
-            router::navigate(&format!("/conversations/{}", router::part(wanted)));
+            router::navigate(&format!("/conversations/{}", router::encode_component(wanted)));
         } else if !wanted.is_empty() {
             let filter =
                 if yunling_console_pure::is_phone_number(wanted) { "to" } else { "userData" };
-            router::navigate(&format!("/calls?{filter}={}", router::part(wanted)));
+            router::navigate(&format!("/calls?{filter}={}", router::encode_component(wanted)));
         }
     };
     view! {

@@ -9,7 +9,7 @@ use wasm_bindgen::JsValue;
 
 use super::Failure;
 use crate::lang::t;
-pub use crate::router::part;
+use crate::router::encode_component;
 use crate::session;
 
 /// The header that selects the account of a request.
@@ -87,7 +87,7 @@ impl<T> Request<T> {
     pub fn param(mut self, name: &str, value: &str) -> Self {
         if !value.is_empty() {
             self.url.push(if self.url.contains('?') { '&' } else { '?' });
-            self.url += &format!("{}={}", part(name), part(value));
+            self.url += &format!("{}={}", encode_component(name), encode_component(value));
         }
         self
     }

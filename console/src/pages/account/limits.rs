@@ -9,7 +9,7 @@ use crate::components::{
     section, table,
 };
 use crate::lang::t;
-use crate::router::part;
+use crate::router::encode_component;
 use crate::{labels, session};
 
 /// The account's effective rules, each with its source.
@@ -27,7 +27,7 @@ pub fn page() -> AnyView {
 fn edit_link() -> AnyView {
     let collection = if session::is_operator() { "accounts" } else { "sub-accounts" };
     session::acting_account().map_or_else(nothing, |account| {
-        let to = format!("/{collection}/{}", part(&account));
+        let to = format!("/{collection}/{}", encode_component(&account));
         link(&to, "settings", t("修改限额", "Edit limits"))
     })
 }
@@ -81,7 +81,7 @@ pub fn defaults_page() -> AnyView {
         accounts,
         |page| (page.resources, page.next_cursor),
         limit_columns,
-        Some(|account: &AccountResource| format!("/accounts/{}", part(&account.key))),
+        Some(|account: &AccountResource| format!("/accounts/{}", encode_component(&account.key))),
         empty_view,
     );
     view! {

@@ -144,9 +144,9 @@ fn other_methods() -> AnyView {
     let links = move || {
         let providers = options.get().map(|options| options.oidc).unwrap_or_default();
         let links = providers.into_iter().map(|provider| {
-            let path = router::href(&format!("/api/v1/oidc/{}/start", router::part(&provider.name)));
+            let path = router::href(&format!("/api/v1/oidc/{}/start", router::encode_component(&provider.name)));
             let start = move || {
-                let account = router::part(account.read().trim());
+                let account = router::encode_component(account.read().trim());
                 if needs_account { format!("{path}?account={account}") } else { path.clone() }
             };
             let leave = move |_| {

@@ -65,7 +65,7 @@ fn empty_view() -> AnyView {
         // The search box cannot tell a numeric order number from a phone number.
         let number = router::query_param("to");
         let alternative = (!number.is_empty()).then(|| {
-            let to = format!("/calls?userData={}", router::part(&number));
+            let to = format!("/calls?userData={}", router::encode_component(&number));
             link(&to, "search", t("改为按用户数据查找", "Search user data instead"))
         });
         return empty_state(

@@ -22,7 +22,7 @@ use crate::components::{
     page_header,
 };
 use crate::lang::t;
-use crate::router::part;
+use crate::router::encode_component;
 use crate::{session, time};
 
 /// The scope required to create and control campaigns.
@@ -137,7 +137,7 @@ fn state(campaign: &CampaignSummary) -> AnyView {
         view! { <small class="soft" title=tooltip>{t("已跳过 ", "Skipped ")}{time::timestamp(at)}</small> }
     });
     let parent = campaign.run_of.as_ref().map(|parent| {
-        let to = crate::router::href(&format!("/campaigns/{}", part(parent)));
+        let to = crate::router::href(&format!("/campaigns/{}", encode_component(parent)));
         view! { <small><a href=to>{t("所属定期任务", "Recurring campaign")}</a></small> }
     });
     view! { <span class="stack">{state_badge(&campaign.state)}{reason}{next}{skipped}{parent}</span> }

@@ -56,7 +56,8 @@ fn columns(campaign: String) -> Vec<Column<CampaignNumber>> {
         column(t("下次", "Next"), "num", |entry| time::timestamp_opt(entry.next_at.as_ref())),
         column(t("用户数据", "User data"), "wide", |entry| entry.userdata.clone().into_any()),
         column_with("", "", move |entry: &CampaignNumber| {
-            let (campaign, number) = (router::part(&campaign), router::part(&entry.number));
+            let (campaign, number) =
+                (router::encode_component(&campaign), router::encode_component(&entry.number));
             let calls = router::href(&format!("/calls?requestId={campaign}&to={number}"));
             (entry.calls > 0)
                 .then(|| view! { <a href=calls>{t("查看通话", "View calls")}</a> })

@@ -9,7 +9,7 @@ use crate::api::{Failure, Raw, Request};
 use crate::components::{FormValues, Load, Mutation, form, icon, nothing, object_url, text};
 use crate::lang::t;
 use crate::pages::conversation::timeline_view;
-use crate::router::part;
+use crate::router::encode_component;
 use crate::session;
 
 /// Sample values by column.
@@ -35,7 +35,10 @@ pub fn view(campaign: Load<Campaign>) -> AnyView {
         };
         view! { <div class="field"><label>{label}<input type="text" required autocomplete="off" on:input=on_input/></label></div> }
     });
-    let address = format!("/api/v1/campaigns/{}/preview.wav", part(&current.progress.campaign_id));
+    let address = format!(
+        "/api/v1/campaigns/{}/preview.wav",
+        encode_component(&current.progress.campaign_id)
+    );
     let listen = move |_| {
         let body = json!({ "variables": sample.get_untracked() });
         revoke_audio();

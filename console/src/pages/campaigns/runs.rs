@@ -8,7 +8,7 @@ use crate::api::operations::list_campaigns;
 use crate::api::types::{Campaign, CampaignSummary};
 use crate::components::{Load, cursor, empty_state, listing, load, nothing};
 use crate::lang::t;
-use crate::router::part;
+use crate::router::encode_component;
 
 pub fn is_recurring(campaign: Load<Campaign>) -> bool {
     campaign.get_untracked().is_some_and(|item| item.definition.cron.is_some())
@@ -32,7 +32,9 @@ pub fn view(id: String) -> AnyView {
         found,
         |page| (page.campaigns, page.next_cursor),
         columns,
-        Some(|item: &CampaignSummary| format!("/campaigns/{}", part(&item.campaign_id))),
+        Some(|item: &CampaignSummary| {
+            format!("/campaigns/{}", encode_component(&item.campaign_id))
+        }),
         empty_view,
     )
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::api::Request;
 use crate::components::{Mutation, dialog, form, nothing, toast};
 use crate::lang::t;
-use crate::router::part;
+use crate::router::encode_component;
 use crate::session;
 
 /// The buttons are re-rendered as calls change, so they share one dialog outside them.
@@ -43,7 +43,7 @@ impl HangUp {
             );
             let message = view! { <p>{message}<strong class="num">{callee}</strong></p> };
             form(mutation, message.into_any(), t("挂断", "Hang up"), move |_| {
-                let address = format!("/api/v1/conversations/{}/hang-up", part(&id));
+                let address = format!("/api/v1/conversations/{}/hang-up", encode_component(&id));
                 mutation.run(Request::<()>::to("POST", &address).send(), move |()| {
                     self.open.set(false);
                     toast(t("已挂断", "Call ended"));

@@ -55,7 +55,7 @@ pub fn timeline_view(wanted: &str) -> AnyView {
         }
     });
     // A batch request has many conversations, so redirect to its call records.
-    let request = format!("/calls?requestId={}", router::part(&request_id));
+    let request = format!("/calls?requestId={}", router::encode_component(&request_id));
     Effect::new(move |_| {
         if timeline.failure().is_some_and(|failure| failure.has_code("many_conversations")) {
             router::replace(&request);

@@ -9,7 +9,7 @@ use crate::api::operations::upload_media;
 use crate::api::{Failure, Request};
 use crate::components::{FormValues, Mutation, Speech, choice, form, text, textarea};
 use crate::lang::t;
-use crate::router::{self, part};
+use crate::router::{self, encode_component};
 use crate::session;
 
 /// Calls `saved` once an audio file is stored. A template opens its own page.
@@ -53,7 +53,7 @@ pub fn view(application: Signal<String>, saved: impl Fn() + Copy + 'static) -> A
     form(mutation, fields.into_any(), t("保存", "Save"), move |values: FormValues| {
         let name = values.text("name");
         if is_template.get_untracked() {
-            let page = format!("/message-templates/{}", part(&name));
+            let page = format!("/message-templates/{}", encode_component(&name));
             let template =
                 json!({ "name": name, "text": values.text("text"), "lang": values.text("lang") });
             let request = Request::<Value>::to("PUT", &format!("/api/v1{page}"));

@@ -168,7 +168,7 @@ fn steps(trunks: &TrunkList, account: Option<&(String, String)>, progress: &Prog
 fn trunk(trunks: &TrunkList) -> Option<AnyView> {
     let trunk = trunks.trunks.iter().find(|trunk| trunk.enabled)?;
     let down = (trunk.state == TrunkState::Down).then(|| {
-        let to = router::href(&format!("/trunks/{}", router::part(&trunk.name)));
+        let to = router::href(&format!("/trunks/{}", router::encode_component(&trunk.name)));
         view! { <a href=to>{badge(Tone::Bad, t("线路故障，查看原因", "Trunk down: see why"))}</a> }
     });
     Some(view! { {trunk.name.clone()}{down} }.into_any())

@@ -11,7 +11,7 @@ use super::{Resource, WriteResult, extra, flow, yaml};
 use crate::components::{Load, Mutation, form, nothing, page_header, tabs, unsaved};
 use crate::forms::{self, ApiDescription, SchemaForm};
 use crate::lang::t;
-use crate::router::{self, part};
+use crate::router::{self, encode_component};
 
 /// Edits an existing resource. Changes are previewed before they are saved.
 pub fn view(kind: ResourceKind, resource: Load<Resource>) -> AnyView {
@@ -57,7 +57,7 @@ pub fn new(kind: ResourceKind) -> AnyView {
     let return_path = crate::pages::platform::setup::return_path();
     let next = move |written: &WriteResult| {
         return_path.map_or_else(
-            || format!("/{}/{}", kind.path, part(&written.resource.key)),
+            || format!("/{}/{}", kind.path, encode_component(&written.resource.key)),
             str::to_owned,
         )
     };

@@ -23,7 +23,7 @@ use crate::components::{
 };
 use crate::forms::{self, value_label};
 use crate::lang::t;
-use crate::router::part;
+use crate::router::encode_component;
 use crate::{router, session, time};
 
 /// A resource of any kind.
@@ -71,7 +71,7 @@ impl ResourceKind {
     fn item_request<T>(self, method: &'static str, key: &str, suffix: &str) -> Request<T> {
         self.in_home_account(Request::to(
             method,
-            &format!("/api/v1/{}/{}{suffix}", self.path, part(key)),
+            &format!("/api/v1/{}/{}{suffix}", self.path, encode_component(key)),
         ))
     }
 
@@ -157,7 +157,7 @@ pub fn page(path: &str) -> Option<AnyView> {
         (rows.collect::<Vec<_>>(), page.next_cursor)
     };
     let open: fn(&(&'static str, Resource)) -> String =
-        |(path, item)| format!("/{path}/{}", part(&item.key));
+        |(path, item)| format!("/{path}/{}", encode_component(&item.key));
     let list = view! {
         {page_header(kind.plural, kind.description, new_link())}
         {listing(found, rows, move || columns(kind), Some(open), empty_view)}
