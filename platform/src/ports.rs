@@ -112,3 +112,26 @@ impl Events for EventBroadcaster {
         Some(self.0.subscribe())
     }
 }
+
+/// Returns the parts of a test app that uses a node's real ports.
+#[cfg(test)]
+pub(crate) async fn test_parts(
+    settings: yunling_app::config::settings::Settings,
+) -> yunling_app::AppParts {
+    use yunling_app::secrets::Keyring;
+    use yunling_app::{AppParts, shared_fakes};
+
+    use crate::clock::SystemRandom;
+
+    let keyring = Keyring::open(&settings.data_dir, &SystemRandom).expect("a keyring");
+    let store = shared_fakes::store(&settings).await;
+    let mint = IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now()).await;
+    AppParts {
+        clock: Arc::new(SystemClock),
+        ids: Arc::new(IdSource(Arc::new(mint.expect("an ID generator")))),
+        random: Arc::new(SystemRandom),
+        wake: Arc::new(Wakers::default()),
+        events: Arc::new(EventBroadcaster::default()),
+        ..shared_fakes::parts(store, settings, keyring)
+    }
+}

@@ -1,103 +1,22 @@
-//! Fake ports and fixtures for tests.
+//! Fixtures for this crate's tests.
 
-use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use tempfile::TempDir;
-use yunling_assets::Packs;
-use yunling_domain::event::ConversationEvent;
-use yunling_domain::ids::format_id;
+use yunling_domain::AccountId;
 use yunling_domain::trunk_health::TrunkObservation;
-use yunling_domain::{AccountId, ConversationId, IdKind, Micros};
 use yunling_store::db::test_database;
-use yunling_store::{OpenOptions, Store};
 
 use crate::auth::{Granted, Operator, ScopeKind};
 use crate::config::documents;
 use crate::config::documents::DocumentFile;
 use crate::config::settings::Settings;
-use crate::ports::{Clock, Events, Ids, Random, Wake};
+use crate::ports::Clock as _;
 use crate::provisioning::apply::{ApplyError, ApplyReport, PlanOptions, apply};
 use crate::secrets::Keyring;
+use crate::shared_fakes::{self, CountingWake, FakeClock};
+pub(crate) use crate::shared_fakes::{ACCOUNT, APPID, CountingRandom, TOKEN};
 use crate::{App, AppParts, AssembleError};
-
-/// Produces bytes that never repeat within a test.
-#[derive(Debug, Default)]
-pub(crate) struct CountingRandom {
-    next: AtomicU32,
-}
-
-impl Random for CountingRandom {
-    fn fill(&self, bytes: &mut [u8]) {
-        let count = self.next.fetch_add(1, Ordering::Relaxed).to_le_bytes();
-        for (byte, count_byte) in bytes.iter_mut().zip(count.iter().cycle()) {
-            *byte = count_byte ^ 0x5a;
-        }
-    }
-}
-
-/// A manually advanced clock. It starts at 2026-11-24 14:00:00 in Shanghai.
-#[derive(Debug)]
-pub(crate) struct FakeClock {
-    now: AtomicI64,
-}
-
-impl Default for FakeClock {
-    fn default() -> Self {
-        Self { now: AtomicI64::new(1_795_500_000_000_000) }
-    }
-}
-
-impl FakeClock {
-    pub(crate) fn advance_ms(&self, ms: i64) {
-        self.now.fetch_add(ms * 1_000, Ordering::Relaxed);
-    }
-}
-
-impl Clock for FakeClock {
-    fn now(&self) -> Micros {
-        Micros(self.now.load(Ordering::Relaxed))
-    }
-}
-
-/// Generates IDs 1, 2, 3… in the published format.
-#[derive(Debug, Default)]
-pub(crate) struct CountingIds {
-    next: AtomicU32,
-}
-
-impl Ids for CountingIds {
-    fn mint(&self, kind: IdKind) -> String {
-        let sequence = self.next.fetch_add(1, Ordering::Relaxed) + 1;
-        let node = "10000".parse().expect("five digits");
-        format_id(kind, node, FakeClock::default().now(), chrono_tz::Asia::Shanghai, sequence)
-    }
-}
-
-/// Counts wake-ups.
-#[derive(Debug, Default)]
-pub(crate) struct CountingWake {
-    pub(crate) dispatcher: AtomicU32,
-    pub(crate) deliveries: AtomicU32,
-}
-
-impl Wake for CountingWake {
-    fn dispatcher(&self) {
-        self.dispatcher.fetch_add(1, Ordering::Relaxed);
-    }
-
-    fn deliveries(&self) {
-        self.deliveries.fetch_add(1, Ordering::Relaxed);
-    }
-}
-
-/// Discards events.
-#[derive(Debug, Default)]
-pub(crate) struct NoEvents;
-
-impl Events for NoEvents {
-    fn publish(&self, _: &ConversationId, _: &ConversationEvent) {}
-}
 
 /// A keyring that is the same in every test.
 pub(crate) fn keyring() -> Keyring {
@@ -111,13 +30,6 @@ pub(crate) struct World {
     pub(crate) wake: Arc<CountingWake>,
     pub(crate) folder: TempDir,
 }
-
-/// The published specification's sample account.
-pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-/// The sample account's token.
-pub(crate) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
-/// The sample account's application.
-pub(crate) const APPID: &str = "11111111111111111111111111111111";
 
 /// The sample tenant, with a second application and a second account.
 pub(crate) const TENANT: &str = r#"
@@ -157,33 +69,13 @@ impl World {
 
     /// Creates a world with nothing configured.
     pub(crate) async fn empty() -> Self {
-        static PACKS: LazyLock<Packs> =
-            LazyLock::new(|| Packs::load(None).expect("the packs inside are sound"));
         let folder = tempfile::tempdir().expect("a folder for the test");
         std::fs::write(folder.path().join("prompt1.wav"), tone_wav()).expect("a file for the test");
         let url = test_database::fresh(folder.path()).await;
-        let settings = format!(
-            "node: \"10000\"\ndata_dir: ./data\ndatabase: {{ url: \"{url}\" }}\n\
-             http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
-             rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n"
-        );
-        let settings =
-            Settings::from_text("yunling.yaml", &settings, folder.path()).expect("sound settings");
-        let store = Store::open(&settings.database.url, OpenOptions::default())
-            .await
-            .expect("a fresh database");
+        let settings = shared_fakes::settings(folder.path(), &url, "");
+        let parts = shared_fakes::parts(shared_fakes::store(&settings).await, settings, keyring());
         let (clock, wake) = (Arc::new(FakeClock::default()), Arc::new(CountingWake::default()));
-        let parts = AppParts {
-            store,
-            packs: PACKS.clone(),
-            settings,
-            keyring: keyring(),
-            clock: clock.clone(),
-            ids: Arc::new(CountingIds::default()),
-            random: Arc::new(CountingRandom::default()),
-            wake: wake.clone(),
-            events: Arc::new(NoEvents),
-        };
+        let parts = AppParts { clock: clock.clone(), wake: wake.clone(), ..parts };
         let app = App::assemble(parts).await.expect("an empty database can be read");
         Self { app, clock, wake, folder }
     }
@@ -200,34 +92,18 @@ impl World {
 
     /// Opens a second app on the same database with this keyring.
     pub(crate) async fn reopen_with_keyring(&self, keyring: Keyring) -> Result<App, AssembleError> {
-        App::assemble(AppParts {
-            store: self.app.store().clone(),
-            packs: self.app.packs().clone(),
-            settings: self.app.settings().clone(),
-            keyring,
-            clock: self.clock.clone(),
-            ids: Arc::new(CountingIds::default()),
-            random: Arc::new(CountingRandom::default()),
-            wake: self.wake.clone(),
-            events: Arc::new(NoEvents),
-        })
-        .await
+        self.reopen(self.app.settings().clone(), keyring).await
     }
 
     /// Opens a second app on the same database with these settings.
     pub(crate) async fn reopen_with_settings(&self, settings: Settings) -> App {
-        let parts = AppParts {
-            store: self.app.store().clone(),
-            packs: self.app.packs().clone(),
-            settings,
-            keyring: keyring(),
-            clock: self.clock.clone(),
-            ids: Arc::new(CountingIds::default()),
-            random: Arc::new(CountingRandom::default()),
-            wake: self.wake.clone(),
-            events: Arc::new(NoEvents),
-        };
-        App::assemble(parts).await.expect("the same database")
+        self.reopen(settings, keyring()).await.expect("the same database")
+    }
+
+    async fn reopen(&self, settings: Settings, keyring: Keyring) -> Result<App, AssembleError> {
+        let parts = shared_fakes::parts(self.app.store().clone(), settings, keyring);
+        App::assemble(AppParts { clock: self.clock.clone(), wake: self.wake.clone(), ..parts })
+            .await
     }
 
     /// Parses this text as `tenant.yaml`.

@@ -20,6 +20,7 @@ pub mod provisioning;
 pub mod recordings;
 pub mod requests;
 pub mod secrets;
+pub mod shared_fakes;
 pub mod system;
 pub mod trunks;
 

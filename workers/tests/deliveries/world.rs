@@ -1,34 +1,28 @@
 //! A test application with a real database, a fake clock and callback delivery.
 
-use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sqlx::AssertSqlSafe;
 use tempfile::TempDir;
 use tokio::sync::Notify;
-use yunling_app::auth::Operator;
-use yunling_app::config::documents;
-use yunling_app::config::settings::{Callbacks, Settings};
-use yunling_app::ports::{Clock, Events, Ids, Mailer, OutgoingEmail, Random, SendMailFuture, Wake};
-use yunling_app::provisioning::apply;
+use yunling_app::config::settings::Callbacks;
+use yunling_app::ports::{Mailer, OutgoingEmail, SendMailFuture, Wake};
 use yunling_app::provisioning::apply::PlanOptions;
 use yunling_app::secrets::Keyring;
+pub(crate) use yunling_app::shared_fakes::ACCOUNT;
+use yunling_app::shared_fakes::{self, APPID, CountingRandom, FakeClock};
 use yunling_app::{App, AppParts};
-use yunling_assets::Packs;
-use yunling_domain::event::ConversationEvent;
-use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros};
+use yunling_domain::{AccountId, ApplicationId};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::db::test_database;
 use yunling_store::deliveries::endpoints::Endpoint;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::deliveries::{self, Delivery, DeliveryState, NewDelivery, endpoints};
-use yunling_store::{JobPool, Lane, OpenOptions, PageRequest, Store, TimeRange};
+use yunling_store::{JobPool, Lane, PageRequest, TimeRange};
 use yunling_workers::{Deliveries, DeliverySettings};
 
-pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-pub(crate) const APPLICATION: &str = "11111111111111111111111111111111";
 pub(crate) const SECRET: &str = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3";
 
 const TENANT: &str = r#"
@@ -43,48 +37,6 @@ accounts:
       - sid: "11111111111111111111111111111111"
         webhook_secret: "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"
 "#;
-
-/// A clock that moves only when it is set.
-pub(crate) struct FakeClock(AtomicI64);
-
-impl FakeClock {
-    pub(crate) fn set(&self, now: Micros) {
-        self.0.store(now.0, Ordering::Relaxed);
-    }
-}
-
-impl Clock for FakeClock {
-    fn now(&self) -> Micros {
-        Micros(self.0.load(Ordering::Relaxed))
-    }
-}
-
-/// Returns different bytes on every call.
-#[derive(Default)]
-struct CountingRandom(AtomicU32);
-
-impl Random for CountingRandom {
-    fn fill(&self, bytes: &mut [u8]) {
-        let count = self.0.fetch_add(1, Ordering::Relaxed).wrapping_mul(0x9E37_79B9).to_le_bytes();
-        for (byte, count_byte) in bytes.iter_mut().zip(count.iter().cycle()) {
-            *byte = *count_byte;
-        }
-    }
-}
-
-struct NoIds;
-
-impl Ids for NoIds {
-    fn mint(&self, _: IdKind) -> String {
-        unreachable!("nothing here mints identifiers")
-    }
-}
-
-struct NoEvents;
-
-impl Events for NoEvents {
-    fn publish(&self, _: &ConversationId, _: &ConversationEvent) {}
-}
 
 struct DeliveryWaker(Arc<Notify>);
 
@@ -132,36 +84,20 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) async fn open() -> Self {
-        static PACKS: LazyLock<Packs> = LazyLock::new(|| Packs::load(None).unwrap());
         let dir = tempfile::tempdir().unwrap();
         let url = test_database::fresh(dir.path()).await;
-        let settings = format!(
-            "node: \"10000\"\ndata_dir: ./data\ndatabase: {{ url: \"{url}\" }}\n\
-             http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
-             rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n\
-             callbacks: {{ allow: [\"127.0.0.0/8\"] }}\n"
-        );
-        let settings = Settings::from_text("yunling.yaml", &settings, dir.path()).unwrap();
-        let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
-        let random = Arc::new(CountingRandom::default());
-        let keyring = Keyring::open(dir.path(), &*random).unwrap();
-        let clock = Arc::new(FakeClock(AtomicI64::new(1_795_500_000_000_000)));
-        let wake = Arc::new(Notify::new());
+        let extra = "callbacks: { allow: [127.0.0.0/8] }\n";
+        let settings = shared_fakes::settings(dir.path(), &url, extra);
+        let keyring = Keyring::open(dir.path(), &CountingRandom::default()).unwrap();
+        let (clock, wake) = (Arc::new(FakeClock::default()), Arc::new(Notify::new()));
         let parts = AppParts {
-            store,
-            packs: PACKS.clone(),
-            settings,
-            keyring,
-            clock: Arc::clone(&clock) as _,
-            ids: Arc::new(NoIds),
-            random,
+            clock: clock.clone(),
             wake: Arc::new(DeliveryWaker(Arc::clone(&wake))),
-            events: Arc::new(NoEvents),
+            ..shared_fakes::parts(shared_fakes::store(&settings).await, settings, keyring)
         };
         let app = App::assemble(parts).await.unwrap();
-        let document = documents::read("tenant.yaml", TENANT, dir.path(), &|_| None).unwrap();
-        let operator = Operator::authenticated("test");
-        apply::apply(&app, &operator, &[document], PlanOptions::default()).await.unwrap();
+        let file = dir.path().join("tenant.yaml");
+        shared_fakes::apply_text(&app, &file, TENANT, PlanOptions::default()).await;
         Self { app, clock, wake, _dir: dir }
     }
 
@@ -187,7 +123,7 @@ impl World {
     pub(crate) fn event(&self, id: &str, url: &str) -> NewDelivery {
         NewDelivery {
             id: format!("msg_{id}"),
-            application: ApplicationId::new(APPLICATION),
+            application: ApplicationId::new(APPID),
             conversation_id: None,
             seq: 0,
             kind: "notice.result".to_owned(),

@@ -62,7 +62,7 @@ const CRATE_RULES: &[CrateRule] = &[
     CrateRule {
         name: "yunling-workers",
         imports: &["yunling-app", "yunling-store", "yunling-domain"],
-        test_imports: &["yunling-assets"],
+        test_imports: &[],
         never_links: &["poem", "rsipstack"],
     },
     CrateRule {

@@ -9,21 +9,16 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::Notify;
 use yunling_app::auth::Operator;
-use yunling_app::config::documents;
-use yunling_app::config::settings::Settings;
 use yunling_app::outbound::notices;
 use yunling_app::outbound::notices::submit::{NoticeRequest, RequestMetadata};
-use yunling_app::ports::Clock as _;
 use yunling_app::provisioning::apply;
-use yunling_app::secrets::Keyring;
-use yunling_app::{App, AppParts};
-use yunling_assets::Packs;
+pub(super) use yunling_app::shared_fakes::{ACCOUNT, APPID as APPLICATION};
+use yunling_app::{App, AppParts, shared_fakes};
 use yunling_domain::{AccountId, CallId};
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::Cdr;
-use yunling_store::db::ids::IdMint;
 use yunling_store::db::test_database;
-use yunling_store::{OpenOptions, Store, attempts};
+use yunling_store::{PageRequest, attempts, deliveries};
 use yunling_switch_contract::{
     Codec, Command, Dial, DialogState, Engine, Event, EventKind, EventSink, LegId, Media,
     MediaStats, Overloaded, Owner, Termination, TerminationKind, TrunkEvent, TrunkEventKind,
@@ -32,11 +27,8 @@ use yunling_switch_contract::{
 
 use crate::calls::context::CallContext;
 use crate::calls::{Calls, EventRouter};
-use crate::clock::{SystemClock, SystemRandom};
-use crate::ports::{EventBroadcaster, IdSource, Wakers};
+use crate::ports::{self, Wakers};
 
-pub(super) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-pub(super) const APPLICATION: &str = "11111111111111111111111111111111";
 /// Long enough for a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -301,7 +293,11 @@ impl Rig {
 
     /// Returns the bodies of all queued callbacks.
     pub(super) async fn callbacks(&self) -> Vec<Value> {
-        rows::callbacks(&self.app, &AccountId::new(ACCOUNT)).await
+        let (account, filter) = (AccountId::new(ACCOUNT), deliveries::DeliveryFilter::default());
+        let page = PageRequest { after: None, limit: 100 };
+        let page = deliveries::list(self.app.store().reader(), &account, &filter, &page).await;
+        let rows = page.expect("a read").rows;
+        rows.iter().map(|row| serde_json::from_str(&row.event.body).expect("JSON")).collect()
     }
 
     pub(super) async fn until<T>(
@@ -320,26 +316,6 @@ impl Rig {
     }
 }
 
-mod rows {
-    use yunling_store::{PageRequest, deliveries};
-
-    use super::*;
-
-    pub(super) async fn callbacks(app: &App, account: &AccountId) -> Vec<Value> {
-        let filter = deliveries::DeliveryFilter::default();
-        let page = deliveries::list(
-            app.store().reader(),
-            account,
-            &filter,
-            &PageRequest { after: None, limit: 100 },
-        )
-        .await
-        .expect("a read");
-        let bodies = page.rows.iter().map(|row| serde_json::from_str(&row.event.body));
-        bodies.collect::<Result<_, _>>().expect("callbacks are JSON")
-    }
-}
-
 /// Returns the URL of the directory's database, so that a second rig finds the first one's data.
 async fn database(dir: &Path) -> String {
     let address = dir.join("database-address");
@@ -352,38 +328,15 @@ async fn database(dir: &Path) -> String {
 }
 
 async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
-    let settings = json!({
-        "node": "10000",
-        "data_dir": dir.path(),
-        "database": { "url": database(dir.path()).await },
-        "http": { "listen": "127.0.0.1:0" },
-        "sip": { "listen": ["udp:127.0.0.1:5060"] },
-        "rtp": { "address": "127.0.0.1", "ports": "20000-29999" },
-        "calls": {
-            "queue_max_wait": { "notices_s": limits.notices_wait_s },
-            "ring_ms": limits.ring_ms,
-        },
-        "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
-    });
-    let settings = Settings::from_text("yunling.yaml", &settings.to_string(), dir.path());
-    let settings = settings.expect("sound settings");
-    let store = Store::open(&settings.database.url, OpenOptions::default()).await.expect("a store");
-    let now = SystemClock.now();
-    let mint = IdMint::open(&store, settings.node.0, settings.zone.0, now).await.expect("a mint");
+    let Limits { notices_wait_s, ring_ms, .. } = limits;
+    let extra = format!(
+        "calls: {{ queue_max_wait: {{ notices_s: {notices_wait_s} }}, ring_ms: {ring_ms} }}\n\
+         speech: {{ lead_in_ms: 0, lead_out_ms: 0 }}\n"
+    );
+    let settings = shared_fakes::settings(dir.path(), &database(dir.path()).await, &extra);
     let wakers = Wakers::default();
-    let app = App::assemble(AppParts {
-        keyring: Keyring::open(dir.path(), &SystemRandom).expect("a keyring"),
-        packs: Packs::load(None).expect("the default packs"),
-        settings,
-        store,
-        clock: Arc::new(SystemClock),
-        ids: Arc::new(IdSource(Arc::new(mint))),
-        random: Arc::new(SystemRandom),
-        wake: Arc::new(wakers.clone()),
-        events: Arc::new(EventBroadcaster::default()),
-    })
-    .await
-    .expect("an app");
+    let parts = AppParts { wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
+    let app = App::assemble(parts).await.expect("an app");
     apply_text(&app, &tenant(limits).to_string()).await;
     (app, wakers)
 }
@@ -394,7 +347,7 @@ fn tenant(limits: &Limits) -> Value {
         "trunks": [trunk("carrier-a"), trunk("carrier-b")],
         "accounts": [{
             "sid": ACCOUNT,
-            "token": "0123456789abcdef0123456789abcdef",
+            "token": shared_fakes::TOKEN,
             "caller_ids": [{ "number": "01080001001", "trunks": ["carrier-a", "carrier-b"] }],
             "applications": [{
                 "sid": APPLICATION,
@@ -411,9 +364,8 @@ async fn apply_text(app: &App, text: &str) {
 }
 
 async fn apply_with(app: &App, text: &str, options: apply::PlanOptions) {
-    let dir = &app.settings().data_dir;
-    let file = documents::read("tenant.yaml", text, dir, &|_| None).expect("sound documents");
-    apply::apply(app, &Operator::authenticated("test"), &[file], options).await.expect("applied");
+    shared_fakes::apply_text(app, &app.settings().data_dir.join("tenant.yaml"), text, options)
+        .await;
 }
 
 pub(super) fn termination(kind: TerminationKind) -> Termination {

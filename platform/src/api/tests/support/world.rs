@@ -12,16 +12,12 @@ use poem::test::TestClient;
 use poem::{Response, Route, get, handler};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use yunling_app::auth::Operator;
-use yunling_app::config::documents;
-use yunling_app::config::settings::Settings;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::conversations::sip_trace::TraceStart;
 use yunling_app::ports::Clock;
-use yunling_app::provisioning::apply::{PlanOptions, apply};
-use yunling_app::secrets::Keyring;
-use yunling_app::{App, AppParts, conversations};
-use yunling_assets::Packs;
+use yunling_app::provisioning::apply::PlanOptions;
+pub(crate) use yunling_app::shared_fakes::{ACCOUNT, APPID, TOKEN};
+use yunling_app::{App, AppParts, conversations, shared_fakes};
 use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::records::call_cause::CallCause;
@@ -29,20 +25,13 @@ use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
 use yunling_domain::trunk_health::TrunkObservation;
 use yunling_domain::{AccountId, CallId, Fault, Micros};
 use yunling_store::attempts::{self, Attempt, AttemptLane};
-use yunling_store::db::ids::IdMint;
 use yunling_store::db::test_database;
-use yunling_store::{OpenOptions, Store};
 
 use crate::adapters::speech_provider::Provider;
 use crate::api::OperatorToken;
 use crate::clock::{SystemClock, SystemRandom};
-use crate::ports::{EventBroadcaster, IdSource, Wakers};
-use crate::server;
+use crate::{ports, server};
 
-/// The published document's sample account, its token and its application.
-pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-pub(crate) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
-pub(crate) const APPID: &str = "11111111111111111111111111111111";
 /// An application with semantic statuses.
 pub(crate) const SEMANTIC_APPID: &str = "22222222222222222222222222222222";
 /// Another account and its token.
@@ -145,41 +134,16 @@ impl World {
         let folder = tempfile::tempdir().unwrap();
         write_prompt(&folder);
         let url = test_database::fresh(folder.path()).await;
-        let settings = format!(
-            "{settings}node: \"10000\"\ndata_dir: ./data\ndatabase: {{ url: \"{url}\" }}\n\
-             http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
-             rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n"
-        );
-        let settings = settings.replace("FOLDER", &folder.path().display().to_string());
-        let settings = Settings::from_text("yunling.yaml", &settings, folder.path()).unwrap();
-        let keyring = Keyring::open(&settings.data_dir, &SystemRandom).unwrap();
-        let operator = OperatorToken::open(&settings.data_dir, &SystemRandom).unwrap();
-        let store = Store::open(&settings.database.url, OpenOptions::default()).await.unwrap();
-        let id_generator =
-            IdMint::open(&store, settings.node.0, settings.zone.0, SystemClock.now())
-                .await
-                .unwrap();
+        let extra = settings.replace("FOLDER", &folder.path().display().to_string());
+        let parts = ports::test_parts(shared_fakes::settings(folder.path(), &url, &extra)).await;
+        let operator = OperatorToken::open(&parts.settings.data_dir, &SystemRandom).unwrap();
         let clock = Arc::new(ShiftedClock::default());
-        let parts = AppParts {
-            store,
-            packs: Packs::load(None).unwrap(),
-            settings,
-            keyring,
-            clock: clock.clone(),
-            ids: Arc::new(IdSource(Arc::new(id_generator))),
-            random: Arc::new(SystemRandom),
-            wake: Arc::new(Wakers::default()),
-            events: Arc::new(EventBroadcaster::default()),
-        };
-        let app = App::assemble(parts).await.unwrap();
+        let app = App::assemble(AppParts { clock: clock.clone(), ..parts }).await.unwrap();
         if let Some(provider) = Provider::from_settings(&app.settings().speech).unwrap() {
             app.synthesis().connect(Arc::new(provider));
         }
-        let documents =
-            [documents::read("tenants.yaml", TENANTS, folder.path(), &|_| None).unwrap()];
-        apply(&app, &Operator::authenticated("test"), &documents, PlanOptions::default())
-            .await
-            .unwrap();
+        let file = folder.path().join("tenants.yaml");
+        shared_fakes::apply_text(&app, &file, TENANTS, PlanOptions::default()).await;
         let routes = Route::new()
             .at("/", get(home))
             .at("/panics", get(panicking))
