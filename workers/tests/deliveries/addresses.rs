@@ -1,11 +1,11 @@
 use yunling_store::deliveries::DeliveryState;
+use yunling_testkit::customer::{CustomerServer, OK};
 
-use crate::receiver::{OK, Receiver};
 use crate::world::World;
 
 #[tokio::test]
 async fn private_addresses_are_refused_as_literals_and_as_names() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let mut settings = World::settings();
     settings.callbacks.allow.clear();
     let deliveries = world.start_with(&settings);
@@ -36,7 +36,7 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
 
 #[tokio::test]
 async fn a_name_within_the_operators_list_is_called() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let deliveries = world.start();
     let url = format!("http://localhost:{}/", receiver.address.port());
     world.enqueue(vec![world.event("1", &url)]).await;

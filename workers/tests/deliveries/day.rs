@@ -3,9 +3,9 @@ use std::net::TcpListener;
 use yunling_domain::Micros;
 use yunling_store::deliveries::DeliveryState;
 use yunling_store::deliveries::platform_side::next_due_at;
+use yunling_testkit::customer::{CustomerServer, OK};
 use yunling_workers::Workers;
 
-use crate::receiver::{OK, Receiver};
 use crate::world::{Mailbox, World, until};
 
 const HOUR_MS: i64 = 3_600_000;
@@ -55,8 +55,12 @@ async fn a_dead_endpoint_delays_no_others_and_is_disabled_after_days() {
     // Nothing listens at this address.
     let down = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let down = format!("http://{down}/cdr");
-    let healthy = [Receiver::start(OK).await, Receiver::start(OK).await, Receiver::start(OK).await];
-    let urls: Vec<String> = healthy.iter().map(Receiver::url).collect();
+    let healthy = [
+        CustomerServer::start_with(OK).await,
+        CustomerServer::start_with(OK).await,
+        CustomerServer::start_with(OK).await,
+    ];
+    let urls: Vec<String> = healthy.iter().map(CustomerServer::cdr_url).collect();
     let world = World::open().await;
     // apalis uses the real clock, so jobs stored for a later simulated time are due at once.
     let midnight = Micros(1_000_000_000_000_000);

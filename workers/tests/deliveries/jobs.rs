@@ -7,9 +7,9 @@ use yunling_store::deliveries::DeliveryState;
 use yunling_store::requests::idempotency;
 use yunling_store::requests::idempotency::{IdempotencyKey, KeyState};
 use yunling_store::{JobPool, Lane};
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR};
 use yunling_workers::Workers;
 
-use crate::receiver::{Behaviour, OK, Receiver, SERVER_ERROR};
 use crate::world::{ACCOUNT, World, until};
 
 /// Far in the past, so that stored wake-ups are due at once by apalis's real clock.
@@ -23,7 +23,8 @@ async fn count_done(world: &World, queue: &str) -> i64 {
 
 #[tokio::test]
 async fn workers_deliver_callbacks_and_run_jobs() {
-    let receiver = Receiver::start(Behaviour::Status(503, "retry-after: 600\r\n", "")).await;
+    let receiver =
+        CustomerServer::start_with(ResponseMode::Reply(503, "retry-after: 600\r\n", "")).await;
     let world = World::open().await;
     world.clock.set(LONG_AGO);
     let key = IdempotencyKey {
@@ -40,7 +41,7 @@ async fn workers_deliver_callbacks_and_run_jobs() {
     assert_eq!(reserving.await.unwrap(), KeyState::New);
 
     let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     world.wait_for_attempts("1", 1).await;
     for queue in ["wake_delivery", "sweep", "retention", "dead_endpoints"] {
         until(&format!("a job of {queue} is done"), async || count_done(&world, queue).await > 0)
@@ -55,23 +56,23 @@ async fn workers_deliver_callbacks_and_run_jobs() {
     let known = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
     assert_eq!(known, KeyState::New, "kept for 24 h and no longer");
 
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     world.clock.set(world.delivery("1").await.0.next_at);
     world.wait_delivered(&["1".to_owned()]).await;
     workers.stop().await;
 
     // A second start on the same database.
     let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    world.enqueue(vec![world.event("2", &receiver.url())]).await;
+    world.enqueue(vec![world.event("2", &receiver.cdr_url())]).await;
     world.wait_delivered(&["2".to_owned()]).await;
     workers.stop().await;
 }
 
 #[tokio::test]
 async fn week_old_attempts_and_idle_endpoints_are_deleted() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     world.clock.set(LONG_AGO);
-    world.enqueue(vec![world.event("kept", &receiver.url())]).await;
+    world.enqueue(vec![world.event("kept", &receiver.cdr_url())]).await;
     let (old, young) = (LONG_AGO.0, LONG_AGO.plus_ms(DAY_MS).0);
     for (id, at) in [("old", old), ("young", young)] {
         for sql in [
@@ -117,13 +118,13 @@ async fn apalis_leaves_database_syncing_on() {
 
 #[tokio::test]
 async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
-    let receiver = Receiver::start(SERVER_ERROR).await;
+    let receiver = CustomerServer::start_with(SERVER_ERROR).await;
     let world = World::open().await;
     world.clock.set(LONG_AGO);
     let deliveries = world.start();
     for (id, later_ms) in [("old", 0), ("new", 6 * DAY_MS)] {
         world.clock.set(LONG_AGO.plus_ms(later_ms));
-        world.enqueue(vec![world.event(id, &receiver.url())]).await;
+        world.enqueue(vec![world.event(id, &receiver.cdr_url())]).await;
         for count in 1..=10 {
             let (delivery, _) = world.wait_for_attempts(id, count).await;
             if delivery.state == DeliveryState::Pending {
@@ -135,8 +136,10 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
     deliveries.stop().await;
 
     let workers = Workers::start(world.app.clone(), Arc::clone(&world.wake)).await.unwrap();
-    until("it is disabled", async || world.receiver(&receiver.url()).await.disabled_at.is_some())
-        .await;
+    until("it is disabled", async || {
+        world.receiver(&receiver.cdr_url()).await.disabled_at.is_some()
+    })
+    .await;
     let audit = world.audit().await;
     assert_eq!(audit[0].action, "endpoint.disable");
     assert_eq!(audit[0].detail["reason"], "every attempt in the last 5 days failed");

@@ -1,24 +1,27 @@
 use yunling_domain::ConversationId;
 use yunling_store::deliveries::DeliveryState;
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR};
 
-use crate::receiver::{Behaviour, OK, Receiver, SERVER_ERROR};
 use crate::world::{World, until};
 
 #[tokio::test]
 async fn a_dead_receiver_with_many_urls_delays_no_other() {
     let world = World::open().await;
-    let (dead, healthy) = (Receiver::start(Behaviour::Hang).await, Receiver::start(OK).await);
+    let (dead, healthy) = (
+        CustomerServer::start_with(ResponseMode::Hang).await,
+        CustomerServer::start_with(OK).await,
+    );
     let mut settings = World::settings();
     settings.callbacks.timeout_ms = 60_000;
     settings.callbacks.max_in_flight = 12;
     settings.callbacks.max_in_flight_per_endpoint = 3;
     let deliveries = world.start_with(&settings);
     let dead_ids: Vec<String> = (0..400).map(|n| format!("dead{n}")).collect();
-    let address = |id: &String| format!("{}&order={id}", dead.url());
+    let address = |id: &String| format!("{}&order={id}", dead.cdr_url());
     world.enqueue(dead_ids.iter().map(|id| world.event(id, &address(id))).collect()).await;
     until("the dead one's lane is full", async || dead.count() == 3).await;
     let healthy_ids: Vec<String> = (0..60).map(|n| format!("ok{n}")).collect();
-    world.enqueue(healthy_ids.iter().map(|id| world.event(id, &healthy.url())).collect()).await;
+    world.enqueue(healthy_ids.iter().map(|id| world.event(id, &healthy.cdr_url())).collect()).await;
     world.wait_delivered(&healthy_ids).await;
     assert_eq!(healthy.count(), 60);
     assert_eq!(dead.count(), 3, "no more than its lane holds");
@@ -28,12 +31,12 @@ async fn a_dead_receiver_with_many_urls_delays_no_other() {
 #[tokio::test]
 async fn first_attempts_of_a_conversation_arrive_in_order() {
     const EVENTS: u32 = 40;
-    let (world, receiver) = (World::open().await, Receiver::start(SERVER_ERROR).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(SERVER_ERROR).await);
     let deliveries = world.start();
     let events = |conversation: &str, from: u32, to: u32| {
         (from..to)
             .map(|seq| {
-                let mut event = world.event(&format!("{conversation}-{seq}"), &receiver.url());
+                let mut event = world.event(&format!("{conversation}-{seq}"), &receiver.cdr_url());
                 event.conversation_id = Some(ConversationId::new(conversation));
                 event.seq = seq;
                 event
@@ -43,12 +46,12 @@ async fn first_attempts_of_a_conversation_arrive_in_order() {
     // The first events fail and wait for their retries, while the later ones proceed.
     world.enqueue([events("x", 0, 20), events("y", 0, 20)].concat()).await;
     until("some were tried", async || receiver.count() >= 10).await;
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     world.enqueue([events("x", 20, EVENTS), events("y", 20, EVENTS)].concat()).await;
     until("each was tried once", async || receiver.count() >= 2 * EVENTS as usize).await;
     for conversation in ["x", "y"] {
         let order: Vec<u32> = receiver
-            .received()
+            .callbacks()
             .iter()
             .filter_map(|post| {
                 post.id().strip_prefix(&format!("msg_{conversation}-"))?.parse().ok()
@@ -66,18 +69,19 @@ async fn first_attempts_of_a_conversation_arrive_in_order() {
 #[tokio::test]
 async fn a_429_pauses_the_whole_receiver_and_no_other() {
     let world = World::open().await;
-    let busy = Receiver::start(Behaviour::Status(429, "retry-after: 120\r\n", "")).await;
-    let healthy = Receiver::start(OK).await;
+    let busy =
+        CustomerServer::start_with(ResponseMode::Reply(429, "retry-after: 120\r\n", "")).await;
+    let healthy = CustomerServer::start_with(OK).await;
     let settings = World::settings();
     let deliveries = world.start_with(&settings);
     let ids: Vec<String> = (0..100).map(|n| n.to_string()).collect();
-    world.enqueue(ids.iter().map(|id| world.event(id, &busy.url())).collect()).await;
+    world.enqueue(ids.iter().map(|id| world.event(id, &busy.cdr_url())).collect()).await;
     until("a refusal is stored", async || world.count("delivery_attempt", "1 = 1").await > 0).await;
     // Each of these triggers a poll of the outbox, which would also send to the busy receiver if it
     // were not paused.
     for n in 0..10 {
         let id = format!("other{n}");
-        world.enqueue(vec![world.event(&id, &healthy.url())]).await;
+        world.enqueue(vec![world.event(&id, &healthy.cdr_url())]).await;
         world.wait_delivered(&[id]).await;
     }
     let width = settings.callbacks.max_in_flight_per_endpoint as usize;
@@ -87,7 +91,7 @@ async fn a_429_pauses_the_whole_receiver_and_no_other() {
         world.count("delivery_attempt", "status = 429").await == busy.count() as i64
     })
     .await;
-    busy.set_behaviour(OK);
+    busy.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(133_000));
     world.wait_delivered(&ids).await;
     deliveries.stop().await;
@@ -95,15 +99,15 @@ async fn a_429_pauses_the_whole_receiver_and_no_other() {
 
 #[tokio::test]
 async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let settings = World::settings();
     let deliveries = world.start_with(&settings);
-    world.enqueue(vec![world.event("first", &receiver.url())]).await;
+    world.enqueue(vec![world.event("first", &receiver.cdr_url())]).await;
     world.wait_delivered(&["first".to_owned()]).await;
 
-    receiver.set_behaviour(Behaviour::Status(429, "retry-after: 120\r\n", ""));
+    receiver.respond_with(ResponseMode::Reply(429, "retry-after: 120\r\n", ""));
     let ids: Vec<String> = (0..100).map(|n| n.to_string()).collect();
-    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.cdr_url())).collect()).await;
     until("each was either refused or is due as before", async || {
         let refused = world.count("delivery", "state = 0 AND tries = 1").await;
         refused > 0 && world.count("delivery", "tries = 0 AND next_at <> created_at").await == 0
@@ -112,7 +116,7 @@ async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
     let width = settings.callbacks.max_in_flight_per_endpoint as usize;
     assert!(receiver.count() <= 1 + width, "{} were sent", receiver.count());
 
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(133_000));
     world.wait_delivered(&ids).await;
     assert!(receiver.count() <= 1 + width + ids.len(), "{} were sent", receiver.count());

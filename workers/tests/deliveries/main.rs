@@ -6,7 +6,6 @@ mod day;
 mod endpoints;
 mod jobs;
 mod lanes;
-mod receiver;
 mod responses;
 mod restarts;
 mod schedule;

@@ -2,16 +2,16 @@ use std::time::Duration;
 
 use yunling_app::secrets::WebhookSecret;
 use yunling_store::deliveries::DeliveryState;
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR};
 use yunling_workers::signature;
 
-use crate::receiver::{Behaviour, OK, Receiver, SERVER_ERROR};
 use crate::world::{SECRET, World, until};
 
 #[tokio::test]
 async fn a_row_becomes_a_signed_post_and_a_recorded_attempt() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let deliveries = world.start();
-    let event = world.event("1", &receiver.url());
+    let event = world.event("1", &receiver.cdr_url());
     let body = event.body.clone();
     world.enqueue(vec![event]).await;
 
@@ -22,7 +22,7 @@ async fn a_row_becomes_a_signed_post_and_a_recorded_attempt() {
     assert_eq!(attempts[0].error, None);
     assert_eq!(attempts[0].response_head.as_deref(), Some("thanks"));
 
-    let received = receiver.received();
+    let received = receiver.callbacks();
     assert_eq!(received.len(), 1);
     let post = &received[0];
     assert_eq!(post.path, "/cdr?key=1");
@@ -52,7 +52,7 @@ async fn a_row_becomes_a_signed_post_and_a_recorded_attempt() {
 
 /// A receiver's behaviour and the expected result of the attempt.
 struct Case {
-    behaviour: Behaviour,
+    behaviour: ResponseMode,
     state: DeliveryState,
     status: Option<u16>,
     error: &'static str,
@@ -64,7 +64,7 @@ struct Case {
 #[tokio::test]
 async fn every_response_is_classified_and_stored() {
     use DeliveryState::{Delivered, Disabled, Pending};
-    let redirect_target = Receiver::start(OK).await;
+    let redirect_target = CustomerServer::start_with(OK).await;
     let failed = |behaviour, status, error, head, wait_ms| Case {
         behaviour,
         state: Pending,
@@ -76,7 +76,7 @@ async fn every_response_is_classified_and_stored() {
     let soon = (5_000, 5_500);
     let cases = [
         Case {
-            behaviour: Behaviour::Status(204, "", ""),
+            behaviour: ResponseMode::Reply(204, "", ""),
             state: Delivered,
             status: Some(204),
             error: "",
@@ -84,7 +84,7 @@ async fn every_response_is_classified_and_stored() {
             wait_ms: None,
         },
         Case {
-            behaviour: Behaviour::SlowDrip,
+            behaviour: ResponseMode::EndlessBody,
             state: Delivered,
             status: Some(200),
             error: "",
@@ -92,7 +92,7 @@ async fn every_response_is_classified_and_stored() {
             wait_ms: None,
         },
         Case {
-            behaviour: Behaviour::Huge,
+            behaviour: ResponseMode::HugeBody,
             state: Delivered,
             status: Some(200),
             error: "",
@@ -100,7 +100,7 @@ async fn every_response_is_classified_and_stored() {
             wait_ms: None,
         },
         Case {
-            behaviour: Behaviour::Status(410, "", "gone"),
+            behaviour: ResponseMode::Reply(410, "", "gone"),
             state: Disabled,
             status: Some(410),
             error: "returned 410",
@@ -109,30 +109,30 @@ async fn every_response_is_classified_and_stored() {
         },
         failed(SERVER_ERROR, Some(500), "returned 500", Some("we are broken"), soon),
         failed(
-            Behaviour::Status(404, "", "\0no"),
+            ResponseMode::Reply(404, "", "\0no"),
             Some(404),
             "returned 404",
             Some("\u{fffd}no"),
             soon,
         ),
         failed(
-            Behaviour::RedirectTo(redirect_target.url()),
+            ResponseMode::Redirect(redirect_target.cdr_url()),
             Some(302),
             "redirects are not followed",
             None,
             soon,
         ),
-        failed(Behaviour::Hang, None, "no response within 1500 ms", None, soon),
-        failed(Behaviour::Reset, None, "the connection broke", None, (1_000, 1_100)),
+        failed(ResponseMode::Hang, None, "no response within 1500 ms", None, soon),
+        failed(ResponseMode::Reset, None, "the connection broke", None, (1_000, 1_100)),
         failed(
-            Behaviour::Status(429, "retry-after: 120\r\n", ""),
+            ResponseMode::Reply(429, "retry-after: 120\r\n", ""),
             Some(429),
             "returned 429",
             None,
             (120_000, 132_000),
         ),
         failed(
-            Behaviour::Status(503, "retry-after: 999999999\r\n", ""),
+            ResponseMode::Reply(503, "retry-after: 999999999\r\n", ""),
             Some(503),
             "returned 503",
             None,
@@ -143,14 +143,14 @@ async fn every_response_is_classified_and_stored() {
     for (n, case) in cases.into_iter().enumerate() {
         let mut settings = World::settings();
         // Only the responses that never finish should hit the timeout.
-        if matches!(case.behaviour, Behaviour::Hang | Behaviour::SlowDrip) {
+        if matches!(case.behaviour, ResponseMode::Hang | ResponseMode::EndlessBody) {
             settings.callbacks.timeout_ms = 1_500;
         }
         let deliveries = world.start_with(&settings);
         let label = format!("{:?}", case.behaviour);
-        let receiver = Receiver::start(case.behaviour).await;
+        let receiver = CustomerServer::start_with(case.behaviour).await;
         let id = n.to_string();
-        world.enqueue(vec![world.event(&id, &receiver.url())]).await;
+        world.enqueue(vec![world.event(&id, &receiver.cdr_url())]).await;
         let (delivery, attempts) = world.wait_for_attempts(&id, 1).await;
         let attempt = &attempts[0];
         assert_eq!(delivery.state, case.state, "{label}");
@@ -180,8 +180,8 @@ async fn every_response_is_classified_and_stored() {
 #[tokio::test]
 async fn a_failed_connection_is_tried_again_after_a_second() {
     let world = World::open().await;
-    let receiver = Receiver::start(OK).await;
-    let url = receiver.url();
+    let receiver = CustomerServer::start_with(OK).await;
+    let url = receiver.cdr_url();
     drop(receiver);
     tokio::task::yield_now().await;
     let deliveries = world.start();
@@ -202,15 +202,16 @@ async fn a_failed_connection_is_tried_again_after_a_second() {
 
 #[tokio::test]
 async fn the_extra_try_after_a_failed_connection_takes_no_step() {
-    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::Reset).await);
+    let (world, receiver) =
+        (World::open().await, CustomerServer::start_with(ResponseMode::Reset).await);
     let deliveries = world.start();
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     for (count, min_ms) in [(1, 1_000), (2, 5_000), (3, 300_000)] {
         let (delivery, _) = world.wait_for_attempts("1", count).await;
         let wait_ms = delivery.next_at.ms_since(world.app.clock().now());
         assert!((min_ms..=min_ms + min_ms / 10).contains(&wait_ms), "{count}: {wait_ms}");
         // The proxy is back up, but the service behind it is not yet.
-        receiver.set_behaviour(Behaviour::Status(502, "", ""));
+        receiver.respond_with(ResponseMode::Reply(502, "", ""));
         world.clock.set(delivery.next_at);
     }
     deliveries.stop().await;
@@ -218,9 +219,9 @@ async fn the_extra_try_after_a_failed_connection_takes_no_step() {
 
 #[tokio::test]
 async fn nothing_is_sent_for_an_application_that_is_gone() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let deliveries = world.start();
-    let mut event = world.event("1", &receiver.url());
+    let mut event = world.event("1", &receiver.cdr_url());
     event.application = yunling_domain::ApplicationId::new("removed");
     world.enqueue(vec![event]).await;
     let (delivery, attempts) = world.wait_for_attempts("1", 1).await;
@@ -232,10 +233,10 @@ async fn nothing_is_sent_for_an_application_that_is_gone() {
 
 #[tokio::test]
 async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let sealed = world.damage_secrets().await;
     let deliveries = world.start();
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     // More often than the maximum number of attempts.
     for _ in 0..12 {
         let now = world.app.clock().now();
@@ -262,12 +263,13 @@ async fn an_unsignable_callback_is_postponed_without_using_an_attempt() {
 
 #[tokio::test]
 async fn a_near_retry_fires_from_its_timer() {
-    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::Reset).await);
+    let (world, receiver) =
+        (World::open().await, CustomerServer::start_with(ResponseMode::Reset).await);
     let settings = yunling_workers::DeliverySettings { sweep_ms: 3_600_000, ..World::settings() };
     let deliveries = world.start_with(&settings);
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     let (delivery, _) = world.wait_for_attempts("1", 1).await;
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     // There is no wake-up or sweep, so only the in-memory timer can trigger the retry.
     world.clock.set(delivery.next_at);
     tokio::time::timeout(Duration::from_secs(20), world.wait_delivered(&["1".to_owned()]))

@@ -1,17 +1,18 @@
 use std::collections::HashSet;
 
 use yunling_store::deliveries::DeliveryState;
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode};
 
-use crate::receiver::{Behaviour, OK, Receiver};
 use crate::world::{World, until};
 
 #[tokio::test]
 async fn a_delivery_in_flight_at_a_crash_is_sent_again() {
-    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::Hang).await);
+    let (world, receiver) =
+        (World::open().await, CustomerServer::start_with(ResponseMode::Hang).await);
     let mut settings = World::settings();
     settings.callbacks.timeout_ms = 60_000;
     let deliveries = world.start_with(&settings);
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     until("it is in flight", async || receiver.count() == 1).await;
     // `stop_timeout_ms` is 0, so the attempt is dropped at once and the row stays claimed, as after
     // a kill.
@@ -20,11 +21,11 @@ async fn a_delivery_in_flight_at_a_crash_is_sent_again() {
     assert_eq!((delivery.state, attempts.len()), (DeliveryState::Pending, 0));
     assert!(delivery.next_at > world.app.clock().now(), "claimed");
 
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     let deliveries = world.start();
     world.clock.set(delivery.next_at);
     world.wait_delivered(&["1".to_owned()]).await;
-    let received = receiver.received();
+    let received = receiver.callbacks();
     assert_eq!(received.len(), 2);
     assert_eq!(received[0].id(), received[1].id());
     assert_eq!(received[0].body, received[1].body);
@@ -33,9 +34,9 @@ async fn a_delivery_in_flight_at_a_crash_is_sent_again() {
 
 #[tokio::test]
 async fn events_queued_before_start_are_delivered() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let ids: Vec<String> = (0..5).map(|n| n.to_string()).collect();
-    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.cdr_url())).collect()).await;
     let deliveries = world.start();
     world.wait_delivered(&ids).await;
     assert_eq!(receiver.count(), 5);
@@ -44,14 +45,14 @@ async fn events_queued_before_start_are_delivered() {
 
 #[tokio::test]
 async fn two_deliverers_never_send_the_same_twice() {
-    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
     let (one, other) = (world.start(), world.start());
     let ids: Vec<String> = (0..120).map(|n| n.to_string()).collect();
     for chunk in ids.chunks(10) {
-        world.enqueue(chunk.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+        world.enqueue(chunk.iter().map(|id| world.event(id, &receiver.cdr_url())).collect()).await;
     }
     world.wait_delivered(&ids).await;
-    let received = receiver.received();
+    let received = receiver.callbacks();
     let distinct: HashSet<&str> = received.iter().map(|post| post.id()).collect();
     assert_eq!((received.len(), distinct.len()), (120, 120));
     one.stop().await;
@@ -60,11 +61,12 @@ async fn two_deliverers_never_send_the_same_twice() {
 
 #[tokio::test]
 async fn attempts_in_flight_may_finish_at_shutdown() {
-    let (world, receiver) = (World::open().await, Receiver::start(Behaviour::SlowDrip).await);
+    let (world, receiver) =
+        (World::open().await, CustomerServer::start_with(ResponseMode::EndlessBody).await);
     let settings =
         yunling_workers::DeliverySettings { stop_timeout_ms: 30_000, ..World::settings() };
     let deliveries = world.start_with(&settings);
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     until("it is in flight", async || receiver.count() == 1).await;
     deliveries.stop().await;
     assert_eq!(world.delivery("1").await.0.state, DeliveryState::Delivered);

@@ -4,15 +4,15 @@ use yunling_app::auth::Operator;
 use yunling_app::callbacks;
 use yunling_domain::AccountId;
 use yunling_store::deliveries::{DeliveryState, Resend};
+use yunling_testkit::customer::{CustomerServer, OK, SERVER_ERROR};
 
-use crate::receiver::{OK, Receiver, SERVER_ERROR};
 use crate::world::{ACCOUNT, World, until};
 
 #[tokio::test]
 async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
-    let (world, receiver) = (World::open().await, Receiver::start(SERVER_ERROR).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(SERVER_ERROR).await);
     let deliveries = world.start();
-    world.enqueue(vec![world.event("1", &receiver.url())]).await;
+    world.enqueue(vec![world.event("1", &receiver.cdr_url())]).await;
     let started_at = world.app.clock().now();
     for count in 1..=9 {
         let (delivery, attempts) = world.wait_for_attempts("1", count).await;
@@ -30,7 +30,7 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
     assert!((27..=30).contains(&hours[7]), "{hours:?}");
     assert!((51..=56).contains(&hours[8]) && (75..=83).contains(&hours[9]), "{hours:?}");
 
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     let caller = Operator::authenticated("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
     let resent = callbacks::resend(&world.app, &caller, one, None).await.unwrap();
@@ -39,7 +39,7 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
     let (_, attempts) = world.delivery("1").await;
     assert_eq!(attempts.len(), 11, "every attempt is kept");
 
-    let received = receiver.received();
+    let received = receiver.callbacks();
     assert_eq!(received.len(), 11);
     let ids: HashSet<&str> = received.iter().map(|post| post.id()).collect();
     let bodies: HashSet<&[u8]> = received.iter().map(|post| &post.body[..]).collect();
@@ -53,18 +53,18 @@ async fn a_callback_fails_for_three_days_and_can_then_be_resent() {
 #[tokio::test]
 async fn a_receiver_that_is_down_for_a_while_loses_nothing() {
     const EVENTS: usize = 40;
-    let (world, receiver) = (World::open().await, Receiver::start(SERVER_ERROR).await);
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(SERVER_ERROR).await);
     let deliveries = world.start();
     let ids: Vec<String> = (0..EVENTS).map(|n| n.to_string()).collect();
-    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    world.enqueue(ids.iter().map(|id| world.event(id, &receiver.cdr_url())).collect()).await;
     until("each was tried once", async || receiver.count() >= EVENTS).await;
     for id in &ids {
         world.wait_for_attempts(id, 1).await;
     }
-    receiver.set_behaviour(OK);
+    receiver.respond_with(OK);
     world.clock.set(world.app.clock().now().plus_ms(6_000));
     world.wait_delivered(&ids).await;
-    let received = receiver.received();
+    let received = receiver.callbacks();
     assert_eq!(received.len(), 2 * EVENTS);
     let distinct: HashSet<&str> = received.iter().map(|post| post.id()).collect();
     assert_eq!(distinct.len(), EVENTS);

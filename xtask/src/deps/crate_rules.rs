@@ -62,7 +62,7 @@ const CRATE_RULES: &[CrateRule] = &[
     CrateRule {
         name: "yunling-workers",
         imports: &["yunling-app", "yunling-store", "yunling-domain"],
-        test_imports: &[],
+        test_imports: &["yunling-testkit"],
         never_links: &["poem", "rsipstack"],
     },
     CrateRule {
@@ -78,9 +78,10 @@ const CRATE_RULES: &[CrateRule] = &[
             "yunling-web-build",
             "yunling-workers",
         ],
-        test_imports: &["yunling-fuzz", "yunling-test-ports"],
+        test_imports: &["yunling-fuzz", "yunling-test-ports", "yunling-testkit"],
         never_links: &[],
     },
+    CrateRule { name: "yunling-testkit", imports: &[], test_imports: &[], never_links: &[] },
     CrateRule {
         name: "yunling-bench",
         imports: &[

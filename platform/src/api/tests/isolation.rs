@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::ExportPace;
 use yunling_app::config::documents::ResourceKind;
+use yunling_testkit::customer::{CustomerServer, OK};
 
 use super::ctc;
 use super::ctc::recordings as ctc_recordings;
@@ -170,11 +171,11 @@ async fn every_operation_rejects_unauthorised_credentials() {
     let (agent, analyst) = (world.bearer(AGENT).await, world.bearer(ANALYST).await);
     let (foreign_user, operator) = (world.bearer(FOREIGN).await, world.bearer(OPERATOR).await);
 
-    let receiver = super::test_events::Receiver::start().await;
+    let receiver = CustomerServer::start_with(OK).await;
 
     for mut operation in operations() {
         if operation.id == "sendTestEvent" {
-            super::test_events::save_url(&world, &receiver.url("ok"), "").await;
+            super::test_events::save_url(&world, &receiver.url("/ok"), "").await;
         }
         if operation.id == "putMediaDocument" {
             // The example refers to a file that the account does not have.

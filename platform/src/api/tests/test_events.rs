@@ -1,53 +1,15 @@
 //! Test events, and warnings about URLs that callbacks may not reach.
 
-use std::sync::Arc;
+use std::time::Duration;
 
-use poem::http::{HeaderMap, Method, StatusCode};
-use poem::listener::{Acceptor as _, Listener as _, TcpListener};
-use poem::{Request, Response, Server, endpoint};
+use poem::http::{Method, StatusCode};
 use serde_json::json;
-use tokio::sync::{Notify, mpsc};
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode};
 use yunling_workers::signature;
 
 use super::support::world::{ACCOUNT, APPID, HttpResponse, TOKEN, World, basic};
 
 const ALLOW_LOOPBACK: &str = "callbacks: { allow: [127.0.0.0/8] }\n";
-
-/// Responds with 200 at `/ok`, with 200 after `release` at `/slow`, and with 404 elsewhere.
-pub(super) struct Receiver {
-    port: u16,
-    requests: mpsc::Receiver<(HeaderMap, String)>,
-    release: Arc<Notify>,
-}
-
-impl Receiver {
-    pub(super) async fn start() -> Self {
-        let acceptor = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
-        let port = acceptor.local_addr()[0].as_socket_addr().unwrap().port();
-        let (sender, requests) = mpsc::channel(8);
-        let release = Arc::new(Notify::new());
-        let released = Arc::clone(&release);
-        let respond = endpoint::make(move |mut request: Request| {
-            let (sender, released) = (sender.clone(), Arc::clone(&released));
-            async move {
-                let body = request.take_body().into_string().await.unwrap();
-                sender.send((request.headers().clone(), body)).await.unwrap();
-                match request.uri().path() {
-                    "/ok" => {}
-                    "/slow" => released.notified().await,
-                    _ => return Response::builder().status(StatusCode::NOT_FOUND).body("no route"),
-                }
-                Response::builder().body("thanks")
-            }
-        });
-        tokio::spawn(Server::new_with_acceptor(acceptor).run(respond));
-        Self { port, requests, release }
-    }
-
-    pub(super) fn url(&self, path: &str) -> String {
-        format!("http://127.0.0.1:{}/{path}", self.port)
-    }
-}
 
 /// Sets the sample application's `notice_url`.
 pub(super) async fn save_url(world: &World, url: &str, query: &str) -> HttpResponse {
@@ -68,12 +30,14 @@ async fn send(world: &World, target: &str) -> HttpResponse {
 
 #[tokio::test]
 async fn a_test_event_is_signed_and_shows_the_response() {
-    let (world, mut receiver) = (World::open_with(ALLOW_LOOPBACK).await, Receiver::start().await);
-    assert_eq!(save_url(&world, &receiver.url("ok"), "").await.body.get("warnings"), None);
+    let (world, receiver) =
+        (World::open_with(ALLOW_LOOPBACK).await, CustomerServer::start_with(OK).await);
+    assert_eq!(save_url(&world, &receiver.url("/ok"), "").await.body.get("warnings"), None);
     let got = send(&world, "notice_url").await.body;
     assert_eq!([&got["outcome"], &got["attempt"]["answerHead"]], ["delivered", "thanks"], "{got}");
-    let (headers, body) = receiver.requests.recv().await.unwrap();
-    let header = |name: &str| headers[name].to_str().unwrap();
+    let callback = receiver.callbacks().remove(0);
+    let body = String::from_utf8(callback.body.clone()).unwrap();
+    let header = |name: &str| callback.headers[name].as_str();
     assert_eq!([&got["id"], &got["body"]], [header("webhook-id"), body.as_str()]);
     signature::verify(
         &"whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3".parse().unwrap(),
@@ -85,7 +49,8 @@ async fn a_test_event_is_signed_and_shows_the_response() {
     )
     .unwrap();
 
-    save_url(&world, &receiver.url("wrong"), "").await;
+    receiver.respond_with(ResponseMode::Reply(404, "", "no route"));
+    save_url(&world, &receiver.url("/wrong"), "").await;
     let got = send(&world, "notice_url").await.body;
     assert_eq!((&got["outcome"], &got["attempt"]["status"]), (&json!("rejected"), &json!(404)));
     assert_eq!(world.get("/api/v1/callback-deliveries").await.body["deliveries"], json!([]));
@@ -98,12 +63,14 @@ async fn a_test_event_is_signed_and_shows_the_response() {
 
 #[tokio::test]
 async fn an_account_sends_one_test_event_at_a_time() {
-    let (world, mut receiver) = (World::open_with(ALLOW_LOOPBACK).await, Receiver::start().await);
-    save_url(&world, &receiver.url("slow"), "").await;
+    let (world, receiver) =
+        (World::open_with(ALLOW_LOOPBACK).await, CustomerServer::start_with(OK).await);
+    receiver.respond_with(ResponseMode::Held);
+    save_url(&world, &receiver.url("/slow"), "").await;
     let meanwhile = async {
-        receiver.requests.recv().await.unwrap();
+        receiver.wait_for_count(1, Duration::from_secs(60)).await;
         let second = send(&world, "notice_url").await;
-        receiver.release.notify_one();
+        receiver.release();
         second
     };
     let (first, second) = tokio::join!(send(&world, "notice_url"), meanwhile);
@@ -115,8 +82,8 @@ async fn an_account_sends_one_test_event_at_a_time() {
 
 #[tokio::test]
 async fn a_blocked_url_is_saved_with_a_warning_and_gets_no_test_event() {
-    let (world, mut receiver) = (World::open().await, Receiver::start().await);
-    for url in [receiver.url("ok"), receiver.url("ok").replace("127.0.0.1", "localhost")] {
+    let (world, receiver) = (World::open().await, CustomerServer::start_with(OK).await);
+    for url in [receiver.url("/ok"), receiver.url("/ok").replace("127.0.0.1", "localhost")] {
         for query in ["?plan=true", ""] {
             let got = save_url(&world, &url, query).await;
             let warning = got.body["warnings"][0].as_str().unwrap_or_default();
@@ -124,10 +91,10 @@ async fn a_blocked_url_is_saved_with_a_warning_and_gets_no_test_event() {
         }
         assert_eq!(send(&world, "notice_url").await.body["outcome"], "blocked", "{url}");
     }
-    assert!(receiver.requests.try_recv().is_err());
+    assert_eq!(receiver.count(), 0);
 
     let campaign = json!({
-        "name": "spring", "appid": APPID, "finishedUrl": receiver.url("ok"),
+        "name": "spring", "appid": APPID, "finishedUrl": receiver.url("/ok"),
         "contents": [{ "type": "voice", "content": "prompt1.wav" }],
     });
     let own = basic(ACCOUNT, TOKEN);

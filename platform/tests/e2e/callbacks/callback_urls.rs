@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::support::TIMEOUT;
 use crate::support::clients::{campaign, deliveries};
-use crate::support::customer::{CustomerServer, ResponseMode};
+use crate::support::customer::{CustomerServer, ResponseMode, Verify as _};
 use crate::support::tenant::APPID;
 use crate::support::world::{World, WorldConfig};
 

@@ -16,6 +16,7 @@ use crate::support::clients::campaign::{
     any_hour_settings, change, limit_lines, start, wait_until,
 };
 use crate::support::clients::operator::Operator;
+use crate::support::customer::Verify as _;
 use crate::support::phones::carrier_calls::{assert_no_number_called_twice, carrier_calls};
 use crate::support::phones::handsets::{CALLEE_HZ, Handset};
 use crate::support::tenant::ACCOUNT;

@@ -11,7 +11,7 @@ use chrono::{DateTime, NaiveDateTime, TimeDelta};
 use serde_json::{Value, json};
 
 use crate::support::clients::api::AcceptedNotice;
-use crate::support::customer::Callback;
+use crate::support::customer::{Callback, Verify as _};
 use crate::support::ports::Ports;
 use crate::support::tenant::{APPID, carrier_caller_id};
 use crate::support::world::{World, WorldConfig};

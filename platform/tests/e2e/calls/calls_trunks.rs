@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use crate::support::customer::Verify as _;
 use crate::support::ports::Ports;
 use crate::support::tenant::CALLER_ID;
 use crate::support::world::{World, WorldConfig};

@@ -14,7 +14,7 @@ use reqwest::Method;
 use serde_json::json;
 
 use crate::support::clients::api::{AcceptedNotice, notice_body};
-use crate::support::customer::CustomerServer;
+use crate::support::customer::{CustomerServer, Verify as _};
 use crate::support::tenant::ACCOUNT;
 use crate::support::world::{World, WorldConfig};
 use crate::support::{POLL_INTERVAL, TIMEOUT};

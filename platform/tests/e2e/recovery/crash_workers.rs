@@ -12,7 +12,7 @@ use yunling_store::cdrs::exports::{ExportState, platform_side};
 use yunling_store::{OpenOptions, Store};
 
 use crate::support::clients::operator::Operator;
-use crate::support::customer::{CustomerServer, ResponseMode};
+use crate::support::customer::{CustomerServer, ResponseMode, Verify as _};
 use crate::support::node::Node;
 use crate::support::servers::postgres::Server;
 use crate::support::worker::Worker;

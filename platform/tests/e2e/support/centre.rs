@@ -7,6 +7,7 @@ use super::TIMEOUT;
 use super::audio::tone_prompts;
 use super::audio::tone_prompts::TonePrompt;
 use super::clients::conversations::{CDR_PATH, Conversation, ConversationWorld, STATUS_PATH};
+use super::customer::Verify as _;
 use super::node::merge;
 use super::phones::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
 use super::records::text;

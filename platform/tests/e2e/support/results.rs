@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use serde_json::Value;
 
-use super::customer::Callback;
+use super::customer::{Callback, Verify as _};
 
 /// Returns the results by `requestid`. Panics if a signature is wrong, a repeated callback differs,
 /// or a request has two events.

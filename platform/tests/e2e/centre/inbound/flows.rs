@@ -10,7 +10,7 @@ use crate::support::centre::{
     self, GOODBYE, HOTLINE, MENUS, PROMPT, assert_has, call_in, flow, menu, say, wait_for_callback,
 };
 use crate::support::clients::conversations::ConversationWorld;
-use crate::support::customer::{CustomerServer, ResponseMode};
+use crate::support::customer::{CustomerServer, ResponseMode, Verify as _};
 use crate::support::phones::handsets::CALLER_HZ;
 use crate::support::records::text;
 

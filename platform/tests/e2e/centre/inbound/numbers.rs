@@ -9,7 +9,7 @@ use crate::support::centre::{
 };
 use crate::support::clients::agent::Agent;
 use crate::support::clients::conversations::ConversationWorld;
-use crate::support::customer::{CustomerServer, ResponseMode};
+use crate::support::customer::{CustomerServer, ResponseMode, Verify as _};
 use crate::support::phones::carrier_calls::carrier_calls;
 use crate::support::phones::handsets::{CALLER_HZ, Handset};
 use crate::support::phones::sipp::{Sipp, SippStep};

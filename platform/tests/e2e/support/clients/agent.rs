@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use super::api::Reply;
 use crate::support::TIMEOUT;
 use crate::support::centre::{AGENT_PATH, AgentFixture, merged};
+use crate::support::customer::Verify as _;
 use crate::support::records::text;
 use crate::support::world::World;
 

@@ -7,7 +7,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::api::{Api, notice_body};
-use crate::support::customer::Callback;
+use crate::support::customer::{Callback, Verify as _};
 use crate::support::node::merge;
 use crate::support::phones::carrier_calls::{
     assert_all_hung_up, assert_no_number_called_twice, carrier_calls,

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use super::api::Reply;
 use crate::support::audio::tone_prompts;
-use crate::support::customer::Callback;
+use crate::support::customer::{Callback, Verify as _};
 use crate::support::node::merge;
 use crate::support::phones::handsets::Handset;
 use crate::support::records::text;
