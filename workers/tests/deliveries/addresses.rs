@@ -1,5 +1,6 @@
 use yunling_store::deliveries::DeliveryState;
 use yunling_testkit::customer::{CustomerServer, OK};
+use yunling_workers::callback_refusal;
 
 use crate::world::World;
 
@@ -10,6 +11,7 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
     settings.callbacks.allow.clear();
     let deliveries = world.start_with(&settings);
     let port = receiver.address.port();
+    // No URL here may lead off this machine, even if the guard is broken.
     let urls = [
         (format!("http://127.0.0.1:{port}/"), "127.0.0.1 (loopback) is blocked"),
         // Other notations for the same address.
@@ -17,10 +19,10 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
         (format!("http://0x7f.1:{port}/"), "127.0.0.1 (loopback) is blocked"),
         (format!("http://[::ffff:127.0.0.1]:{port}/"), "IPv4 mapped into IPv6"),
         (format!("http://localhost:{port}/"), "is blocked"),
-        ("http://169.254.169.254/latest/meta-data/".to_owned(), "link-local"),
         (format!("ftp://127.0.0.1:{port}/"), "expected http or https"),
         ("nonsense".to_owned(), "not sent: url"),
-        (format!("http://no-such-name.invalid:{port}/"), "no connection"),
+        // DNS limits a label to 63 bytes, so no name server can resolve this one.
+        (format!("http://{}.invalid:{port}/", "x".repeat(64)), "no connection"),
     ];
     for (n, (url, error)) in urls.iter().enumerate() {
         world.enqueue(vec![world.event(&n.to_string(), url)]).await;
@@ -31,6 +33,9 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
         assert!(found.contains(error), "{url}: {found}");
     }
     assert_eq!(receiver.count(), 0);
+    // The cloud metadata address is checked without sending anything to it.
+    let refusal = callback_refusal(&[], "169.254.169.254".parse().unwrap()).unwrap_or_default();
+    assert!(refusal.contains("link-local"), "{refusal}");
     deliveries.stop().await;
 }
 
