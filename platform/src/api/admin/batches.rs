@@ -21,7 +21,7 @@ use crate::api::tags::Tags;
 
 /// A batch voice notification.
 #[derive(Debug, Object)]
-#[oai(rename = "Batch", rename_all = "camelCase")]
+#[oai(rename = "Batch", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Batch {
     /// The `requestid` returned when the request was accepted.
     request_id: String,
@@ -32,11 +32,9 @@ struct Batch {
     state: String,
     /// Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
     /// Resume it once the cause is fixed.
-    #[oai(skip_serializing_if_is_none)]
     pause_reason: Option<String>,
     created_at: String,
     /// When the last number got its result.
-    #[oai(skip_serializing_if_is_none)]
     finished_at: Option<String>,
     /// The count of distinct numbers, which is the sum of the counts by outcome.
     total: u32,
@@ -46,10 +44,8 @@ struct Batch {
     /// Results per second over the last minute.
     rate_per_s: f64,
     /// The estimated end time at the current rate. Absent if the batch is not progressing.
-    #[oai(skip_serializing_if_is_none)]
     estimated_end_at: Option<String>,
     /// When the batch resumes automatically, if it is waiting for the allowed calling hours.
-    #[oai(skip_serializing_if_is_none)]
     closed_until: Option<String>,
 }
 
@@ -107,12 +103,11 @@ impl From<BatchView> for Batch {
 
 /// A page of batches.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct BatchPage {
     /// Newest first.
     batches: Vec<Batch>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

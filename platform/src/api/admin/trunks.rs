@@ -40,7 +40,7 @@ enum TrunkState {
 
 /// A trunk, as seen by this node.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Trunk {
     name: String,
     /// The host and port, or only the host if the port comes from SRV records.
@@ -50,34 +50,25 @@ struct Trunk {
     enabled: bool,
     /// Whether the trunk is draining. It gets no new calls until resumed.
     draining: bool,
-    #[oai(skip_serializing_if_is_none)]
     draining_since: Option<String>,
     /// Who started the drain.
-    #[oai(skip_serializing_if_is_none)]
     drained_by: Option<String>,
     state: TrunkState,
     /// When the trunk entered this state. Absent if it is disabled.
-    #[oai(skip_serializing_if_is_none)]
     since: Option<String>,
     /// Why the trunk is down: `not_registered`, `options_silent`, `calls_refused` or `calls_silent`.
-    #[oai(skip_serializing_if_is_none)]
     why: Option<String>,
     /// The carrier's response or the local error.
-    #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
     /// If the trunk is down, the latest time at which a call is tried again, if known.
-    #[oai(skip_serializing_if_is_none)]
     until: Option<String>,
     /// The registration status, if the trunk uses registration.
-    #[oai(skip_serializing_if_is_none)]
     registration: Option<TrunkRegistration>,
     /// The OPTIONS status, if probing is enabled.
-    #[oai(skip_serializing_if_is_none)]
     probe: Option<TrunkProbe>,
     load: TrunkLoad,
     counts: TrunkCounts,
     /// Recent REGISTER and OPTIONS messages, oldest first. Omitted in lists.
-    #[oai(skip_serializing_if_is_none)]
     last_messages: Option<Vec<TrunkMessage>>,
     /// The node that reports this state.
     node: String,
@@ -111,32 +102,27 @@ impl From<trunks::TrunkMessage> for TrunkMessage {
 
 /// A trunk's SIP registration.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TrunkRegistration {
     /// `registered`, `not_registered`, or `pending` before the first response.
     state: String,
     /// The expiry time.
-    #[oai(skip_serializing_if_is_none)]
     expires_at: Option<String>,
     /// The SIP status of the last attempt.
-    #[oai(skip_serializing_if_is_none)]
     last_code: Option<u16>,
     /// The registrar's response or the local error at the last failure.
-    #[oai(skip_serializing_if_is_none)]
     text: Option<String>,
 }
 
 /// A trunk's OPTIONS probe status.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TrunkProbe {
     /// The OPTIONS interval, in seconds.
     every_s: u32,
     /// The round-trip time of the last probe, if it was answered.
-    #[oai(skip_serializing_if_is_none)]
     round_trip_ms: Option<f64>,
     /// When the last probe was answered or timed out.
-    #[oai(skip_serializing_if_is_none)]
     last_at: Option<String>,
     /// Consecutive unanswered probes.
     silent_times: u32,
@@ -144,20 +130,18 @@ struct TrunkProbe {
 
 /// A trunk's current load.
 #[derive(Debug, Default, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TrunkLoad {
     calls: u32,
-    #[oai(skip_serializing_if_is_none)]
     max_calls: Option<u32>,
     /// Calls sent in the last second.
     cps: u32,
-    #[oai(skip_serializing_if_is_none)]
     max_cps: Option<u32>,
 }
 
 /// A trunk's call counters since this node started.
 #[derive(Debug, Default, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TrunkCounts {
     dialled: u64,
     answered: u64,
@@ -168,7 +152,6 @@ struct TrunkCounts {
     /// Calls that skipped the trunk while it was down or draining.
     skipped: u64,
     /// The answer-seizure ratio: answered calls divided by answered and failed calls, 0 to 1.
-    #[oai(skip_serializing_if_is_none)]
     asr: Option<f64>,
 }
 

@@ -18,7 +18,7 @@ use crate::api::tags::Tags;
 
 /// A message that a caller left.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Voicemail {
     recording_id: String,
     conversation_id: String,
@@ -30,7 +30,6 @@ struct Voicemail {
     step: String,
     created_at: String,
     /// Absent while it is unheard.
-    #[oai(skip_serializing_if_is_none)]
     heard_at: Option<String>,
     duration_ms: u64,
     /// A signed link to the audio, which expires.
@@ -58,13 +57,12 @@ impl Voicemail {
 
 /// A page of the inbox.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct VoicemailPage {
     voicemails: Vec<Voicemail>,
     /// The number of unheard messages in the whole inbox.
     unheard: i64,
     /// Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -10,7 +10,7 @@ use crate::api::response::{FromAppError, PublishedResponse, error_detail};
 
 /// The envelope of every response.
 #[derive(Debug, Clone, Default, Object)]
-#[oai(rename = "ConversationEnvelope")]
+#[oai(rename = "ConversationEnvelope", skip_serializing_if_is_none)]
 pub(super) struct Envelope {
     /// `00000` for success, otherwise a five-digit error code. See /docs/errors.
     #[oai(rename = "statusCode")]
@@ -19,13 +19,13 @@ pub(super) struct Envelope {
     #[oai(rename = "statusMsg")]
     pub(super) status_msg: String,
     /// The conversation ID. Present if a call was accepted.
-    #[oai(rename = "conversationSid", skip_serializing_if_is_none, validator(max_length = 64))]
+    #[oai(rename = "conversationSid", validator(max_length = 64))]
     pub(super) conversation_sid: Option<String>,
     /// Addition: for `addCall`, the third party's call ID.
-    #[oai(rename = "callSid", skip_serializing_if_is_none, validator(max_length = 64))]
+    #[oai(rename = "callSid", validator(max_length = 64))]
     pub(super) call_sid: Option<String>,
     /// Addition: what was wrong, where, and what was expected.
-    #[oai(rename = "errorDetail", skip_serializing_if_is_none)]
+    #[oai(rename = "errorDetail")]
     pub(super) error_detail: Option<String>,
 }
 

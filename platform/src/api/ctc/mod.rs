@@ -56,26 +56,24 @@ const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
 /// One conversation.
 #[derive(Debug, Default, Object)]
-#[oai(rename = "ConversationAnswer")]
+#[oai(rename = "ConversationAnswer", skip_serializing_if_is_none)]
 struct ConversationResponse {
     #[oai(flatten)]
     envelope: Envelope,
     /// The conversation.
-    #[oai(skip_serializing_if_is_none)]
     conversation: Option<ConversationRecord>,
 }
 
 /// A page of conversations.
 #[derive(Debug, Default, Object)]
-#[oai(rename = "ConversationsAnswer")]
+#[oai(rename = "ConversationsAnswer", skip_serializing_if_is_none)]
 struct ConversationsResponse {
     #[oai(flatten)]
     envelope: Envelope,
     /// Newest first, including active conversations.
-    #[oai(skip_serializing_if_is_none)]
     conversations: Option<Vec<SummaryRecord>>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
+    #[oai(rename = "nextCursor")]
     next_cursor: Option<String>,
 }
 

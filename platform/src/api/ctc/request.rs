@@ -89,6 +89,7 @@ pub(super) enum ConversationAction {
 
 /// Rings the caller, then the callee, and connects them. Scalar values can be strings or numbers.
 #[derive(Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct Click2Call {
     /// The number to ring first: a mobile, a landline with area code, or a 400, 800 or service number.
     /// A +86, 0086 or 86 prefix, spaces, hyphens and parentheses are accepted.
@@ -96,62 +97,61 @@ pub(super) struct Click2Call {
     /// The number that the caller is connected to.
     callee: Text,
     /// The caller ID shown to the caller. Default: the application's first allowed caller ID.
-    #[oai(rename = "callerCli", skip_serializing_if_is_none)]
+    #[oai(rename = "callerCli")]
     caller_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `callerCli`.
-    #[oai(rename = "callerCliPool", skip_serializing_if_is_none)]
+    #[oai(rename = "callerCliPool")]
     caller_cli_pool: Option<Text>,
     /// The caller ID shown to the callee. Default: the application's first allowed caller ID.
-    #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeCli")]
     callee_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
-    #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeCliPool")]
     callee_cli_pool: Option<Text>,
     /// An audio file from the application's media library, played to the caller after answering and
     /// before the callee is dialled.
-    #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "greetVoice")]
     greet_voice: Option<Text>,
     /// 0: the caller hears the callee's ringback and failure announcements; 1: the platform's.
-    #[oai(rename = "ringbackMode", skip_serializing_if_is_none)]
+    #[oai(rename = "ringbackMode")]
     ringback_mode: Option<Mode>,
     /// With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
     /// ringback tone.
-    #[oai(rename = "ringbackVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "ringbackVoice")]
     ringback_voice: Option<Text>,
     /// With `ringbackMode` 1, the audio played to the caller if the callee is not reached. Default: a
     /// spoken announcement.
-    #[oai(rename = "failVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "failVoice")]
     fail_voice: Option<Text>,
     /// The audio played only to the callee, after answering and before the parties are connected.
-    #[oai(rename = "calleeVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeVoice")]
     callee_voice: Option<Text>,
     /// The audio played only to the caller during `calleeVoice`.
-    #[oai(rename = "callerVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "callerVoice")]
     caller_voice: Option<Text>,
     /// Your own data, returned in callbacks. At most 256 bytes of UTF-8.
-    #[oai(rename = "userData", skip_serializing_if_is_none)]
+    #[oai(rename = "userData")]
     user_data: Option<Text>,
     /// The status callback URL. Overrides the application's.
-    #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "statusUrl")]
     status_url: Option<Text>,
     /// The CDR callback URL. Overrides the application's.
-    #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "cdrUrl")]
     cdr_url: Option<Text>,
     /// 0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
     /// callee answers.
-    #[oai(skip_serializing_if_is_none)]
     record: Option<Record>,
     /// Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
     /// limit.
-    #[oai(rename = "maxDuration", skip_serializing_if_is_none)]
+    #[oai(rename = "maxDuration")]
     max_duration: Option<Seconds>,
     /// The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
     /// spoken announcement.
-    #[oai(rename = "lastMinVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "lastMinVoice")]
     last_min_voice: Option<Text>,
     /// Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
     /// `numbers:read` scope.
-    #[oai(rename = "maskedCallee", skip_serializing_if_is_none)]
+    #[oai(rename = "maskedCallee")]
     masked_callee: Option<Flag>,
 }
 
@@ -161,37 +161,36 @@ pub(super) struct CancelCall {}
 
 /// Adds a third party to a two-party conversation.
 #[derive(Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct AddCall {
     /// The third party's number.
     callee: Text,
     /// The caller ID shown to the third party.
-    #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeCli")]
     callee_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
-    #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeCliPool")]
     callee_cli_pool: Option<Text>,
     /// The audio played to the caller before the third party is dialled.
-    #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "greetVoice")]
     greet_voice: Option<Text>,
     /// As in click2call.
-    #[oai(rename = "ringbackMode", skip_serializing_if_is_none)]
+    #[oai(rename = "ringbackMode")]
     ringback_mode: Option<Mode>,
     /// As in click2call.
-    #[oai(rename = "ringbackVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "ringbackVoice")]
     ringback_voice: Option<Text>,
     /// As in click2call.
-    #[oai(rename = "failVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "failVoice")]
     fail_voice: Option<Text>,
     /// The audio played only to the third party after answering.
-    #[oai(rename = "calleeVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "calleeVoice")]
     callee_voice: Option<Text>,
     /// The audio played only to the caller during `calleeVoice`.
-    #[oai(rename = "callerVoice", skip_serializing_if_is_none)]
+    #[oai(rename = "callerVoice")]
     caller_voice: Option<Text>,
     /// Whether to start recording, if the call is not already being recorded.
-    #[oai(skip_serializing_if_is_none)]
     record: Option<Record>,
     /// The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120.
-    #[oai(skip_serializing_if_is_none)]
     timeout: Option<Seconds>,
 }

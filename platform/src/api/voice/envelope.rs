@@ -10,6 +10,7 @@ use crate::api::response::{FromAppError, PublishedResponse, error_detail};
 
 /// The envelope of every response.
 #[derive(Debug, Clone, Default, Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct Envelope {
     /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
     /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
@@ -18,17 +19,17 @@ pub(super) struct Envelope {
     /// `succ`, or a short error message.
     pub(super) statusmsg: String,
     /// The request ID.
-    #[oai(skip_serializing_if_is_none, validator(max_length = 64))]
+    #[oai(validator(max_length = 64))]
     pub(super) requestid: Option<String>,
     /// The call ID. Present if a call was accepted.
-    #[oai(skip_serializing_if_is_none, validator(max_length = 64))]
+    #[oai(validator(max_length = 64))]
     pub(super) callid: Option<String>,
     /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
     /// /docs/errors.
-    #[oai(rename = "errorCode", skip_serializing_if_is_none)]
+    #[oai(rename = "errorCode")]
     pub(super) error_code: Option<String>,
     /// Addition: what was wrong, where, and what was expected.
-    #[oai(rename = "errorDetail", skip_serializing_if_is_none)]
+    #[oai(rename = "errorDetail")]
     pub(super) error_detail: Option<String>,
 }
 

@@ -34,17 +34,16 @@ use super::tags::Tags;
 
 /// A request with its calls.
 #[derive(Debug, Default, Object)]
+#[oai(skip_serializing_if_is_none)]
 struct NoticeAnswer {
     #[oai(flatten)]
     envelope: Envelope,
     /// The request.
-    #[oai(skip_serializing_if_is_none)]
     request: Option<NoticeRecord>,
     /// The request's calls, newest first.
-    #[oai(skip_serializing_if_is_none)]
     calls: Option<Vec<CallRecord>>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
+    #[oai(rename = "nextCursor")]
     next_cursor: Option<String>,
 }
 
@@ -60,14 +59,14 @@ struct CallAnswer {
 
 /// A page of calls.
 #[derive(Debug, Default, Object)]
+#[oai(skip_serializing_if_is_none)]
 struct CallsAnswer {
     #[oai(flatten)]
     envelope: Envelope,
     /// Ended calls, newest first.
-    #[oai(skip_serializing_if_is_none)]
     calls: Option<Vec<CallRecord>>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
+    #[oai(rename = "nextCursor")]
     next_cursor: Option<String>,
 }
 

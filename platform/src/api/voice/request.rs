@@ -64,6 +64,7 @@ impl<'a, T: Type, const LIMIT: usize> ApiExtractor<'a> for VoiceBody<T, LIMIT> {
 /// A voice notification to one number. Scalar values can be strings or numbers. Unknown fields are
 /// ignored.
 #[derive(Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct NoticeRequest {
     /// The application ID.
     appid: Text,
@@ -72,49 +73,41 @@ pub(super) struct NoticeRequest {
     to: Text,
     /// Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
     /// of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
-    #[oai(skip_serializing_if_is_none)]
     extension: Option<Text>,
     /// The caller ID. Default: the application's first allowed caller ID.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
-    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    #[oai(rename = "fromPool")]
     from_pool: Option<Text>,
     /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
     /// Addition: a value for each `{name}` in the contents.
-    #[oai(skip_serializing_if_is_none)]
     variables: Option<BTreeMap<String, Text>>,
     /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
-    #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
     /// The play count, excluding replays that the listener requests.
-    #[oai(skip_serializing_if_is_none)]
     times: Option<Times>,
     /// The confirmation key. Takes precedence over `repeatkey`.
-    #[oai(skip_serializing_if_is_none)]
     finishkey: Option<KeyRule>,
     /// The replay key. The message plays at most 10 times in total.
-    #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<KeyRule>,
     /// An audio file from the application's media library, played after `finishkey`.
-    #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<Text>,
     /// Addition: the default language of the contents.
-    #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
     /// Addition: the result callback URL. Overrides the application's.
-    #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "cdrUrl")]
     cdr_url: Option<Text>,
     /// Addition: the status callback URL. Overrides the application's.
-    #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "statusUrl")]
     status_url: Option<Text>,
 }
 
 /// A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
 /// ignored.
 #[derive(Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct BatchNoticeRequest {
     /// The application ID.
     appid: Text,
@@ -123,45 +116,38 @@ pub(super) struct BatchNoticeRequest {
     /// are ignored. An invalid entry gets its own result callback.
     to: Text,
     /// The caller ID. Default: the application's first allowed caller ID.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
-    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    #[oai(rename = "fromPool")]
     from_pool: Option<Text>,
     /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
     /// Addition: a value for each `{name}` in the contents.
-    #[oai(skip_serializing_if_is_none)]
     variables: Option<BTreeMap<String, Text>>,
     /// Your own data, returned in every result callback. At most 4 KiB of UTF-8.
-    #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
     /// The play count, excluding replays that the listener requests.
-    #[oai(skip_serializing_if_is_none)]
     times: Option<Times>,
     /// The confirmation key. Takes precedence over `repeatkey`.
-    #[oai(skip_serializing_if_is_none)]
     finishkey: Option<KeyRule>,
     /// The replay key. The message plays at most 10 times in total.
-    #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<KeyRule>,
     /// An audio file from the application's media library, played after `finishkey`.
-    #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<Text>,
     /// Addition: the default language of the contents.
-    #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
     /// Addition: the result callback URL. Overrides the application's.
-    #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "cdrUrl")]
     cdr_url: Option<Text>,
     /// Addition: the status callback URL. Overrides the application's.
-    #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "statusUrl")]
     status_url: Option<Text>,
 }
 
 /// A voice verification code. Scalar values can be strings or numbers. Unknown fields are ignored.
 #[derive(Object)]
+#[oai(skip_serializing_if_is_none)]
 pub(super) struct CaptchaRequest {
     /// The application ID.
     appid: Text,
@@ -170,22 +156,19 @@ pub(super) struct CaptchaRequest {
     /// The number to call: a mobile number, or a landline with its area code.
     to: Text,
     /// The caller ID. Default: the application's first allowed caller ID.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
-    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    #[oai(rename = "fromPool")]
     from_pool: Option<Text>,
     /// The language in which the code is spelled.
-    #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
     /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
-    #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
     /// Addition: the result callback URL. Overrides the application's.
-    #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "cdrUrl")]
     cdr_url: Option<Text>,
     /// Addition: the status callback URL. Overrides the application's.
-    #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
+    #[oai(rename = "statusUrl")]
     status_url: Option<Text>,
 }
 

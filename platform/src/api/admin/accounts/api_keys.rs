@@ -119,27 +119,24 @@ struct MintedApiKey {
 
 /// An API key, without its secret.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct ApiKey {
     id: String,
     label: String,
     scopes: Vec<String>,
     /// The allowed IP addresses. Absent if any address is allowed.
-    #[oai(skip_serializing_if_is_none)]
     allowed_addresses: Option<Vec<String>>,
     created_at: String,
-    #[oai(skip_serializing_if_is_none)]
     revoked_at: Option<String>,
 }
 
 /// A page of the account's keys.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct ApiKeyList {
     /// Newest first, including revoked keys.
     api_keys: Vec<ApiKey>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -51,12 +51,11 @@ struct InvitationLink {
 
 /// A pending invitation.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Invitation {
     id: String,
     email: String,
     role: String,
-    #[oai(skip_serializing_if_is_none)]
     name: Option<String>,
     /// The creator of the invitation.
     invited_by: String,

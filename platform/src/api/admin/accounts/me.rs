@@ -64,16 +64,14 @@ struct AccountName {
 
 /// A signed-in user.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(crate) struct Me {
     email: String,
-    #[oai(skip_serializing_if_is_none)]
     name: Option<String>,
     role: RoleName,
     /// Whether two-factor authentication is on.
     second_factor: bool,
     /// The user's account. Absent for operators, who select one with `Yunling-Account`.
-    #[oai(skip_serializing_if_is_none)]
     account: Option<AccountName>,
     /// The time zone of the 14-digit timestamps in call records, such as `Asia/Shanghai`.
     zone: String,

@@ -45,16 +45,14 @@ impl From<UserState> for StateName {
 
 /// A user.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct User {
     email: String,
-    #[oai(skip_serializing_if_is_none)]
     name: Option<String>,
     role: RoleName,
     state: StateName,
     /// Whether two-factor authentication is on.
     second_factor: bool,
-    #[oai(skip_serializing_if_is_none)]
     last_sign_in_at: Option<String>,
     /// `console`, or `file:NAME` if a resource document defines the user.
     managed_by: String,

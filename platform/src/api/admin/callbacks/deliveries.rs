@@ -22,13 +22,12 @@ use crate::api::tags::Tags;
 
 /// A callback and its delivery status.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(crate) struct CallbackDelivery {
     /// The `webhook-id`, which is the same for every attempt.
     id: String,
     /// The appid.
     application: String,
-    #[oai(skip_serializing_if_is_none)]
     conversation_id: Option<String>,
     /// The position among the conversation's callbacks.
     seq: u32,
@@ -40,31 +39,25 @@ pub(crate) struct CallbackDelivery {
     tries: u32,
     created_at: String,
     /// The time of the next attempt. Present only while pending.
-    #[oai(skip_serializing_if_is_none)]
     next_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     delivered_at: Option<String>,
     /// The signed request body.
     body: String,
     /// All attempts, oldest first. Omitted in lists.
-    #[oai(skip_serializing_if_is_none)]
     attempts: Option<Vec<CallbackAttempt>>,
 }
 
 /// A delivery attempt.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(crate) struct CallbackAttempt {
     at: String,
     /// The receiver's HTTP status. Absent if there was no response.
-    #[oai(skip_serializing_if_is_none)]
     status: Option<u16>,
     latency_ms: u32,
     /// The failure reason.
-    #[oai(skip_serializing_if_is_none)]
     error: Option<String>,
     /// The first bytes of the response.
-    #[oai(skip_serializing_if_is_none)]
     answer_head: Option<String>,
 }
 
@@ -147,12 +140,11 @@ impl From<DeliveryAttempt> for CallbackAttempt {
 
 /// A page of deliveries.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct DeliveryPage {
     /// Newest first.
     deliveries: Vec<CallbackDelivery>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

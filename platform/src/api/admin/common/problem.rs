@@ -22,7 +22,7 @@ pub(crate) struct Problem(pub(in crate::api) AppError);
 
 /// An error response (RFC 9457).
 #[derive(Debug, Object)]
-#[oai(rename = "Problem")]
+#[oai(rename = "Problem", skip_serializing_if_is_none)]
 struct Body {
     /// The error's URL in the error catalogue.
     #[oai(rename = "type")]
@@ -37,13 +37,10 @@ struct Body {
     #[oai(rename = "errorCode")]
     error_code: String,
     /// What was wrong and what was expected, in the same language as `title`.
-    #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
     /// The invalid parameter or field.
-    #[oai(skip_serializing_if_is_none)]
     field: Option<String>,
     /// The page that explains how to fix the error.
-    #[oai(skip_serializing_if_is_none)]
     docs: Option<String>,
     /// Identifies this request in the operator's log.
     #[oai(rename = "requestId")]

@@ -56,12 +56,11 @@ impl From<DoNotCallEntry> for DoNotCall {
 
 /// A page of the do-not-call list.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct DoNotCallPage {
     /// Newest first.
     numbers: Vec<DoNotCall>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

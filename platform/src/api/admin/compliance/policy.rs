@@ -23,12 +23,11 @@ struct Policy {
 
 /// A limit or default.
 #[derive(Debug, Object)]
-#[oai(rename = "PolicyRule", rename_all = "camelCase")]
+#[oai(rename = "PolicyRule", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Rule {
     /// The setting's name, including its unit, such as `max_calls` or `ring_ms`.
     name: String,
     /// A number or string. Absent if there is no limit.
-    #[oai(skip_serializing_if_is_none)]
     value: Option<Any<Value>>,
     set_by: PolicySource,
 }

@@ -62,7 +62,7 @@ struct SipLeg {
 
 /// One SIP message. Its credentials are removed.
 #[derive(Debug, Object)]
-#[oai(rename = "SipMessage", rename_all = "camelCase")]
+#[oai(rename = "SipMessage", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct SipMessage {
     at: String,
     /// The call ID.
@@ -78,10 +78,8 @@ struct SipMessage {
     remote: String,
     start_line: String,
     /// The method, for a request.
-    #[oai(skip_serializing_if_is_none)]
     method: Option<String>,
     /// The status code, for a response.
-    #[oai(skip_serializing_if_is_none)]
     status: Option<u16>,
     cseq: String,
     /// Whether the message is a retransmission.

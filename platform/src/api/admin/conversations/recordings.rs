@@ -20,7 +20,7 @@ use crate::api::tags::Tags;
 
 /// A recording.
 #[derive(Debug, Object)]
-#[oai(rename = "Recording", rename_all = "camelCase")]
+#[oai(rename = "Recording", rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(crate) struct Recording {
     recording_id: String,
     conversation_id: String,
@@ -29,9 +29,7 @@ pub(crate) struct Recording {
     /// `writing`, `ready`, `failed` (no file) or `deleted`.
     state: String,
     created_at: String,
-    #[oai(skip_serializing_if_is_none)]
     ready_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     deleted_at: Option<String>,
     duration_ms: u64,
     /// The file size, in bytes.
@@ -39,10 +37,8 @@ pub(crate) struct Recording {
     /// Milliseconds of audio that could not be written in time and were replaced by silence.
     lost_ms: u64,
     /// The failure reason.
-    #[oai(skip_serializing_if_is_none)]
     failure: Option<String>,
     /// A new, expiring download link that needs no credentials.
-    #[oai(skip_serializing_if_is_none)]
     url: Option<String>,
 }
 
@@ -68,12 +64,11 @@ impl Recording {
 
 /// A page of recordings.
 #[derive(Debug, Object)]
-#[oai(rename = "RecordingPage", rename_all = "camelCase")]
+#[oai(rename = "RecordingPage", rename_all = "camelCase", skip_serializing_if_is_none)]
 struct RecordingPage {
     /// Newest first.
     recordings: Vec<Recording>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -50,14 +50,13 @@ impl From<FlowInput> for Input {
 
 /// Where a simulated call is, and how it got there.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct FlowSimulation {
     /// `keys`, `ask`, `stream`, `queue`, `transfer`, `voicemail` or `ended`.
     state: String,
     flow: String,
     step: String,
     /// The URL, queue, agent or number that the call waits for.
-    #[oai(skip_serializing_if_is_none)]
     target: Option<String>,
     variables: BTreeMap<String, String>,
     events: Vec<FlowEvent>,
@@ -65,7 +64,7 @@ pub(super) struct FlowSimulation {
 
 /// An event of a simulated call.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct FlowEvent {
     /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
     /// `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
@@ -74,9 +73,7 @@ struct FlowEvent {
     flow: String,
     step: String,
     /// The key, target or cause.
-    #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     say: Option<Vec<FlowSpeech>>,
 }
 

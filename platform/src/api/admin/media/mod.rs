@@ -24,7 +24,7 @@ use crate::api::tags::Tags;
 
 /// An audio file in a media library.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct Media {
     appid: String,
     /// The name used in `contents` and `finishvoice`.
@@ -34,20 +34,15 @@ struct Media {
     /// The duration, in milliseconds.
     length_ms: u32,
     /// The file format: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
-    #[oai(skip_serializing_if_is_none)]
     format: Option<String>,
     /// The file size, in bytes.
-    #[oai(skip_serializing_if_is_none)]
     bytes: Option<u64>,
     /// The original sample rate. Playback uses 8 kHz.
-    #[oai(skip_serializing_if_is_none)]
     rate_hz: Option<u32>,
     /// The original channel count. Playback is mono.
-    #[oai(skip_serializing_if_is_none)]
     channels: Option<u16>,
     /// Whether loudness was normalised to -20 LUFS.
     normalised: bool,
-    #[oai(skip_serializing_if_is_none)]
     loudness: Option<MediaLoudness>,
     /// Audio quality warnings. They never prevent playback.
     warnings: Vec<Warning>,
@@ -82,12 +77,11 @@ struct Warning {
 
 /// A page of a media library.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct MediaPage {
     /// By name.
     media: Vec<Media>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -78,15 +78,12 @@ struct QueueInterval {
 
 /// One queue's metrics.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct QueueSummary {
     queue: String,
-    #[oai(skip_serializing_if_is_none)]
     title: Option<String>,
     /// The current service-level target; absent for a deleted queue.
-    #[oai(skip_serializing_if_is_none)]
     target_percent: Option<u32>,
-    #[oai(skip_serializing_if_is_none)]
     target_within_s: Option<u32>,
     total: QueueMetrics,
     /// The intervals that had calls, oldest first.
@@ -192,26 +189,23 @@ impl From<agents::AgentReport> for AgentReport {
 
 /// Time that an agent spent in one activity.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct AgentPeriod {
     /// `ready`, `paused`, `ringing`, `talking` or `wrap_up`.
     activity: String,
-    #[oai(skip_serializing_if_is_none)]
     pause_cause: Option<String>,
     started_at: String,
     /// Absent for the current period.
-    #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
     duration_ms: i64,
 }
 
 /// A page of an agent's periods.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct AgentHistory {
     periods: Vec<AgentPeriod>,
     /// Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -19,13 +19,12 @@ use crate::api::tags::Tags;
 
 /// An audit log entry.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct AuditEntry {
     id: String,
     at: String,
     /// The account that owns the changed object. Absent in an account's own log and for platform
     /// objects.
-    #[oai(skip_serializing_if_is_none)]
     account_sid: Option<String>,
     /// The actor: a credential, user or file set.
     who: String,
@@ -39,12 +38,11 @@ struct AuditEntry {
 
 /// A page of audit log entries.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct AuditPage {
     /// Newest first.
     entries: Vec<AuditEntry>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

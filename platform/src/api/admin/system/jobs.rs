@@ -19,31 +19,25 @@ use crate::api::tags::Tags;
 
 /// A background job queue, across all nodes.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct JobQueue {
     name: String,
     /// The interval of a periodic job, in seconds. Absent if the job runs on demand.
-    #[oai(skip_serializing_if_is_none)]
     every_s: Option<u32>,
     /// The number of due jobs that have not started. Counts callbacks for `wake_delivery` and exports
     /// for `exports`.
     waiting: u64,
     /// The wait of the oldest due job, in seconds.
-    #[oai(skip_serializing_if_is_none)]
     oldest_waiting_s: Option<u64>,
     running: u64,
     /// The number of successful runs since installation.
     done: u64,
     failed: u64,
     /// When the last run started.
-    #[oai(skip_serializing_if_is_none)]
     last_run_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     last_duration_ms: Option<u64>,
     /// The last error. Later runs may have succeeded.
-    #[oai(skip_serializing_if_is_none)]
     last_error: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     last_error_at: Option<String>,
 }
 
@@ -77,11 +71,10 @@ struct DeadLetter {
 
 /// A page of dead letters.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct DeadLetterPage {
     /// Newest first.
     dead_letters: Vec<DeadLetter>,
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
@@ -108,11 +101,10 @@ struct JobSchedule {
 
 /// A page of schedules.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct JobSchedulePage {
     /// Sorted by next run time.
     schedules: Vec<JobSchedule>,
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

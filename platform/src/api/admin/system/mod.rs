@@ -20,14 +20,13 @@ use crate::api::tags::Tags;
 
 /// The platform's status.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct SystemStatus {
     /// This node's software version.
     version: String,
     nodes: Vec<NodeStatus>,
     database: DatabaseStatus,
     /// The disk that holds this node's data folder.
-    #[oai(skip_serializing_if_is_none)]
     disk: Option<DiskStatus>,
     /// Active calls on all nodes.
     calls_now: u64,
@@ -36,16 +35,14 @@ struct SystemStatus {
 
 /// A node.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct NodeStatus {
     /// The node number.
     node: String,
     /// The node's roles: any of `api`, `calls` and `workers`.
     roles: Vec<String>,
     /// The node's software version.
-    #[oai(skip_serializing_if_is_none)]
     version: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
     /// When the node's lease expires. It is renewed every second.
     lease_until: String,

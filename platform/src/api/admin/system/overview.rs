@@ -35,12 +35,11 @@ struct Overview {
 
 /// Current call activity.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct LiveLoad {
     conversations: u64,
     calls: u64,
     /// The account's maximum concurrent calls.
-    #[oai(skip_serializing_if_is_none)]
     max_calls: Option<u32>,
     /// Calls waiting for a line.
     queued: u64,
@@ -61,12 +60,11 @@ struct CallHour {
 
 /// Today's calls, in the account's time zone.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct CallDay {
     calls: u64,
     answered: u64,
     /// The answer rate, 0 to 1. Absent if there were no calls.
-    #[oai(skip_serializing_if_is_none)]
     answer_rate: Option<f64>,
     talk_s: u64,
 }
@@ -83,13 +81,11 @@ struct CallbackHealth {
 
 /// A URL with callbacks that are retrying, have failed or are held.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct FailingReceiver {
     url: String,
     /// When the oldest of these callbacks was created.
-    #[oai(skip_serializing_if_is_none)]
     since: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     last_error: Option<String>,
     /// Whether delivery to this URL is suspended until its callbacks are resent.
     disabled: bool,

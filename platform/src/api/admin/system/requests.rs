@@ -16,7 +16,7 @@ use crate::api::tags::Tags;
 
 /// A logged request and its response. Passwords, tokens, codes and files are removed.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct LoggedRequest {
     /// The response's `x-request-id`.
     id: String,
@@ -27,36 +27,29 @@ struct LoggedRequest {
     /// The HTTP status.
     status: u16,
     /// The published API's `statusCode`, or a problem's `code`.
-    #[oai(skip_serializing_if_is_none)]
     code: Option<String>,
     /// The five-digit error code, if the request failed.
-    #[oai(skip_serializing_if_is_none)]
     error_code: Option<String>,
     latency_ms: u32,
     /// The credential used. Absent if it was invalid.
-    #[oai(skip_serializing_if_is_none)]
     credential: Option<String>,
     /// The client's IP address.
     address: String,
     /// The `requestid` or `conversationSid` returned, which identifies the timeline.
-    #[oai(skip_serializing_if_is_none)]
     request_id: Option<String>,
     /// The start of the request body, if it was JSON.
-    #[oai(skip_serializing_if_is_none)]
     request_body: Option<String>,
     /// The start of the response body. Omitted for successful reads.
-    #[oai(skip_serializing_if_is_none)]
     response_body: Option<String>,
 }
 
 /// A page of requests.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct LoggedRequestPage {
     /// Newest first.
     requests: Vec<LoggedRequest>,
     /// The cursor for the next page. Absent on the last page.
-    #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 

@@ -14,14 +14,13 @@ pub(super) struct LiveConversations {
 
 /// An active conversation.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct LiveConversation {
     conversation_id: String,
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     kind: String,
     application_sid: String,
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
     /// The called number. For click-to-call, the callee.
     to: String,
@@ -30,7 +29,6 @@ pub(super) struct LiveConversation {
     /// When its request was accepted.
     started_at: String,
     /// The node that runs it.
-    #[oai(skip_serializing_if_is_none)]
     node: Option<String>,
 }
 

@@ -29,7 +29,7 @@ pub(super) struct ConversationTimeline {
 
 /// A summary of the conversation.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TimelineHead {
     id: String,
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
@@ -38,29 +38,24 @@ struct TimelineHead {
     state: String,
     /// When its request was accepted.
     started_at: String,
-    #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
     request_id: String,
     application_sid: String,
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
-    #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
     /// The called number. For click-to-call, the callee.
     to: String,
     /// The request's user data.
-    #[oai(skip_serializing_if_is_none)]
     user_data: Option<String>,
     /// `answered` or `failed`, once the conversation has ended.
-    #[oai(skip_serializing_if_is_none)]
     result: Option<String>,
     /// The failure reason.
-    #[oai(skip_serializing_if_is_none)]
     reason: Option<Bilingual>,
 }
 
 /// A timeline event.
 #[derive(Debug, Object)]
-#[oai(rename = "ConversationTimelineEvent", rename_all = "camelCase")]
+#[oai(rename = "ConversationTimelineEvent", rename_all = "camelCase", skip_serializing_if_is_none)]
 pub(super) struct TimelineEvent {
     /// A stable number, unique in the conversation. Events are sorted by time, not by this number.
     pub(super) seq: u32,
@@ -71,7 +66,6 @@ pub(super) struct TimelineEvent {
     /// `media_measured`, `callback_delivered`, `callback_failed`.
     pub(super) kind: String,
     /// The event's leg, matching `leg` in `legs`.
-    #[oai(skip_serializing_if_is_none)]
     leg: Option<u16>,
     /// A readable description.
     title: Bilingual,
@@ -81,7 +75,7 @@ pub(super) struct TimelineEvent {
 
 /// One party's leg.
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct TimelineLeg {
     /// The position in the conversation, from 0.
     leg: u16,
@@ -90,54 +84,39 @@ struct TimelineLeg {
     party: String,
     /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
     /// (only rung or consulted) or `supervisor`.
-    #[oai(skip_serializing_if_is_none)]
     role: Option<String>,
     /// The agent on this leg.
-    #[oai(skip_serializing_if_is_none)]
     agent_no: Option<String>,
     /// The queue that the call came through.
-    #[oai(skip_serializing_if_is_none)]
     queue: Option<String>,
     number: String,
     /// The caller ID shown; on an incoming leg, the caller's number.
-    #[oai(skip_serializing_if_is_none)]
     line: Option<String>,
     /// The last trunk used.
-    #[oai(skip_serializing_if_is_none)]
     trunk: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     state: String,
-    #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     ring_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     answered_at: Option<String>,
-    #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
     /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
-    #[oai(skip_serializing_if_is_none)]
     outcome: Option<String>,
     /// Why it was not answered.
-    #[oai(skip_serializing_if_is_none)]
     reason: Option<Bilingual>,
     /// The final SIP status.
-    #[oai(skip_serializing_if_is_none)]
     sip_code: Option<u16>,
     /// Media quality, once the leg has ended and if it had media.
-    #[oai(skip_serializing_if_is_none)]
     quality: Option<MediaQuality>,
     /// The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended.
-    #[oai(skip_serializing_if_is_none)]
     mos: Option<f64>,
     /// Whether `mos` is low enough for the CDR filter `quality=poor`.
-    #[oai(skip_serializing_if_is_none)]
     is_poor_quality: Option<bool>,
 }
 
 /// Reception statistics for a leg (RFC 3550).
 #[derive(Debug, Object)]
-#[oai(rename_all = "camelCase")]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
 struct MediaQuality {
     /// Packets received.
     packets: u64,
@@ -146,9 +125,7 @@ struct MediaQuality {
     /// Interarrival jitter.
     jitter_ms: f64,
     /// Packet loss reported by the peer, if available.
-    #[oai(skip_serializing_if_is_none)]
     reported_lost_percent: Option<f64>,
-    #[oai(skip_serializing_if_is_none)]
     round_trip_ms: Option<f64>,
 }
 
