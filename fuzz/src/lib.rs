@@ -16,7 +16,6 @@
 
 mod measure;
 mod mutate;
-mod rng;
 mod watchdog;
 
 use std::collections::HashSet;
@@ -25,9 +24,9 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
 
+pub use fastrand::Rng;
 pub use measure::Limits;
 pub use mutate::Mutator;
-pub use rng::Rng;
 
 /// Default run time of a target.
 const DEFAULT_DURATION: Duration = Duration::from_secs(2);
@@ -70,7 +69,7 @@ impl Target<'_> {
         let (seed, duration) = (seed(self.name), run_duration());
         // Bypasses the test's output capture, so that the seed is shown even if the process dies.
         let _ignored = writeln!(std::io::stderr(), "fuzz {}: seed {seed}, {duration:?}", self.name);
-        let mut rng = Rng::new(seed);
+        let mut rng = Rng::with_seed(seed);
         let mut pool = self.seeds.clone();
         let mut outcomes = HashSet::new();
         let watchdog = watchdog::Watchdog::start(self.name);
@@ -89,7 +88,7 @@ impl Target<'_> {
                 } else {
                     // Seeds are never replaced.
                     let index = self.seeds.len()
-                        + rng.below(MAX_POOL_SIZE - self.seeds.len().min(MAX_POOL_SIZE - 1));
+                        + rng.usize(..MAX_POOL_SIZE - self.seeds.len().min(MAX_POOL_SIZE - 1));
                     if let Some(old) = pool.get_mut(index) {
                         *old = input;
                     }

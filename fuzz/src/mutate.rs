@@ -1,7 +1,7 @@
 //! Mutates inputs by byte, number, line and token, the units of telephony and configuration
 //! formats.
 
-use super::rng::Rng;
+use fastrand::Rng;
 
 /// Maximum steps in one mutation.
 const MAX_STEPS: usize = 6;
@@ -43,8 +43,8 @@ impl<'a> Mutator<'a> {
 
     /// Returns a mutation of one input from `pool`, possibly spliced with part of another.
     pub fn mutate(&self, pool: &[Vec<u8>], rng: &mut Rng) -> Vec<u8> {
-        let mut input = if pool.is_empty() { Vec::new() } else { rng.pick(pool).clone() };
-        for _ in 0..=rng.below(MAX_STEPS) {
+        let mut input = rng.choice(pool).cloned().unwrap_or_default();
+        for _ in 0..=rng.usize(..MAX_STEPS) {
             self.step(&mut input, pool, rng);
             input.truncate(self.max_len);
         }
@@ -53,21 +53,21 @@ impl<'a> Mutator<'a> {
 
     fn step(&self, input: &mut Vec<u8>, pool: &[Vec<u8>], rng: &mut Rng) {
         let (start, end) = random_range(input, rng);
-        match rng.below(16) {
+        match rng.usize(..16) {
             0 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte ^= 1 << rng.below(8);
+                    *byte ^= 1 << rng.usize(..8);
                 }
             }
             1 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte = rng.byte();
+                    *byte = rng.u8(..);
                 }
             }
-            2 => input.insert(start, *rng.pick(SPECIAL_BYTES)),
+            2 => input.insert(start, *pick(SPECIAL_BYTES, rng)),
             3 => {
                 if let Some(byte) = input.get_mut(start) {
-                    *byte = *rng.pick(SPECIAL_BYTES);
+                    *byte = *pick(SPECIAL_BYTES, rng);
                 }
             }
             4 => drop(input.drain(start..end)),
@@ -77,12 +77,12 @@ impl<'a> Mutator<'a> {
             }
             6 => input.truncate(start),
             7 | 8 if !self.dictionary.is_empty() => {
-                let word = rng.pick(self.dictionary).bytes();
-                let replace_end = if rng.below(2) == 0 { start } else { end };
+                let word = pick(self.dictionary, rng).bytes();
+                let replace_end = if rng.bool() { start } else { end };
                 input.splice(start..replace_end, word);
             }
             9 if !pool.is_empty() => {
-                let other = rng.pick(pool);
+                let other = pick(pool, rng);
                 let (from, to) = random_range(other, rng);
                 input.splice(start..end, other[from..to].iter().copied());
             }
@@ -93,42 +93,46 @@ impl<'a> Mutator<'a> {
                 let piece = input[start..end.min(start + 16)].to_vec();
                 if !piece.is_empty() {
                     let max_repeats = self.max_len.saturating_sub(input.len()) / piece.len();
-                    let times = rng.below(max_repeats.min(4_000) + 1);
+                    let times = rng.usize(..=max_repeats.min(4_000));
                     input.splice(start..start, piece.repeat(times));
                 }
             }
             14 => {
                 let number = [0u32, 1, 0x7FFF, 0x8000, 0xFFFF, 0x7FFF_FFFF, 0x8000_0000, u32::MAX];
-                let bytes = rng.pick(&number).to_be_bytes();
-                let width = *rng.pick(&[1, 2, 4]);
+                let bytes = pick(&number, rng).to_be_bytes();
+                let width = *pick(&[1, 2, 4], rng);
                 for (slot, byte) in input.iter_mut().skip(start).zip(&bytes[4 - width..]) {
                     *slot = *byte;
                 }
             }
             _ => {
                 for slot in &mut input[start..end.min(start + 8)] {
-                    *slot = rng.byte();
+                    *slot = rng.u8(..);
                 }
             }
         }
     }
 }
 
+fn pick<'a, T>(items: &'a [T], rng: &mut Rng) -> &'a T {
+    &items[rng.usize(..items.len())]
+}
+
 /// Picks a random range of the input, usually a short one.
 fn random_range(input: &[u8], rng: &mut Rng) -> (usize, usize) {
-    let start = rng.below(input.len() + 1);
+    let start = rng.usize(..=input.len());
     let remaining = input.len() - start;
-    let max_span = if rng.below(4) == 0 { remaining } else { remaining.min(24) };
-    (start, start + rng.below(max_span + 1))
+    let max_span = if rng.usize(..4) == 0 { remaining } else { remaining.min(24) };
+    (start, start + rng.usize(..=max_span))
 }
 
 /// Replaces a decimal number with a boundary value.
 fn mutate_number(input: &mut Vec<u8>, rng: &mut Rng) {
-    let from = rng.below(input.len() + 1);
+    let from = rng.usize(..=input.len());
     let digit = |byte: &u8| byte.is_ascii_digit();
     let Some(start) = input[from..].iter().position(digit).map(|at| from + at) else { return };
     let length = input[start..].iter().take_while(|byte| digit(byte)).count();
-    input.splice(start..start + length, rng.pick(&BOUNDARY_NUMBERS).bytes());
+    input.splice(start..start + length, pick(&BOUNDARY_NUMBERS, rng).bytes());
 }
 
 /// Deletes, duplicates or swaps a line, or changes its line ending.
@@ -138,12 +142,12 @@ fn mutate_line(input: &mut Vec<u8>, rng: &mut Rng) {
     if lines.is_empty() {
         return;
     }
-    let at = rng.below(lines.len());
-    match rng.below(4) {
+    let at = rng.usize(..lines.len());
+    match rng.usize(..4) {
         0 => drop(lines.remove(at)),
         1 => lines.insert(at, lines[at].clone()),
         2 => {
-            let to = rng.below(lines.len());
+            let to = rng.usize(..lines.len());
             lines.swap(at, to);
         }
         _ => {
@@ -152,7 +156,7 @@ fn mutate_line(input: &mut Vec<u8>, rng: &mut Rng) {
             let line = &mut lines[at];
             let content = line.trim_ascii_end().len();
             line.truncate(content);
-            line.extend_from_slice(ends[rng.below(ends.len())]);
+            line.extend_from_slice(ends[rng.usize(..ends.len())]);
         }
     }
     *input = lines.concat();
@@ -167,7 +171,7 @@ mod tests {
         let pool = [b"one: 1\r\ntwo: 22\r\n".to_vec(), Vec::new()];
         let mutator = Mutator::new(&["three"], 64);
         let inputs = || {
-            let mut rng = Rng::new(5);
+            let mut rng = Rng::with_seed(5);
             (0..20_000).map(|_| mutator.mutate(&pool, &mut rng)).collect::<Vec<_>>()
         };
         let (first, second) = (inputs(), inputs());

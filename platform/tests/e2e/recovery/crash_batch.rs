@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::support::clients::batch;
 use crate::support::phones::carrier_calls::carrier_calls;
-use crate::support::rng::{Rng, is_soak};
+use crate::support::rng::{is_soak, seeded_rng};
 use crate::support::world::{World, WorldConfig};
 use crate::support::{TIMEOUT, results};
 
@@ -25,16 +25,16 @@ async fn kills_during_a_batch_lose_no_number_and_dial_none_twice() {
     let (numbers, kills) = if is_soak() { (10_000, 10) } else { (2_000, 3) };
     let mut world =
         World::start(WorldConfig { tenant: Some(&high_limits), ..WorldConfig::default() }).await;
-    let mut rng = Rng::from_env();
-    let mut to: Vec<String> =
-        (0..numbers).map(|index| format!("138{index:06}{}", rng.pick(&BEHAVIOURS))).collect();
+    let mut rng = seeded_rng();
+    let mut to: Vec<String> = (0..numbers)
+        .map(|index| format!("138{index:06}{}", BEHAVIOURS[rng.usize(..BEHAVIOURS.len())]))
+        .collect();
     to.extend(["x1".to_owned(), "x2".to_owned()]);
     let id = batch::send(&world.api, &to, &json!({})).await;
     for kill in 1..=kills {
         // Keep every kill between the batch's start and its end.
         let boundary = |kill: usize| to.len() * kill / (kills + 2);
-        let candidates: Vec<usize> = (boundary(kill)..boundary(kill + 1)).collect();
-        let min_results = *rng.pick(&candidates);
+        let min_results = rng.usize(boundary(kill)..boundary(kill + 1));
         world
             .customer
             .wait_until("results before the kill", 2 * TIMEOUT, |callbacks| {

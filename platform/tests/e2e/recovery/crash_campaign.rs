@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::support::clients::campaign::{any_hour_settings, limit_lines};
 use crate::support::clients::{batch, campaign};
 use crate::support::phones::carrier_calls::{assert_no_number_called_twice, carrier_calls};
-use crate::support::rng::{Rng, is_soak};
+use crate::support::rng::{is_soak, seeded_rng};
 use crate::support::world::{World, WorldConfig};
 use crate::support::{TIMEOUT, results};
 
@@ -28,9 +28,10 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
         ..WorldConfig::default()
     };
     let mut world = World::start(plan).await;
-    let mut rng = Rng::from_env();
-    let to: Vec<String> =
-        (0..numbers).map(|index| format!("138{index:06}{}", rng.pick(&BEHAVIOURS))).collect();
+    let mut rng = seeded_rng();
+    let to: Vec<String> = (0..numbers)
+        .map(|index| format!("138{index:06}{}", BEHAVIOURS[rng.usize(..BEHAVIOURS.len())]))
+        .collect();
     let id = campaign::start(&world.api, &to, &json!({})).await;
     for kill in 1..=kills {
         // Keep every kill between the campaign's start and its end.
@@ -41,7 +42,7 @@ async fn kills_during_a_campaign_lose_no_number_and_dial_none_twice() {
                 (results::count_events(callbacks) >= min_results).then_some(())
             })
             .await;
-        tokio::time::sleep(rng.duration_below(Duration::from_millis(300))).await;
+        tokio::time::sleep(Duration::from_micros(rng.u64(..300_000))).await;
         world.node.kill_9();
         let seen = results::count_events(&world.customer.callbacks());
         println!("kill {kill} after {seen} results");

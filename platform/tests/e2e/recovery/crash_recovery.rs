@@ -19,7 +19,7 @@ use crate::support::clients::states::wait_for_state;
 use crate::support::phones::carrier_calls::{
     CarrierCall, assert_all_hung_up, assert_no_number_called_twice, carrier_calls,
 };
-use crate::support::rng::{Rng, is_soak};
+use crate::support::rng::{is_soak, seeded_rng};
 use crate::support::tenant::ACCOUNT;
 use crate::support::world::{World, WorldConfig};
 use crate::support::{POLL_INTERVAL, TIMEOUT, results};
@@ -80,7 +80,7 @@ async fn kills_among_200_notices_lose_none_and_dial_none_twice() {
 /// A node that is killed repeatedly, and the outcomes expected of it.
 struct CrashTest {
     world: World,
-    rng: Rng,
+    rng: fastrand::Rng,
     /// Requests in progress. Each retries until it is acknowledged.
     posts: JoinSet<(String, AcceptedNotice)>,
     post_permits: Arc<Semaphore>,
@@ -97,7 +97,7 @@ impl CrashTest {
     fn new(world: World) -> Self {
         Self {
             world,
-            rng: Rng::from_env(),
+            rng: seeded_rng(),
             posts: JoinSet::new(),
             post_permits: Arc::new(Semaphore::new(16)),
             posted: 0,
@@ -112,7 +112,7 @@ impl CrashTest {
     fn top_up(&mut self) {
         let running = self.posted - results::count_events(&self.world.customer.callbacks());
         for _ in running..NOTICES {
-            let behaviour = self.rng.pick(&BEHAVIOURS);
+            let behaviour = self.BEHAVIOURS[rng.usize(..BEHAVIOURS.len())];
             let to = format!("138{:06}{behaviour}", self.posted);
             self.posted += 1;
             let (api, post_permits) = (self.world.api.clone(), Arc::clone(&self.post_permits));
@@ -143,7 +143,7 @@ impl CrashTest {
 
     /// Kills the node after a random delay.
     async fn kill_within(&mut self, max_delay: Duration) {
-        let delay = self.rng.duration_below(max_delay);
+        let delay = max_delay.mul_f64(self.rng.f64());
         tokio::time::sleep(delay.saturating_sub(SETTLE_TIME)).await;
         let mut answered: HashSet<String> = HashSet::new();
         if delay > SETTLE_TIME {

@@ -7,6 +7,7 @@ use crate::events::Event;
 use crate::media::sounds;
 use crate::network::Network;
 use crate::options::DtmfMode;
+use crate::rng;
 use crate::sip::dialog::Via;
 use crate::sip::message::Message;
 use crate::sip::transaction::RetransmitTimer;
@@ -185,7 +186,7 @@ impl Call {
         body: Option<(&str, Vec<u8>)>,
     ) {
         let route = Route::for_request(self.dialog.next_hop(), &self.route);
-        let branch = format!("z9hG4bK{}", self.rng.token());
+        let branch = format!("z9hG4bK{}", rng::token(&mut self.rng));
         let via = Via {
             transport: route.transport(),
             sent_by: network.address.to_string(),

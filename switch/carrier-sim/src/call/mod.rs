@@ -9,6 +9,8 @@ mod reinvite;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use fastrand::Rng;
+
 use crate::events::{CallInfo, Event};
 use crate::handset::{Action, Handset, Scenario, VoiceActivity};
 use crate::media::audio_receiver::AudioReceiver;
@@ -16,7 +18,7 @@ use crate::media::audio_sender::AudioSender;
 use crate::media::g711::Law;
 use crate::media::{Media, MediaEvent};
 use crate::network::Network;
-use crate::rng::Rng;
+use crate::rng;
 use crate::script::DtmfScript;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
@@ -92,8 +94,8 @@ impl Call {
         route: Route,
         event: &Event,
     ) -> Self {
-        let mut rng = Rng::new(network.seed, invite.call_id());
-        let tag = rng.token();
+        let mut rng = rng::seeded(network.seed, invite.call_id());
+        let tag = rng::token(&mut rng);
         let to = address::user(uri).to_owned();
         let contact = network.contact(&to, &route);
         let options = &network.options;

@@ -9,7 +9,7 @@ use crate::commands::Dial;
 use crate::events::{CallInfo, Event};
 use crate::handset::Scenario;
 use crate::network::{ALLOW, Network};
-use crate::rng::Rng;
+use crate::rng;
 use crate::sip::dialog::{Dialog, Via};
 use crate::sip::message::{Message, StartLine};
 use crate::sip::sdp;
@@ -47,8 +47,8 @@ impl Call {
         // Unique even across restarts with the same seed.
         let id = format!("{:x}-{}@{}", network.clock.unix_us(now), rtp.port(), local.ip());
         // A simulator that answers this call salts with the bare Call-ID.
-        let mut rng = Rng::new(network.seed, &format!("caller {id}"));
-        let (tag, route) = (rng.token(), Route::Udp(dial.address));
+        let mut rng = rng::seeded(network.seed, &format!("caller {id}"));
+        let (tag, route) = (rng::token(&mut rng), Route::Udp(dial.address));
         let (user, from) = if dial.withheld {
             ("anonymous", format!("\"Anonymous\" <sip:anonymous@anonymous.invalid>;tag={tag}"))
         } else {
@@ -56,7 +56,7 @@ impl Call {
         };
         let uri = format!("sip:{}@{}", dial.to, dial.address);
         let mut dialog = Dialog::originate(&id, &from, &uri, &network.contact(user, &route));
-        let branch = format!("z9hG4bK{}", rng.token());
+        let branch = format!("z9hG4bK{}", rng::token(&mut rng));
         let via = Via { transport: route.transport(), sent_by: local.to_string(), branch };
         let behaviour = dial.behaviour(network.behaviours.get(number).copied());
 
@@ -200,7 +200,7 @@ impl Call {
         let skip_sdp = self.has_ended() || (response.body.is_empty() && self.media.is_some());
         let media = if skip_sdp { Ok(()) } else { self.apply_sdp(network, now, &response.body) };
         let route = Route::for_request(self.dialog.next_hop(), &self.route);
-        let branch = format!("z9hG4bK{}", self.rng.token());
+        let branch = format!("z9hG4bK{}", rng::token(&mut self.rng));
         let via = Via { transport: route.transport(), branch, ..via };
         self.acknowledge(network, &via, route);
         if let Err(error) = media {

@@ -5,6 +5,7 @@ use std::time::Instant;
 use super::{Call, LastAck};
 use crate::events::Event;
 use crate::network::Network;
+use crate::rng;
 use crate::sip::dialog::Via;
 use crate::sip::message::Message;
 use crate::sip::sdp;
@@ -46,7 +47,7 @@ impl Call {
         let route = Route::for_request(self.dialog.next_hop(), &self.route);
         // The ACK of a failure belongs to the INVITE's transaction (RFC 3261 §17.1.1.3).
         let branch = match code {
-            200..300 => format!("z9hG4bK{}", self.rng.token()),
+            200..300 => format!("z9hG4bK{}", rng::token(&mut self.rng)),
             _ => invite_branch,
         };
         let via =

@@ -21,6 +21,7 @@ use std::os::fd::AsRawFd;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use fastrand::Rng;
 use nix::sys::socket::{
     ControlMessageOwned, MsgFlags, SockaddrStorage, recvmsg, setsockopt, sockopt,
 };
@@ -33,7 +34,7 @@ use self::g711::FRAME_SAMPLES;
 use self::rtp::{HEADER_BYTES, Header};
 use self::spacing::{SpacingHistogram, SpacingStats};
 use crate::clock::Clock;
-use crate::rng::Rng;
+use crate::rng;
 use crate::sip::sdp::MediaParams;
 
 const FRAME_TIME: Duration = Duration::from_millis(20);
@@ -139,9 +140,9 @@ impl Media {
         let next_header = Header {
             marker: true,
             payload_type: 0,
-            sequence: rng.next_u16(),
-            timestamp: rng.next_u32(),
-            ssrc: rng.next_u32(),
+            sequence: rng.u16(..),
+            timestamp: rng.u32(..),
+            ssrc: rng.u32(..),
         };
         Ok(Self {
             socket,
@@ -279,7 +280,7 @@ impl Media {
         let mut written = [0; HEADER_BYTES];
         header.write(&mut written);
         packet[..HEADER_BYTES].copy_from_slice(&written);
-        if self.rng.chance_percent(self.loss_percent) {
+        if rng::chance_percent(&mut self.rng, self.loss_percent) {
             self.counts.sent_dropped += 1;
         } else if let Some(remote) = self.params.remote {
             // If the socket buffer is full or the peer has gone, the packet is lost, as on a real
@@ -349,7 +350,7 @@ impl Media {
             }
             self.last_arrival = Some((header.sequence, stamp_us));
         }
-        if self.rng.chance_percent(self.loss_percent) {
+        if rng::chance_percent(&mut self.rng, self.loss_percent) {
             self.counts.dropped += 1;
             return;
         }

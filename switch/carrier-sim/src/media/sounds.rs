@@ -4,7 +4,7 @@ use std::f32::consts::TAU;
 use std::sync::Arc;
 
 use crate::media::g711::{Law, RATE_HZ};
-use crate::rng::Rng;
+use crate::rng;
 
 /// The duration of a key press.
 pub(crate) const KEY_MS: u32 = 100;
@@ -115,8 +115,8 @@ fn voice(ms: u32) -> Vec<f32> {
 
 /// Noise at about −68 dB of full scale.
 fn background_noise(ms: u32) -> Vec<f32> {
-    let mut rng = Rng::new(0, "room");
-    (0..sample_count(ms)).map(|_| f32::from(rng.next_u16() % 49) - 24.0).collect()
+    let mut rng = rng::seeded(0, "room");
+    (0..sample_count(ms)).map(|_| f32::from(rng.i8(-24..=24))).collect()
 }
 
 #[cfg(test)]

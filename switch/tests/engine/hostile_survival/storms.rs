@@ -122,7 +122,7 @@ async fn other_calls_continue_during_a_signalling_storm() {
     let before = resident_bytes();
     let sip = Arc::clone(&target_phone.sip);
     let storm = tokio::task::spawn_blocking(move || {
-        let mut rng = Rng::new(seed());
+        let mut rng = Rng::with_seed(seed());
         let mutator = Mutator::new(&["\r\n", "Via: ", ";tag=", "sip:", "127.0.0.1"], 4_000);
         // The senders: another port at the peer's known address, the peer itself, and two unknown
         // peers.
@@ -133,7 +133,7 @@ async fn other_calls_continue_during_a_signalling_storm() {
         let mut half = 0;
         for number in 0..SIP_DATAGRAMS {
             let datagram = mutator.mutate(&seeds, &mut rng);
-            let from = match rng.below(10) {
+            let from = match rng.usize(..10) {
                 0 => &unknown_peers[0],
                 1 => &unknown_peers[1],
                 2 => &*sip,
@@ -175,7 +175,7 @@ async fn other_calls_continue_during_a_media_storm() {
     let (rtp, rtcp) = (Arc::clone(&target_phone.rtp), Arc::clone(&target_phone.rtcp));
     let (target_media, other_media) = (target_phone.media, other_phone.media);
     let storm = tokio::task::spawn_blocking(move || {
-        let mut rng = Rng::new(seed());
+        let mut rng = Rng::with_seed(seed());
         let mutator = Mutator::new(&[], 1_700);
         let mut seeds: Vec<Vec<u8>> = key_press(5, 9).into_iter().collect();
         seeds.push([&[0x80, 8, 0, 1, 0, 0, 0, 160, 9, 9, 9, 9][..], &[0xD5; 160]].concat());
@@ -190,10 +190,10 @@ async fn other_calls_continue_during_a_media_storm() {
         let continues =
             |number: &usize| *number < MEDIA_PACKETS || started_at.elapsed() < MIN_MEDIA_STORM;
         for number in (0..).take_while(continues) {
-            let packet = &packets[rng.below(packets.len())];
+            let packet = &packets[rng.usize(..packets.len())];
             let rtcp_address = |media: SocketAddr| SocketAddr::new(media.ip(), media.port() + 1);
             // Oversized packets fail to send and a full buffer drops packets. Both are expected.
-            let _lost = match rng.below(8) {
+            let _lost = match rng.usize(..8) {
                 0 => unknown_peer.send_to(packet, target_media),
                 1 => unknown_peer.send_to(packet, rtcp_address(target_media)),
                 2 => unknown_peer.send_to(packet, other_media),
