@@ -2,6 +2,7 @@
 //! are all views of this stream.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::centre::Name;
 use crate::centre::acd::{Decision, Exit};
@@ -29,8 +30,10 @@ impl ConversationEvent {
 }
 
 /// An event's type and details.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
 #[serde(tag = "kind", rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum EventBody {
     /// The request was accepted and stored.
     Accepted {
@@ -161,6 +164,7 @@ pub enum EventBody {
     },
     /// The conversation ended.
     #[serde(rename = "talk_finished")]
+    #[strum(serialize = "talk_finished")]
     ConversationFinished {
         /// The published `byeType`.
         bye_type: ByeType,
@@ -297,48 +301,7 @@ impl EventBody {
 
     /// Returns the stable name, as stored.
     pub const fn kind(&self) -> &'static str {
-        match self {
-            Self::Accepted { .. } => "accepted",
-            Self::GateDecided { .. } => "gate_decided",
-            Self::Queued { .. } => "queued",
-            Self::Dialling { .. } => "dialling",
-            Self::Trying => "trying",
-            Self::Ringing { .. } => "ringing",
-            Self::Answered => "answered",
-            Self::AnswerCrossedCancel => "answer_crossed_cancel",
-            Self::PlayStarted { .. } => "play_started",
-            Self::KeyPressed { .. } => "key_pressed",
-            Self::KeyIgnored { .. } => "key_ignored",
-            Self::PlayFinished { .. } => "play_finished",
-            Self::TrunkFailed { .. } => "trunk_failed",
-            Self::HangingUp { .. } => "hanging_up",
-            Self::Ended { .. } => "ended",
-            Self::ThirdPartyAdded => "third_party_added",
-            Self::VoiceStarted { .. } => "voice_started",
-            Self::VoiceMissing { .. } => "voice_missing",
-            Self::EarlyAudio { .. } => "early_audio",
-            Self::Connected { .. } => "connected",
-            Self::Parted => "parted",
-            Self::Received { .. } => "received",
-            Self::FlowStep { .. } => "flow_step",
-            Self::MenuKey { .. } => "menu_key",
-            Self::AskFailed { .. } => "ask_failed",
-            Self::StreamStarted { .. } => "stream_started",
-            Self::StreamMessageSkipped { .. } => "stream_message_skipped",
-            Self::StreamEnded { .. } => "stream_ended",
-            Self::QueueEntered { .. } => "queue_entered",
-            Self::Routed(_) => "routed",
-            Self::QueueLeft { .. } => "queue_left",
-            Self::AgentAction { .. } => "agent_action",
-            Self::RoutingStopped => "routing_stopped",
-            Self::MediaLost { .. } => "media_lost",
-            Self::NoMedia => "no_media",
-            Self::RecordingStarted { .. } => "recording_started",
-            Self::NotRecorded { .. } => "not_recorded",
-            Self::RecordingEnded { .. } => "recording_ended",
-            Self::ConversationFinished { .. } => "talk_finished",
-            Self::Finished { .. } => "finished",
-        }
+        self.into_str()
     }
 }
 

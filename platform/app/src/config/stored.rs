@@ -203,6 +203,7 @@ pub(crate) fn seal_context(
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use serde_json::json;
+    use strum::VariantNames as _;
 
     use super::*;
 
@@ -230,6 +231,7 @@ mod tests {
             row.redacted(),
             json!({"sid": "1", "name": "demo", "webhook_secret": {"set": true, "fingerprint": "0011aabb"}})
         );
+        insta::assert_snapshot!(ResourceKind::VARIANTS.join(" "), @"trunk route account user application caller_id caller_id_pool pronunciation message_template schedule queue agent flow inbound_number media");
     }
 
     #[test]

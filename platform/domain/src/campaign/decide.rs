@@ -1,6 +1,7 @@
 //! Decides whether a number may be called now and with which caller ID, or else when and why not.
 
 use serde::{Deserialize, Serialize};
+use strum::{EnumString, IntoStaticStr};
 
 use super::caller_ids::{CallerIdChoice, PoolCallerId};
 use super::caps::{Capped, PastCall};
@@ -56,6 +57,9 @@ pub enum Decision {
 /// A rule that defers or prevents a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(EnumString, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantArray))]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Rule {
     /// The account's do-not-call list.
     DoNotCall,
@@ -76,33 +80,13 @@ pub enum Rule {
 }
 
 impl Rule {
-    pub const ALL: [Self; 8] = [
-        Self::DoNotCall,
-        Self::ScheduleOver,
-        Self::NotStarted,
-        Self::RetryPause,
-        Self::DayCap,
-        Self::WeekCap,
-        Self::CallingWindow,
-        Self::CallerIdsRest,
-    ];
-
     /// Returns the stable name, as stored and displayed.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::DoNotCall => "do_not_call",
-            Self::ScheduleOver => "schedule_over",
-            Self::NotStarted => "not_started",
-            Self::RetryPause => "retry_pause",
-            Self::DayCap => "day_cap",
-            Self::WeekCap => "week_cap",
-            Self::CallingWindow => "calling_window",
-            Self::CallerIdsRest => "caller_ids_rest",
-        }
+        self.into_str()
     }
 
     pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|rule| rule.name() == name)
+        name.parse().ok()
     }
 
     /// Describes the rule's decision in Chinese.
@@ -191,6 +175,7 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use chrono::DateTime;
     use proptest::prelude::*;
+    use strum::VariantArray as _;
 
     use super::*;
     use crate::campaign::rules::tests::basic_rules;
@@ -322,12 +307,14 @@ mod tests {
 
     #[test]
     fn rule_names_are_distinct() {
-        for rule in Rule::ALL {
+        for &rule in Rule::VARIANTS {
             assert_eq!(Rule::by_name(rule.name()), Some(rule));
             // Only the do-not-call rule is shared with the gate.
             let is_gate_rule = crate::policy::Rule::by_name(rule.name()).is_some();
             assert_eq!(is_gate_rule, rule == Rule::DoNotCall, "{rule:?}");
         }
+        let names: Vec<_> = Rule::VARIANTS.iter().map(|rule| rule.name()).collect();
+        insta::assert_snapshot!(names.join(" "), @"do_not_call schedule_over not_started retry_pause day_cap week_cap calling_window caller_ids_rest");
     }
 
     fn any_facts() -> impl Strategy<Value = (Vec<i64>, Option<i64>, i64, Option<u32>, Option<u32>)>

@@ -1,6 +1,7 @@
 //! The results of a campaign's calls and numbers.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use super::RetryOn;
 use crate::{EndKind, Fault};
@@ -9,6 +10,8 @@ use crate::{EndKind, Fault};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(i16)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum CallResult {
     /// Answered, and the callee pressed the confirmation key.
     Confirmed = 0,
@@ -119,19 +122,7 @@ impl CallResult {
 
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Confirmed => "confirmed",
-            Self::Answered => "answered",
-            Self::Busy => "busy",
-            Self::NoAnswer => "no_answer",
-            Self::Declined => "declined",
-            Self::NoSuchNumber => "no_such_number",
-            Self::Failed => "failed",
-            Self::Refused => "refused",
-            Self::PutBack => "put_back",
-            Self::BrokenOff => "broken_off",
-            Self::Lost => "lost",
-        }
+        self.into_str()
     }
 
     /// Returns the result used in reports. How a call was lost matters only for retries.
@@ -187,6 +178,8 @@ impl CallResult {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(i16)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum NumberResult {
     /// Answered, and the callee pressed the confirmation key.
     Confirmed = 0,
@@ -237,17 +230,7 @@ impl NumberResult {
 
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Confirmed => "confirmed",
-            Self::Answered => "answered",
-            Self::Busy => "busy",
-            Self::NoAnswer => "no_answer",
-            Self::Declined => "declined",
-            Self::NoSuchNumber => "no_such_number",
-            Self::Failed => "failed",
-            Self::Refused => "refused",
-            Self::Cancelled => "cancelled",
-        }
+        self.into_str()
     }
 
     pub fn from_stored(stored: i16) -> Option<Self> {
@@ -322,7 +305,7 @@ mod tests {
 
     #[test]
     fn every_gate_rule_is_classified() {
-        for rule in policy::Rule::ALL {
+        for &rule in policy::Rule::ALL {
             // The campaign's own rules check the do-not-call list and caps again.
             let is_temporary = matches!(
                 rule,
@@ -344,5 +327,7 @@ mod tests {
             assert_eq!(NumberResult::from_stored(result as i16), Some(result));
         }
         assert_eq!(CallResult::from_stored(11), None);
+        insta::assert_snapshot!(CallResult::ALL.map(CallResult::name).join(" "), @"confirmed answered busy no_answer declined no_such_number failed refused put_back broken_off lost");
+        insta::assert_snapshot!(NumberResult::ALL.map(NumberResult::name).join(" "), @"confirmed answered busy no_answer declined no_such_number failed refused cancelled");
     }
 }

@@ -1,4 +1,5 @@
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use super::{Outcome, Party, Timer};
 use crate::event::EventBody;
@@ -164,8 +165,10 @@ pub enum AddRefusal {
 }
 
 /// Our reason for ending a leg.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum HangUpReason {
     /// The call completed normally.
     Normal,
@@ -190,16 +193,6 @@ pub enum HangUpReason {
 impl HangUpReason {
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Normal => "normal",
-            Self::RingTimeout => "ring_timeout",
-            Self::NoReply => "no_reply",
-            Self::MaxDuration => "max_duration",
-            Self::Requested => "requested",
-            Self::OtherPartyLeft => "other_party_left",
-            Self::MediaLost => "media_lost",
-            Self::AnsweredElsewhere => "answered_elsewhere",
-            Self::PlatformFault => "platform_fault",
-        }
+        self.into_str()
     }
 }

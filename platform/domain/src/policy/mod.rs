@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
+use strum::{EnumString, IntoStaticStr, VariantArray};
 
 use crate::error_code::{
     ALL_TRUNKS_DOWN, CALLEE_AT_LIMIT, CALLER_ID_NOT_FOR_APPLICATION, CALLER_ID_NOT_OWNED,
@@ -78,6 +79,8 @@ pub enum Decision {
 /// The gate's rules, in evaluation order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(EnumString, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Rule {
     /// Emergency numbers are never called.
     Emergency,
@@ -105,39 +108,15 @@ pub enum Rule {
 
 impl Rule {
     /// Every rule, in order.
-    pub const ALL: [Self; 11] = [
-        Self::Emergency,
-        Self::CallerIdOwned,
-        Self::CallerIdForApplication,
-        Self::CallerIdDefault,
-        Self::DestinationClass,
-        Self::DoNotCall,
-        Self::CalleeCap,
-        Self::TrunkConfigured,
-        Self::RouteTrunks,
-        Self::TrunksDown,
-        Self::Passed,
-    ];
+    pub const ALL: &[Self] = Self::VARIANTS;
 
     /// Returns the stable name, as stored.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Emergency => "emergency",
-            Self::CallerIdOwned => "caller_id_owned",
-            Self::CallerIdForApplication => "caller_id_for_application",
-            Self::CallerIdDefault => "caller_id_default",
-            Self::DestinationClass => "destination_class",
-            Self::DoNotCall => "do_not_call",
-            Self::CalleeCap => "callee_cap",
-            Self::TrunkConfigured => "trunk_configured",
-            Self::RouteTrunks => "route_trunks",
-            Self::TrunksDown => "trunks_down",
-            Self::Passed => "passed",
-        }
+        self.into_str()
     }
 
     pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|rule| rule.name() == name)
+        name.parse().ok()
     }
 
     /// Describes the rule's decision in Chinese.

@@ -298,7 +298,7 @@ fn refuses_do_not_call_and_capped_callees() {
 fn rules_have_stable_names_and_texts() {
     let names: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
     insta::assert_snapshot!(names.join(" "), @"emergency caller_id_owned caller_id_for_application caller_id_default destination_class do_not_call callee_cap trunk_configured route_trunks trunks_down passed");
-    for rule in Rule::ALL {
+    for &rule in Rule::ALL {
         assert_eq!(Rule::by_name(rule.name()), Some(rule));
         assert_eq!(serde_json::to_value(rule).unwrap(), rule.name());
         assert!(!rule.zh().is_empty() && !rule.en().is_empty());

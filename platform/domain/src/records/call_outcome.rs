@@ -1,9 +1,12 @@
 //! The outcome of a conversation, as the console and localised exports show it.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum CallOutcome {
     Answered,
     NoAnswer,
@@ -67,21 +70,14 @@ impl CallOutcome {
 
     /// Returns the name used in the API.
     pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Answered => "answered",
-            Self::NoAnswer => "no_answer",
-            Self::Busy => "busy",
-            Self::Declined => "declined",
-            Self::NoSuchNumber => "no_such_number",
-            Self::Failed => "failed",
-            Self::NotDialled => "not_dialled",
-            Self::NotConnected => "not_connected",
-        }
+        self.into_str()
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use strum::VariantNames as _;
+
     use super::*;
 
     #[test]
@@ -107,5 +103,6 @@ mod tests {
         ] {
             assert_eq!(CallOutcome::from_unanswered(&leg), outcome, "{leg:?}");
         }
+        insta::assert_snapshot!(CallOutcome::VARIANTS.join(" "), @"answered no_answer busy declined no_such_number failed not_dialled not_connected");
     }
 }

@@ -4,6 +4,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 /// How and by whom a leg was ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,8 +22,10 @@ pub struct Termination {
 }
 
 /// The event that ended a leg.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum EndKind {
     /// A final response of 300 to 699 that was not caused by our CANCEL.
     Rejected,
@@ -49,6 +52,7 @@ pub enum EndKind {
     Refused,
     /// The platform had no capacity, so no INVITE was sent.
     #[serde(rename = "no_room")]
+    #[strum(serialize = "no_room")]
     NoCapacity,
     /// The call engine failed.
     EngineFault,
@@ -61,23 +65,7 @@ pub enum EndKind {
 impl EndKind {
     /// Returns the stable name used in event logs and records.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Rejected => "rejected",
-            Self::NoReply => "no_reply",
-            Self::Cancelled => "cancelled",
-            Self::CancelledAfterAnswer => "cancelled_after_answer",
-            Self::LocalBye => "local_bye",
-            Self::RemoteBye => "remote_bye",
-            Self::NoCommonMedia => "no_common_media",
-            Self::Unreachable => "unreachable",
-            Self::ConnectionLost => "connection_lost",
-            Self::SessionExpired => "session_expired",
-            Self::Refused => "refused",
-            Self::NoCapacity => "no_room",
-            Self::RemoteCancel => "remote_cancel",
-            Self::EngineFault => "engine_fault",
-            Self::MediaFailed => "media_failed",
-        }
+        self.into_str()
     }
 }
 

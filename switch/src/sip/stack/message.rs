@@ -4,13 +4,16 @@
 use std::fmt::Write as _;
 
 use rsipstack::sip::{self, Headers, SipMessage};
+use strum::{EnumString, IntoStaticStr};
 
 use super::{MessagePath, Target};
 use crate::sip::fields::{self, NameAddr, Via};
 use crate::sip::limits;
 
 /// The request methods that we distinguish.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
+#[strum(serialize_all = "UPPERCASE", ascii_case_insensitive, const_into_str)]
 pub(crate) enum Method {
     Invite,
     Ack,
@@ -30,40 +33,11 @@ pub(crate) enum Method {
 impl Method {
     /// Returns the method as written in the start line and CSeq.
     pub(crate) const fn as_str(self) -> &'static str {
-        match self {
-            Self::Invite => "INVITE",
-            Self::Ack => "ACK",
-            Self::Cancel => "CANCEL",
-            Self::Bye => "BYE",
-            Self::Options => "OPTIONS",
-            Self::Info => "INFO",
-            Self::Update => "UPDATE",
-            Self::Prack => "PRACK",
-            Self::Register => "REGISTER",
-            Self::Refer => "REFER",
-            Self::Notify => "NOTIFY",
-            Self::Other => "OTHER",
-        }
+        self.into_str()
     }
 
     fn parse(text: &str) -> Self {
-        let known = [
-            Self::Invite,
-            Self::Ack,
-            Self::Cancel,
-            Self::Bye,
-            Self::Options,
-            Self::Info,
-            Self::Update,
-            Self::Prack,
-            Self::Register,
-            Self::Refer,
-            Self::Notify,
-        ];
-        known
-            .into_iter()
-            .find(|method| method.as_str().eq_ignore_ascii_case(text))
-            .unwrap_or(Self::Other)
+        text.parse().unwrap_or(Self::Other)
     }
 }
 

@@ -161,6 +161,8 @@ fn rejection(datagram: &[u8]) -> Option<Vec<u8>> {
 
 #[cfg(test)]
 mod tests {
+    use strum::VariantNames as _;
+
     use super::*;
 
     fn repaired(text: &[u8]) -> Vec<u8> {
@@ -222,5 +224,9 @@ mod tests {
         }
         let known = b"OPTIONS sip:a@b SIP/2.0\r\nl: 0\r\n\r\n";
         assert_eq!(inspect(known), Inspection::Intact);
+        assert_eq!(
+            crate::sip::stack::Method::VARIANTS.join(" "),
+            "INVITE ACK CANCEL BYE OPTIONS INFO UPDATE PRACK REFER NOTIFY REGISTER OTHER"
+        );
     }
 }

@@ -2,6 +2,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, EnumString, IntoStaticStr};
 
 use super::Fields;
 use crate::secrets::PlainSecret;
@@ -9,6 +10,9 @@ use crate::secrets::PlainSecret;
 /// The kind of a resource. Kinds are applied in declaration order, so referenced kinds come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(Display, EnumString, IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ResourceKind {
     /// A carrier peer, owned by the platform.
     Trunk,
@@ -42,43 +46,9 @@ pub enum ResourceKind {
 }
 
 impl ResourceKind {
-    pub const ALL: [Self; 15] = [
-        Self::Trunk,
-        Self::Route,
-        Self::Account,
-        Self::User,
-        Self::Application,
-        Self::CallerId,
-        Self::CallerIdPool,
-        Self::Pronunciation,
-        Self::MessageTemplate,
-        Self::Schedule,
-        Self::Queue,
-        Self::Agent,
-        Self::Flow,
-        Self::InboundNumber,
-        Self::Media,
-    ];
-
     /// Returns the name used in the database and in plans.
     pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Trunk => "trunk",
-            Self::Route => "route",
-            Self::Account => "account",
-            Self::User => "user",
-            Self::Application => "application",
-            Self::CallerId => "caller_id",
-            Self::CallerIdPool => "caller_id_pool",
-            Self::Pronunciation => "pronunciation",
-            Self::MessageTemplate => "message_template",
-            Self::Schedule => "schedule",
-            Self::Queue => "queue",
-            Self::Agent => "agent",
-            Self::Flow => "flow",
-            Self::InboundNumber => "inbound_number",
-            Self::Media => "media",
-        }
+        self.into_str()
     }
 
     /// Returns the name of this kind's list in a file.
@@ -104,13 +74,7 @@ impl ResourceKind {
 
     /// Parses the kind of a stored row.
     pub fn from_stored(text: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|kind| kind.as_str() == text)
-    }
-}
-
-impl fmt::Display for ResourceKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+        text.parse().ok()
     }
 }
 

@@ -59,7 +59,7 @@ impl Catalogue {
     fn load() -> Self {
         let (templates, fixed): (Vec<_>, Vec<_>) = entries().partition(|(en, _)| en.contains('{'));
         let titles = error_code::ALL.iter().map(|code| (code.en, code.zh));
-        let rules = policy::Rule::ALL.map(|rule| (rule.en(), rule.zh()));
+        let rules = policy::Rule::ALL.iter().map(|rule| (rule.en(), rule.zh()));
         Self {
             fixed: titles.chain(rules).chain(fixed).collect(),
             templates: templates.into_iter().map(|(en, zh)| Template::parse(en, zh)).collect(),

@@ -5,6 +5,8 @@
 mod answered;
 mod unanswered;
 
+use strum::VariantNames as _;
+
 use super::*;
 use crate::Micros;
 use crate::conversation::*;
@@ -226,4 +228,13 @@ fn event_log_of_a_call() {
     }
     assert!(machine.is_finished());
     insta::assert_snapshot!(event_log.join("\n"));
+    assert_eq!(
+        crate::event::EventBody::VARIANTS.join(" "),
+        "accepted gate_decided queued dialling trying ringing answered answer_crossed_cancel \
+         play_started key_pressed key_ignored play_finished trunk_failed hanging_up ended \
+         third_party_added voice_started voice_missing early_audio connected parted media_lost \
+         no_media recording_started not_recorded recording_ended talk_finished finished received \
+         flow_step menu_key ask_failed stream_started stream_message_skipped stream_ended \
+         queue_entered routed queue_left agent_action routing_stopped"
+    );
 }
