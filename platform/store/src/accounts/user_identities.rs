@@ -1,10 +1,11 @@
 //! The OpenID Connect subjects that users are bound to.
-use sea_orm::ConnectionTrait;
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter};
 use yunling_domain::AccountId;
 
 use crate::StoreError;
-use crate::db::backend;
-use crate::db::backend::values;
+use crate::entity::accounts::user_identity::{ActiveModel, Column, Entity};
 
 /// A user's identity at one provider.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,35 +38,36 @@ pub async fn bind(
     tx: &impl ConnectionTrait,
     identity: &UserIdentity,
 ) -> Result<Binding, StoreError> {
+    let (email, subject) = (identity.email.as_str(), identity.subject.as_str());
+    let at_provider = Entity::find()
+        .filter(Column::Issuer.eq(identity.issuer.as_str()))
+        .filter(Column::ClientId.eq(identity.client_id.as_str()));
     // Otherwise a person whose address changes at the provider would become another user.
-    let others = "SELECT email FROM user_identity \
-                  WHERE issuer = ? AND client_id = ? AND (subject = ?) <> (email = ?)";
-    let key = values![
-        identity.issuer.as_str(),
-        identity.client_id.as_str(),
-        identity.subject.as_str(),
-        identity.email.as_str(),
-    ];
-    let conflicts: Vec<(String,)> = backend::query(tx, others, key).await?;
-    if !conflicts.is_empty() {
+    let conflicts = Condition::any()
+        .add(Condition::all().add(Column::Subject.eq(subject)).add(Column::Email.ne(email)))
+        .add(Condition::all().add(Column::Subject.ne(subject)).add(Column::Email.eq(email)));
+    if at_provider.clone().filter(conflicts).one(tx).await?.is_some() {
         return Ok(Binding::Conflict);
     }
-    let row = values![
-        identity.account.as_str(),
-        identity.email.as_str(),
-        identity.issuer.as_str(),
-        identity.client_id.as_str(),
-        identity.subject.as_str(),
-    ];
-    let insert = "INSERT INTO user_identity (account, email, issuer, client_id, subject) \
-                  VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING";
-    if backend::execute(tx, insert, row.clone()).await? > 0 {
+    let row = ActiveModel {
+        account: Set(identity.account.to_string()),
+        email: Set(identity.email.clone()),
+        issuer: Set(identity.issuer.clone()),
+        client_id: Set(identity.client_id.clone()),
+        subject: Set(identity.subject.clone()),
+    };
+    let key = [Column::Account, Column::Email, Column::Issuer, Column::ClientId];
+    let skip_existing = OnConflict::columns(key).do_nothing().to_owned();
+    if Entity::insert(row).on_conflict(skip_existing).exec_without_returning(tx).await? > 0 {
         return Ok(Binding::Created);
     }
-    let select = "SELECT subject FROM user_identity \
-                  WHERE account = ? AND email = ? AND issuer = ? AND client_id = ? AND subject = ?";
-    let same: Vec<(String,)> = backend::query(tx, select, row).await?;
-    Ok(if same.is_empty() { Binding::Conflict } else { Binding::Matches })
+    let matching = at_provider
+        .filter(Column::Account.eq(identity.account.as_str()))
+        .filter(Column::Email.eq(email))
+        .filter(Column::Subject.eq(subject))
+        .one(tx)
+        .await?;
+    Ok(if matching.is_some() { Binding::Matches } else { Binding::Conflict })
 }
 
 /// Removes a user's bindings at all providers.
@@ -74,6 +76,10 @@ pub async fn delete_bindings(
     account: &AccountId,
     email: &str,
 ) -> Result<(), StoreError> {
-    let delete = "DELETE FROM user_identity WHERE account = ? AND email = ?";
-    backend::execute(tx, delete, values![account.as_str(), email]).await.map(drop)
+    Entity::delete_many()
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::Email.eq(email))
+        .exec(tx)
+        .await?;
+    Ok(())
 }

@@ -183,40 +183,34 @@ async fn sums<K: TryGetable>(
 pub mod platform_side {
     use std::collections::BTreeMap;
 
-    use sea_orm::{ConnectionTrait, FromQueryResult};
+    use sea_orm::sea_query::{Expr, ExprTrait};
+    use sea_orm::{
+        ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QuerySelect, QueryTrait,
+    };
     use yunling_domain::Micros;
 
     use super::Usage;
     use crate::StoreError;
     use crate::db::backend;
-
-    #[derive(FromQueryResult)]
-    struct TallyRow {
-        account: String,
-        at: i64,
-        application: String,
-        kind: String,
-        calls: i64,
-        answered: i64,
-        talk_s: i64,
-        billable_min: i64,
-    }
+    use crate::entity::cdrs::call_count::{Column, Entity, Model};
 
     /// Moves up to `limit` rows from `call_tally` into `call_count`. Returns the number moved.
     pub async fn roll_up(tx: &impl ConnectionTrait, limit: u32) -> Result<u64, StoreError> {
         let database = tx.get_database_backend();
         // Concurrent nodes take disjoint rows.
-        let picked = backend::in_unlocked_rows(database, "id", "SELECT id FROM call_tally LIMIT ?");
+        let is_picked =
+            backend::in_unlocked_rows(database, "id", "SELECT id FROM call_tally LIMIT ?");
         let sql = format!(
-            "DELETE FROM call_tally WHERE {picked} \
+            "DELETE FROM call_tally WHERE {is_picked} \
              RETURNING account, at, application, kind, calls, answered, talk_s, billable_min"
         );
         let statement = backend::statement(database, &sql, vec![i64::from(limit).into()]);
-        let tallies = TallyRow::find_by_statement(statement).all(tx).await?;
+        // The returned columns are those of `call_count`.
+        let tallies = Entity::find().from_raw_sql(statement).all(tx).await?;
         let count = tallies.len() as u64;
         // Sorted by key, so that two nodes updating the same buckets cannot deadlock.
         let mut sums: BTreeMap<(String, i64, String, String), Usage> = BTreeMap::new();
-        for TallyRow { account, at, application, kind, calls, answered, talk_s, billable_min } in
+        for Model { account, at, application, kind, calls, answered, talk_s, billable_min } in
             tallies
         {
             *sums.entry((account, at, application, kind)).or_default() +=
@@ -253,10 +247,14 @@ pub mod platform_side {
         before: Micros,
         limit: u32,
     ) -> Result<u64, StoreError> {
-        let sql = "DELETE FROM call_count WHERE (account, at) IN \
-                   (SELECT account, at FROM call_count WHERE at < ? LIMIT ?)";
-        let values = vec![before.0.into(), i64::from(limit).into()];
-        let statement = backend::statement(tx.get_database_backend(), sql, values);
-        Ok(tx.execute_raw(statement).await?.rows_affected())
+        let bucket = [Column::Account, Column::At];
+        let expired = Entity::find()
+            .select_only()
+            .columns(bucket)
+            .filter(Column::At.lt(before.0))
+            .limit(u64::from(limit))
+            .into_query();
+        let is_expired = Expr::tuple(bucket.map(Expr::col)).in_subquery(expired);
+        Ok(Entity::delete_many().filter(is_expired).exec(tx).await?.rows_affected)
     }
 }

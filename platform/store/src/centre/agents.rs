@@ -1,6 +1,8 @@
 //! Agents' state and history, and their phones' registrations.
 
-use sea_orm::ConnectionTrait;
+use sea_orm::ActiveValue::{NotSet, Set};
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder};
 use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::{AccountId, Micros, NodeNumber};
@@ -8,6 +10,7 @@ use yunling_domain::{AccountId, Micros, NodeNumber};
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
+use crate::entity::centre::{agent_period, registration};
 
 /// Ends the agent's open period and starts the next. The open period is the current state.
 pub async fn start_period(
@@ -18,23 +21,26 @@ pub async fn start_period(
     sign_in: Option<&SignIn>,
     at: Micros,
 ) -> Result<(), StoreError> {
-    let sql =
-        "UPDATE agent_period SET ended_at = ? WHERE account = ? AND agent = ? AND ended_at IS NULL";
-    backend::execute(tx, sql, values![at.0, account.as_str(), agent]).await?;
-    if activity != Activity::SignedOff {
-        let sql = "INSERT INTO agent_period (account, agent, activity, sign_in, started_at) VALUES (?, ?, ?, ?, ?)";
-        backend::execute(
-            tx,
-            sql,
-            values![
-                account.as_str(),
-                agent,
-                activity.name(),
-                sign_in.map(|state| json!(state)),
-                at.0
-            ],
-        )
+    use agent_period::{ActiveModel, Column, Entity};
+
+    Entity::update_many()
+        .col_expr(Column::EndedAt, Expr::value(at.0))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::Agent.eq(agent))
+        .filter(Column::EndedAt.is_null())
+        .exec(tx)
         .await?;
+    if activity != Activity::SignedOff {
+        let row = ActiveModel {
+            account: Set(account.to_string()),
+            id: NotSet,
+            agent: Set(agent.to_owned()),
+            activity: Set(activity.name().to_owned()),
+            sign_in: Set(sign_in.map(|sign_in| json!(sign_in))),
+            started_at: Set(at.0),
+            ended_at: Set(None),
+        };
+        Entity::insert(row).exec_without_returning(tx).await?;
     }
     Ok(())
 }
@@ -57,7 +63,7 @@ pub async fn current(
         .map(|(agent, sign_in, calls)| {
             (
                 agent,
-                sign_in.and_then(|state| serde_json::from_value(state).ok()),
+                sign_in.and_then(|json| serde_json::from_value(json).ok()),
                 u32::try_from(calls).unwrap_or(0),
             )
         })
@@ -72,11 +78,12 @@ pub async fn last_agent_for(
     since: Micros,
 ) -> Result<Option<String>, StoreError> {
     let mut last: Option<(i64, String)> = None;
-    for customer in ["c.to_number = ?", "c.from_number = ? AND c.kind = 'inbound' AND c.leg = 0"] {
+    for is_customer in ["c.to_number = ?", "c.from_number = ? AND c.kind = 'inbound' AND c.leg = 0"]
+    {
         let sql = format!(
             "SELECT a.started_at, a.agent FROM \"call\" AS c JOIN \"call\" AS a \
              ON a.conversation_id = c.conversation_id AND a.leg <> c.leg \
-             WHERE c.account = ? AND {customer} AND c.started_at >= ? AND a.agent IS NOT NULL \
+             WHERE c.account = ? AND {is_customer} AND c.started_at >= ? AND a.agent IS NOT NULL \
              AND (a.role = 'handler' OR a.role IS NULL AND a.answered_at IS NOT NULL) \
              ORDER BY c.started_at DESC, a.leg DESC LIMIT 1"
         );
@@ -98,12 +105,20 @@ pub async fn set_bindings(
     bindings: Value,
     at: Micros,
 ) -> Result<(), StoreError> {
-    let sql = "INSERT INTO registration (account, agent, node, bindings, updated_at) \
-               VALUES (?, ?, ?, ?, ?) ON CONFLICT (node, account, agent) \
-               DO UPDATE SET bindings = excluded.bindings, updated_at = excluded.updated_at";
-    backend::execute(tx, sql, values![account.as_str(), agent, node.to_string(), bindings, at.0])
-        .await
-        .map(drop)
+    use registration::{ActiveModel, Column, Entity};
+
+    let row = ActiveModel {
+        node: Set(node.to_string()),
+        account: Set(account.to_string()),
+        agent: Set(agent.to_owned()),
+        bindings: Set(bindings),
+        updated_at: Set(at.0),
+    };
+    let replace = OnConflict::columns([Column::Node, Column::Account, Column::Agent])
+        .update_columns([Column::Bindings, Column::UpdatedAt])
+        .to_owned();
+    Entity::insert(row).on_conflict(replace).exec_without_returning(tx).await?;
+    Ok(())
 }
 
 /// Returns each agent's newest bindings, and when they were stored.
@@ -111,12 +126,16 @@ pub async fn bindings(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<Vec<(String, Value, i64)>, StoreError> {
-    let sql = "SELECT agent, bindings, updated_at FROM registration WHERE account = ? \
-               ORDER BY agent, updated_at DESC";
-    let mut rows: Vec<(String, Value, i64)> =
-        backend::query(connection, sql, values![account.as_str()]).await?;
-    rows.dedup_by(|older, newest| older.0 == newest.0);
-    Ok(rows)
+    use registration::{Column, Entity};
+
+    let mut rows = Entity::find()
+        .filter(Column::Account.eq(account.as_str()))
+        .order_by_asc(Column::Agent)
+        .order_by_desc(Column::UpdatedAt)
+        .all(connection)
+        .await?;
+    rows.dedup_by(|older, newest| older.agent == newest.agent);
+    Ok(rows.into_iter().map(|row| (row.agent, row.bindings, row.updated_at)).collect())
 }
 
 /// Returns the agents who have a live leg on another node.

@@ -2,13 +2,16 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use sea_orm::{ConnectionTrait, Value};
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ConnectionTrait, EntityTrait, Value};
 use yunling_domain::centre::Name;
 use yunling_domain::{AccountId, ConversationId, Micros};
 
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
+use crate::entity::centre::call_disposition::{ActiveModel, Column, Entity};
 
 /// Stands for a call without a queue, because a key cannot be null.
 const NO_VISIT: i32 = -1;
@@ -34,13 +37,19 @@ pub async fn set(
     call: &AnsweredCall,
     disposition: &str,
 ) -> Result<(), StoreError> {
-    let sql = "INSERT INTO call_disposition (account, conversation_id, visit, agent, answered_at, \
-               disposition) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (conversation_id, visit, agent) \
-               DO UPDATE SET disposition = excluded.disposition";
-    let visit = call.visit.as_ref().map_or(NO_VISIT, |(_, number)| i32::from(*number));
-    let values =
-        values![account.as_str(), call.conversation.as_str(), visit, agent, call.at.0, disposition];
-    backend::execute(tx, sql, values).await.map(drop)
+    let row = ActiveModel {
+        account: Set(account.to_string()),
+        conversation_id: Set(call.conversation.to_string()),
+        visit: Set(call.visit.as_ref().map_or(NO_VISIT, |(_, number)| i32::from(*number))),
+        agent: Set(agent.to_owned()),
+        answered_at: Set(call.at.0),
+        disposition: Set(disposition.to_owned()),
+    };
+    let replace = OnConflict::columns([Column::ConversationId, Column::Visit, Column::Agent])
+        .update_column(Column::Disposition)
+        .to_owned();
+    Entity::insert(row).on_conflict(replace).exec_without_returning(tx).await?;
+    Ok(())
 }
 
 /// Returns the dispositions of these conversations. If an agent answered one twice, the later
@@ -50,9 +59,9 @@ pub async fn for_conversations(
     account: &AccountId,
     conversations: &[&ConversationId],
 ) -> Result<HashMap<ConversationId, Dispositions>, StoreError> {
-    let mut found = HashMap::<ConversationId, Dispositions>::new();
+    let mut by_conversation = HashMap::<ConversationId, Dispositions>::new();
     if conversations.is_empty() {
-        return Ok(found);
+        return Ok(by_conversation);
     }
     let ids = conversations.iter().map(|id| [Value::from(id.as_str())]);
     let (placeholders, mut values) = backend::values_list(ids, &[Value::from("")]);
@@ -63,9 +72,12 @@ pub async fn for_conversations(
     );
     let rows: Vec<(String, String, String)> = backend::query(connection, &sql, values).await?;
     for (conversation, agent, disposition) in rows {
-        found.entry(ConversationId::new(conversation)).or_default().insert(agent, disposition);
+        by_conversation
+            .entry(ConversationId::new(conversation))
+            .or_default()
+            .insert(agent, disposition);
     }
-    Ok(found)
+    Ok(by_conversation)
 }
 
 /// Returns the agent's last answered leg in a conversation that was bridged and has ended.
@@ -84,9 +96,9 @@ pub async fn answered_call(
     let values = values![conversation.as_str(), account.as_str(), agent];
     let mut legs: Vec<(i64, Option<String>, Option<i32>)> =
         backend::query(connection, sql, values).await?;
-    Ok(legs.pop().map(|(at, queue, number)| AnsweredCall {
+    Ok(legs.pop().map(|(answered_at, queue, number)| AnsweredCall {
         conversation: conversation.clone(),
         visit: queue.map(Name::from).zip(number.and_then(|number| u16::try_from(number).ok())),
-        at: Micros(at),
+        at: Micros(answered_at),
     }))
 }

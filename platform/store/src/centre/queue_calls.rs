@@ -1,8 +1,9 @@
 //! Customers to dial into a queue: promised call-backs, and calls requested through the API.
 
-use sea_orm::ConnectionTrait;
+use sea_orm::ActiveValue::Set;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::json;
 use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::Ticket;
 use yunling_domain::{AccountId, ConversationId, Micros, Number};
@@ -10,6 +11,7 @@ use yunling_domain::{AccountId, ConversationId, Micros, Number};
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
+use crate::entity::centre::queue_call::{ActiveModel, Column, Entity, Model};
 
 /// A queue call to dial. Its row stays until the customer answers or the tries are used up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,22 +51,17 @@ pub async fn insert(
     account: &AccountId,
     call: &QueueCall,
 ) -> Result<(), StoreError> {
-    let sql = "INSERT INTO queue_call (account, id, queue, spec, tries, due_at, created_at) \
-               VALUES (?, ?, ?, ?, 0, ?, ?)";
-    backend::execute(
-        tx,
-        sql,
-        values![
-            account.as_str(),
-            call.id.as_str(),
-            &*call.ticket.queue,
-            json!(call),
-            call.due_at.0,
-            call.ticket.entered_at.0
-        ],
-    )
-    .await
-    .map(drop)
+    let row = ActiveModel {
+        account: Set(account.to_string()),
+        id: Set(call.id.to_string()),
+        queue: Set(call.ticket.queue.to_string()),
+        spec: Set(json!(call)),
+        tries: Set(0),
+        due_at: Set(call.due_at.0),
+        created_at: Set(call.ticket.entered_at.0),
+    };
+    Entity::insert(row).exec_without_returning(tx).await?;
+    Ok(())
 }
 
 /// Lists an account's calls, oldest first.
@@ -72,9 +69,12 @@ pub async fn all(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<Vec<QueueCall>, StoreError> {
-    let sql =
-        "SELECT spec, tries, due_at FROM queue_call WHERE account = ? ORDER BY created_at, id";
-    let rows = backend::query(connection, sql, values![account.as_str()]).await?;
+    let rows = Entity::find()
+        .filter(Column::Account.eq(account.as_str()))
+        .order_by_asc(Column::CreatedAt)
+        .order_by_asc(Column::Id)
+        .all(connection)
+        .await?;
     Ok(rows.into_iter().filter_map(from_row).collect())
 }
 
@@ -83,16 +83,18 @@ pub async fn get(
     account: &AccountId,
     id: &ConversationId,
 ) -> Result<Option<QueueCall>, StoreError> {
-    let sql = "SELECT spec, tries, due_at FROM queue_call WHERE id = ? AND account = ?";
-    let rows = backend::query(connection, sql, values![id.as_str(), account.as_str()]).await?;
-    Ok(rows.into_iter().find_map(from_row))
+    let row = Entity::find_by_id(id.to_string())
+        .filter(Column::Account.eq(account.as_str()))
+        .one(connection)
+        .await?;
+    Ok(row.and_then(from_row))
 }
 
-fn from_row((spec, tries, due_at): (Value, i32, i64)) -> Option<QueueCall> {
-    let call = serde_json::from_value(spec)
+fn from_row(row: Model) -> Option<QueueCall> {
+    let call = serde_json::from_value(row.spec)
         .inspect_err(|error| tracing::error!(%error, "skipped an invalid queue call"))
         .ok()?;
-    Some(QueueCall { tries, due_at: Micros(due_at), ..call })
+    Some(QueueCall { tries: row.tries, due_at: Micros(row.due_at), ..call })
 }
 
 /// Claims the next try. Returns false if another node took it or the call is gone.
@@ -117,11 +119,10 @@ pub async fn delete(
     account: &AccountId,
     id: &ConversationId,
 ) -> Result<(), StoreError> {
-    backend::execute(
-        tx,
-        "DELETE FROM queue_call WHERE id = ? AND account = ?",
-        values![id.as_str(), account.as_str()],
-    )
-    .await
-    .map(drop)
+    Entity::delete_many()
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
 }

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sea_orm::{ConnectionTrait, FromQueryResult};
-use serde_json::Value;
+use sea_orm::{
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect,
+};
 use yunling_domain::{AccountId, Micros};
 
-use crate::db::backend;
 use crate::db::backend::values;
+use crate::db::{backend, compare};
+use crate::entity::centre::agent_period;
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
 const SHORT_WAIT_MS: i64 = 5_000;
@@ -143,6 +146,19 @@ pub struct Period {
     pub ended_at: Option<Micros>,
 }
 
+impl From<agent_period::Model> for Period {
+    fn from(row: agent_period::Model) -> Self {
+        let sign_in = row.sign_in.filter(|_| row.activity == "paused");
+        Self {
+            id: row.id,
+            activity: row.activity,
+            pause_cause: sign_in.and_then(|sign_in| sign_in["pause"].as_str().map(str::to_owned)),
+            started_at: Micros(row.started_at),
+            ended_at: row.ended_at.map(Micros),
+        }
+    }
+}
+
 /// Returns a page of the periods that overlap `range`, newest first.
 pub async fn history(
     connection: &impl ConnectionTrait,
@@ -151,28 +167,26 @@ pub async fn history(
     range: TimeRange,
     page: &PageRequest,
 ) -> Result<Page<Period>, StoreError> {
-    type Row = (i64, String, Option<Value>, i64, Option<i64>);
+    use agent_period::{Column, Entity};
+
     let (at, id) = match &page.after {
         Some(after) => (after.at.0, after.id.parse().map_err(|_| StoreError::BadCursor)?),
         None => (range.to.map_or(i64::MAX, |until| until.0), 0_i64),
     };
-    let sql = format!(
-        "SELECT id, activity, sign_in, started_at, ended_at FROM agent_period \
-         WHERE account = ? AND agent = ? AND (started_at, id) < (?, ?) \
-         AND (ended_at > ? OR ended_at IS NULL) ORDER BY started_at DESC, id DESC LIMIT {}",
-        page.rows() + 1
-    );
-    let values = values![account.as_str(), agent, at, id, range.from.unwrap_or_default().0];
-    let read = |(id, activity, sign_in, started_at, ended_at): Row| Period {
-        id,
-        pause_cause: sign_in
-            .filter(|_| activity == "paused")
-            .and_then(|state| state["pause"].as_str().map(str::to_owned)),
-        activity,
-        started_at: Micros(started_at),
-        ended_at: ended_at.map(Micros),
-    };
-    let rows = backend::query(connection, &sql, values).await?.into_iter().map(read).collect();
+    let overlaps = Condition::any()
+        .add(Column::EndedAt.gt(range.from.unwrap_or_default().0))
+        .add(Column::EndedAt.is_null());
+    let rows = Entity::find()
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::Agent.eq(agent))
+        .filter(compare::after(Column::StartedAt, Micros(at), Column::Id, id))
+        .filter(overlaps)
+        .order_by_desc(Column::StartedAt)
+        .order_by_desc(Column::Id)
+        .limit(page.rows() + 1)
+        .all(connection)
+        .await?;
+    let rows = rows.into_iter().map(Period::from).collect();
     Ok(Page::from_rows(rows, page, |row: &Period| Cursor {
         at: row.started_at,
         id: row.id.to_string(),

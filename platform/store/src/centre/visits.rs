@@ -1,6 +1,8 @@
 //! Queue visits, the unit of queue reports.
 
-use sea_orm::ConnectionTrait;
+use sea_orm::ActiveValue::{NotSet, Set};
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ConnectionTrait, EntityTrait};
 use yunling_domain::centre::acd::Exit;
 use yunling_domain::conversation::centre::{Share, Visit};
 use yunling_domain::{AccountId, ConversationId, Micros};
@@ -8,11 +10,7 @@ use yunling_domain::{AccountId, ConversationId, Micros};
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
-
-/// `handled` is 0 for an agent who was never connected to the customer.
-const INSERT_SHARE: &str = "INSERT INTO visit_share (account, conversation_id, visit, agent, \
-    entered_at, handled, talk_ms, hold_ms, wrap_up_ms)";
-const ON_SHARE_CONFLICT: &str = "ON CONFLICT (conversation_id, visit, agent) DO UPDATE SET";
+use crate::entity::centre::{queue_visit, visit_share};
 
 /// Inserts or updates a visit and its agents' shares.
 pub async fn put(
@@ -21,46 +19,68 @@ pub async fn put(
     conversation: &ConversationId,
     visit: &Visit,
 ) -> Result<(), StoreError> {
-    let sql = "INSERT INTO queue_visit (account, conversation_id, number, queue, entered_at, \
-               outcome, wait_ms, within_s, agent, talk_ms, hold_ms, wrap_up_ms) \
-               VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0) ON CONFLICT (conversation_id, number) \
-               DO UPDATE SET outcome = excluded.outcome, wait_ms = excluded.wait_ms, \
-               agent = excluded.agent, talk_ms = excluded.talk_ms, hold_ms = excluded.hold_ms";
-    let values = values![
-        account.as_str(),
-        conversation.as_str(),
-        i32::from(visit.number),
-        &*visit.queue,
-        visit.entered_at.0,
-        visit.exit.map(Exit::name),
-        visit.wait_ms,
-        i64::from(visit.within_s),
-        visit.agent.as_deref(),
-        visit.talk_ms,
-        visit.hold_ms
-    ];
-    backend::execute(tx, sql, values).await?;
+    use queue_visit::Column;
+
+    let row = queue_visit::ActiveModel {
+        account: Set(account.to_string()),
+        conversation_id: Set(conversation.to_string()),
+        number: Set(i32::from(visit.number)),
+        queue: Set(visit.queue.to_string()),
+        entered_at: Set(visit.entered_at.0),
+        outcome: Set(visit.exit.map(Exit::name).map(str::to_owned)),
+        wait_ms: Set(visit.wait_ms),
+        within_s: Set(i64::from(visit.within_s)),
+        agent: Set(visit.agent.as_deref().map(str::to_owned)),
+        talk_ms: Set(visit.talk_ms),
+        hold_ms: Set(visit.hold_ms),
+        wrap_up_ms: Set(0),
+        disposition: NotSet,
+    };
+    let update = OnConflict::columns([Column::ConversationId, Column::Number])
+        .update_columns([
+            Column::Outcome,
+            Column::WaitMs,
+            Column::Agent,
+            Column::TalkMs,
+            Column::HoldMs,
+        ])
+        .to_owned();
+    queue_visit::Entity::insert(row).on_conflict(update).exec_without_returning(tx).await?;
     // The agent who answered counts from the start, also if the node crashes during the call.
     let answerer = visit.agent.clone().filter(|agent| {
         visit.exit == Some(Exit::Answered) && visit.shares.iter().all(|share| share.agent != *agent)
     });
     let answerer = answerer.map(|agent| Share { agent, talk_ms: 0, hold_ms: 0 });
-    let sql = format!(
-        "{INSERT_SHARE} VALUES (?, ?, ?, ?, ?, 1, ?, ?, 0) {ON_SHARE_CONFLICT} \
-         handled = 1, talk_ms = excluded.talk_ms, hold_ms = excluded.hold_ms"
-    );
     for share in visit.shares.iter().chain(&answerer) {
-        let values = values![
-            account.as_str(),
-            conversation.as_str(),
-            i32::from(visit.number),
-            &*share.agent,
-            visit.entered_at.0,
-            share.talk_ms,
-            share.hold_ms
-        ];
-        backend::execute(tx, &sql, values).await?;
+        put_share(tx, account, conversation, visit, share).await?;
     }
+    Ok(())
+}
+
+async fn put_share(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    conversation: &ConversationId,
+    visit: &Visit,
+    share: &Share,
+) -> Result<(), StoreError> {
+    use visit_share::Column;
+
+    let row = visit_share::ActiveModel {
+        account: Set(account.to_string()),
+        conversation_id: Set(conversation.to_string()),
+        visit: Set(i32::from(visit.number)),
+        agent: Set(share.agent.to_string()),
+        entered_at: Set(visit.entered_at.0),
+        handled: Set(1),
+        talk_ms: Set(share.talk_ms),
+        hold_ms: Set(share.hold_ms),
+        wrap_up_ms: Set(0),
+    };
+    let update = OnConflict::columns([Column::ConversationId, Column::Visit, Column::Agent])
+        .update_columns([Column::Handled, Column::TalkMs, Column::HoldMs])
+        .to_owned();
+    visit_share::Entity::insert(row).on_conflict(update).exec_without_returning(tx).await?;
     Ok(())
 }
 
@@ -70,20 +90,24 @@ pub async fn add_wrap_up(
     account: &AccountId,
     (conversation, number): (&ConversationId, u16),
     agent: &str,
-    ms: i64,
+    wrap_up_ms: i64,
 ) -> Result<(), StoreError> {
     let (account, conversation, number) =
         (account.as_str(), conversation.as_str(), i32::from(number));
-    let visit = "WHERE conversation_id = ? AND number = ? AND account || '' = ?";
-    let sql = format!("UPDATE queue_visit SET wrap_up_ms = wrap_up_ms + ? {visit}");
-    backend::execute(tx, &sql, values![ms, conversation, number, account]).await?;
+    let where_visit = "WHERE conversation_id = ? AND number = ? AND account || '' = ?";
+    let sql = format!("UPDATE queue_visit SET wrap_up_ms = wrap_up_ms + ? {where_visit}");
+    backend::execute(tx, &sql, values![wrap_up_ms, conversation, number, account]).await?;
     // An agent who was consulted has no share, and one who transferred the call may have none yet.
     let sql = format!(
-        "{INSERT_SHARE} SELECT account, conversation_id, number, ?, entered_at, 0, 0, 0, ? \
-         FROM queue_visit {visit} {ON_SHARE_CONFLICT} \
+        "INSERT INTO visit_share (account, conversation_id, visit, agent, entered_at, handled, \
+         talk_ms, hold_ms, wrap_up_ms) \
+         SELECT account, conversation_id, number, ?, entered_at, 0, 0, 0, ? \
+         FROM queue_visit {where_visit} ON CONFLICT (conversation_id, visit, agent) DO UPDATE SET \
          wrap_up_ms = visit_share.wrap_up_ms + excluded.wrap_up_ms"
     );
-    backend::execute(tx, &sql, values![agent, ms, conversation, number, account]).await.map(drop)
+    backend::execute(tx, &sql, values![agent, wrap_up_ms, conversation, number, account])
+        .await
+        .map(drop)
 }
 
 /// Counts a visit that a crash left open as abandoned.

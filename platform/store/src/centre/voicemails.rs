@@ -1,10 +1,11 @@
 //! Voicemail. The audio is the recording with the same ID.
 
-use sea_orm::ConnectionTrait;
+use sea_orm::ActiveValue::Set;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter, Select};
 use yunling_domain::{AccountId, ConversationId, Micros, RecordingId};
 
-use crate::db::backend;
-use crate::db::backend::values;
+use crate::entity::centre::voicemail::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// The origin of a voicemail.
@@ -27,28 +28,23 @@ pub async fn insert(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
-    new: NewVoicemail,
-    at: Micros,
+    origin: NewVoicemail,
+    created_at: Micros,
 ) -> Result<(), StoreError> {
-    let sql = "INSERT INTO voicemail (account, id, conversation_id, caller, called, flow, step, \
-               masked, created_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
-    backend::execute(
-        tx,
-        sql,
-        values![
-            account.as_str(),
-            id.as_str(),
-            new.conversation.as_str(),
-            new.caller,
-            new.called,
-            new.flow,
-            new.step,
-            i16::from(new.is_masked),
-            at.0
-        ],
-    )
-    .await
-    .map(drop)
+    let row = ActiveModel {
+        account: Set(account.to_string()),
+        id: Set(id.to_string()),
+        conversation_id: Set(origin.conversation.to_string()),
+        caller: Set(origin.caller),
+        called: Set(origin.called),
+        flow: Set(origin.flow),
+        step: Set(origin.step),
+        masked: Set(i16::from(origin.is_masked)),
+        created_at: Set(created_at.0),
+        heard_at: Set(None),
+    };
+    Entity::insert(row).exec_without_returning(tx).await?;
+    Ok(())
 }
 
 /// A stored message.
@@ -63,37 +59,29 @@ pub struct Voicemail {
     pub heard_at: Option<Micros>,
 }
 
-/// A message is in the inbox once its audio can be played.
-const IS_READY: &str =
-    "EXISTS (SELECT 1 FROM recording AS r WHERE r.id = v.id AND r.state = 'ready')";
-
-async fn select(
-    connection: &impl ConnectionTrait,
-    condition: &str,
-    values: Vec<sea_orm::Value>,
-) -> Result<Vec<Voicemail>, StoreError> {
-    type Row = (String, String, String, String, String, String, i16, i64, Option<i64>);
-    let sql = format!(
-        "SELECT id, conversation_id, caller, called, flow, step, masked, created_at, heard_at \
-         FROM voicemail AS v WHERE account = ? AND {condition}"
-    );
-    let read = |(id, conversation, caller, called, flow, step, masked, at, heard_at): Row| {
-        let conversation = ConversationId::new(conversation);
-        Voicemail {
-            id: RecordingId::new(id),
+impl From<Model> for Voicemail {
+    fn from(row: Model) -> Self {
+        Self {
+            id: RecordingId::new(row.id),
             origin: NewVoicemail {
-                conversation,
-                caller,
-                called,
-                flow,
-                step,
-                is_masked: masked != 0,
+                conversation: ConversationId::new(row.conversation_id),
+                caller: row.caller,
+                called: row.called,
+                flow: row.flow,
+                step: row.step,
+                is_masked: row.masked != 0,
             },
-            created_at: Micros(at),
-            heard_at: heard_at.map(Micros),
+            created_at: Micros(row.created_at),
+            heard_at: row.heard_at.map(Micros),
         }
-    };
-    Ok(backend::query(connection, &sql, values).await?.into_iter().map(read).collect())
+    }
+}
+
+/// Selects the account's inbox: the messages whose audio can be played.
+fn inbox(account: &AccountId) -> Select<Entity> {
+    let is_ready =
+        "EXISTS (SELECT 1 FROM recording AS r WHERE r.id = voicemail.id AND r.state = 'ready')";
+    Entity::find().filter(Column::Account.eq(account.as_str())).filter(Expr::cust(is_ready))
 }
 
 /// Returns a message, even while it is being recorded.
@@ -102,7 +90,11 @@ pub async fn get(
     account: &AccountId,
     id: &RecordingId,
 ) -> Result<Option<Voicemail>, StoreError> {
-    Ok(select(connection, "id = ?", values![account.as_str(), id.as_str()]).await?.pop())
+    let row = Entity::find_by_id(id.to_string())
+        .filter(Column::Account.eq(account.as_str()))
+        .one(connection)
+        .await?;
+    Ok(row.map(Voicemail::from))
 }
 
 /// Returns a page of the inbox, newest first.
@@ -112,15 +104,12 @@ pub async fn list(
     only_unheard: bool,
     page: &PageRequest,
 ) -> Result<Page<Voicemail>, StoreError> {
-    let unheard = if only_unheard { "AND heard_at IS NULL" } else { "" };
-    let (at, id) =
-        page.after.as_ref().map_or((i64::MAX, ""), |after| (after.at.0, after.id.as_str()));
-    let condition = format!(
-        "(created_at, id) < (?, ?) {unheard} AND {IS_READY} \
-         ORDER BY created_at DESC, id DESC LIMIT {}",
-        page.rows() + 1
-    );
-    let rows = select(connection, &condition, values![account.as_str(), at, id]).await?;
+    let mut find = inbox(account);
+    if only_unheard {
+        find = find.filter(Column::HeardAt.is_null());
+    }
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
+    let rows: Vec<_> = rows.into_iter().map(Voicemail::from).collect();
     Ok(Page::from_rows(rows, page, |row| Cursor { at: row.created_at, id: row.id.to_string() }))
 }
 
@@ -129,10 +118,7 @@ pub async fn count_unheard(
     connection: &impl ConnectionTrait,
     account: &AccountId,
 ) -> Result<i64, StoreError> {
-    let sql = format!(
-        "SELECT COUNT(*) FROM voicemail AS v WHERE account = ? AND heard_at IS NULL AND {IS_READY}"
-    );
-    Ok(backend::query::<i64>(connection, &sql, values![account.as_str()]).await?.pop().unwrap_or(0))
+    Ok(inbox(account).filter(Column::HeardAt.is_null()).count(connection).await?.cast_signed())
 }
 
 /// Marks a message as heard, or as unheard.
@@ -140,12 +126,15 @@ pub async fn set_heard(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     id: &RecordingId,
-    at: Option<Micros>,
+    heard_at: Option<Micros>,
 ) -> Result<(), StoreError> {
-    let sql = "UPDATE voicemail SET heard_at = ? WHERE id = ? AND account = ?";
-    backend::execute(tx, sql, values![at.map(|at| at.0), id.as_str(), account.as_str()])
-        .await
-        .map(drop)
+    Entity::update_many()
+        .col_expr(Column::HeardAt, Expr::value(heard_at.map(|at| at.0)))
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
 }
 
 /// Removes a recording's message, if it has one.
@@ -154,6 +143,10 @@ pub async fn delete(
     account: &AccountId,
     id: &RecordingId,
 ) -> Result<(), StoreError> {
-    let sql = "DELETE FROM voicemail WHERE id = ? AND account = ?";
-    backend::execute(tx, sql, values![id.as_str(), account.as_str()]).await.map(drop)
+    Entity::delete_many()
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
 }

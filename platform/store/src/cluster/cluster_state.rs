@@ -2,13 +2,16 @@
 //!
 //! They bypass the writer: a row that every node changes would stay locked for a whole batch.
 
-use sea_orm::{DatabaseConnection, SqlxPostgresConnector};
+use sea_orm::{
+    ColumnTrait, DatabaseConnection, EntityTrait, QueryFilter, Select, SqlxPostgresConnector,
+};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 
 use crate::db::backend::{values, with_read_timeout};
 use crate::db::{backend, open};
+use crate::entity::cluster_state::{Column, Entity, Model};
 use crate::{BULK_ROWS, JobPool, Store, StoreError};
 
 /// How many times [`ClusterState::update`] tries when other nodes change the document.
@@ -63,12 +66,14 @@ impl ClusterState {
         Ok(ended.into_iter().filter(|is_ended| *is_ended).count())
     }
 
+    async fn fetch(&self, find: Select<Entity>) -> Result<Vec<Model>, StoreError> {
+        with_read_timeout(async { find.all(&self.0).await.map_err(StoreError::from) }).await
+    }
+
     /// Returns every document of a kind, with its name.
     pub async fn all<T: SharedDocument>(&self) -> Result<Vec<(String, T)>, StoreError> {
-        let sql = "SELECT name, value FROM cluster_state WHERE kind = ?";
-        let rows: Vec<(String, String)> =
-            with_read_timeout(backend::query(&self.0, sql, values![T::KIND])).await?;
-        Ok(rows.into_iter().map(|(name, text)| (name, parse(&text))).collect())
+        let rows = self.fetch(Entity::find().filter(Column::Kind.eq(T::KIND))).await?;
+        Ok(rows.into_iter().map(|row| (row.name, parse(&row.value))).collect())
     }
 
     /// Returns the named documents, in the order of `names`.
@@ -76,23 +81,19 @@ impl ClusterState {
         &self,
         names: &[String],
     ) -> Result<Vec<Versioned<T>>, StoreError> {
-        let mut found = Vec::with_capacity(names.len());
-        for names in names.chunks(BULK_ROWS) {
-            let sql = format!(
-                "SELECT name, version, value FROM cluster_state WHERE kind = ? AND name IN ({})",
-                vec!["?"; names.len()].join(", ")
-            );
-            let mut values = values![T::KIND];
-            values.extend(names.iter().map(|name| name.as_str().into()));
-            let rows: Vec<(String, i64, String)> =
-                with_read_timeout(backend::query(&self.0, &sql, values)).await?;
-            found.extend(names.iter().map(|name| {
-                let row = rows.iter().find(|(stored, ..)| stored == name);
-                row.map(|(_, version, text)| Versioned { value: parse(text), version: *version })
+        let mut documents = Vec::with_capacity(names.len());
+        for chunk in names.chunks(BULK_ROWS) {
+            let find = Entity::find()
+                .filter(Column::Kind.eq(T::KIND))
+                .filter(Column::Name.is_in(chunk.iter().map(String::as_str)));
+            let rows = self.fetch(find).await?;
+            documents.extend(chunk.iter().map(|name| {
+                let row = rows.iter().find(|row| row.name == *name);
+                row.map(|row| Versioned { value: parse(&row.value), version: row.version })
                     .unwrap_or_default()
             }));
         }
-        Ok(found)
+        Ok(documents)
     }
 
     /// Stores a changed document. Returns false if another node has changed it since it was read.

@@ -2,11 +2,16 @@
 //!
 //! A transaction ID is no proof: a promoted standby issues the IDs that it never received again.
 
-use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend};
+use sea_orm::sea_query::{Expr, LockBehavior, LockType};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, EntityTrait,
+    QueryFilter, QuerySelect, QueryTrait,
+};
 
 use crate::StoreError;
 use crate::db::backend;
 use crate::db::backend::values;
+use crate::entity::commit_receipt::{Column, Entity};
 
 /// The server's time in microseconds.
 const NOW: &str = "(extract(epoch FROM now()) * 1000000)::bigint";
@@ -53,16 +58,20 @@ impl Receipt {
              ON CONFLICT (token) DO UPDATE SET written_at = excluded.written_at \
              RETURNING committed = 1"
         );
-        let found: Vec<bool> = backend::query(connection, &sql, values![self.0.as_str()]).await?;
-        Ok(found == [true])
+        let committed: Vec<bool> =
+            backend::query(connection, &sql, values![self.0.as_str()]).await?;
+        Ok(committed == [true])
     }
 }
 
 /// Deletes the receipts that no writer needs any more. Only for PostgreSQL.
 pub(crate) async fn purge(connection: &DatabaseConnection) -> Result<(), StoreError> {
-    let sql = format!(
-        "DELETE FROM commit_receipt WHERE token IN (SELECT token FROM commit_receipt \
-         WHERE written_at < {NOW} - {RETENTION_US} FOR UPDATE SKIP LOCKED)"
-    );
-    backend::execute(connection, &sql, Vec::new()).await.map(drop)
+    let expired = Entity::find()
+        .select_only()
+        .column(Column::Token)
+        .filter(Expr::cust(format!("written_at < {NOW} - {RETENTION_US}")))
+        .lock_with_behavior(LockType::Update, LockBehavior::SkipLocked)
+        .into_query();
+    Entity::delete_many().filter(Column::Token.in_subquery(expired)).exec(connection).await?;
+    Ok(())
 }

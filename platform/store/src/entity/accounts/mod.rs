@@ -7,3 +7,4 @@ pub(crate) mod letter;
 pub(crate) mod session;
 pub(crate) mod signing_key;
 pub(crate) mod user_fact;
+pub(crate) mod user_identity;
