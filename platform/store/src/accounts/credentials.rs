@@ -6,13 +6,16 @@ use sea_orm::{
     Select,
 };
 use serde_json::{Value, json};
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, Micros};
 
 use crate::config::resources;
+use crate::db::error::parse_stored;
 use crate::entity::accounts::credential::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum CredentialKind {
     /// The account's token, which has full access to the published API.
     Token,
@@ -22,11 +25,8 @@ pub enum CredentialKind {
 
 impl CredentialKind {
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Token => "token",
-            Self::ApiKey => "api_key",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -62,16 +62,7 @@ impl TryFrom<Model> for Credential {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let kind = match row.kind.as_str() {
-            "token" => CredentialKind::Token,
-            "api_key" => CredentialKind::ApiKey,
-            other => {
-                return Err(StoreError::Undecodable {
-                    table: "credential",
-                    detail: format!("the kind {other:?}"),
-                });
-            }
-        };
+        let kind = parse_stored(&row.kind, "credential", "kind")?;
         let addresses =
             row.allowed_addresses.map(serde_json::from_value::<Vec<String>>).transpose();
         let allowed_addresses = addresses.map_err(|error| StoreError::Undecodable {

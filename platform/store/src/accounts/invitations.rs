@@ -1,12 +1,15 @@
 //! Invitation and password-reset links. Only keyed hashes of their tokens are stored.
 use sea_orm::ActiveValue::Set;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder};
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, Micros};
 
 use crate::StoreError;
+use crate::db::error::parse_stored;
 use crate::entity::accounts::invitation::{ActiveModel, Column, Entity, Model};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum InvitationPurpose {
     Invitation,
     PasswordReset,
@@ -14,11 +17,8 @@ pub enum InvitationPurpose {
 
 impl InvitationPurpose {
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Invitation => "invitation",
-            Self::PasswordReset => "password_reset",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -44,17 +44,11 @@ impl TryFrom<Model> for Invitation {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let purposes = [InvitationPurpose::Invitation, InvitationPurpose::PasswordReset];
-        let purpose = purposes.into_iter().find(|purpose| purpose.as_str() == row.purpose);
-        let purpose = purpose.ok_or_else(|| StoreError::Undecodable {
-            table: "invitation",
-            detail: format!("the purpose {:?}", row.purpose),
-        })?;
         Ok(Self {
             id: row.id,
             account: AccountId::new(row.account),
             email: row.email,
-            purpose,
+            purpose: parse_stored(&row.purpose, "invitation", "purpose")?,
             role: row.role,
             name: row.name,
             token_hash: row.token_hash,

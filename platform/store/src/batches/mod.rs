@@ -17,9 +17,11 @@ use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect,
 };
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::{AccountId, ApplicationId, Micros, NodeNumber, RequestId};
 
+use crate::db::error::parse_stored;
 use crate::db::{backend, compare};
 use crate::entity::batches::batch::{Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
@@ -31,7 +33,8 @@ pub mod platform_side {
     pub use super::results::{RollUpStatus, finish, roll_up, roll_up_status};
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum BatchState {
     /// The numbers are still being written, and the batch is not visible yet.
     Loading,
@@ -46,24 +49,12 @@ pub enum BatchState {
 
 impl BatchState {
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Loading => "loading",
-            Self::Running => "running",
-            Self::Paused => "paused",
-            Self::Cancelled => "cancelled",
-            Self::Finished => "finished",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 
     fn parse(text: &str) -> Result<Self, StoreError> {
-        [Self::Loading, Self::Running, Self::Paused, Self::Cancelled, Self::Finished]
-            .into_iter()
-            .find(|state| state.as_str() == text)
-            .ok_or_else(|| StoreError::Undecodable {
-                table: "batch",
-                detail: format!("the state {text:?}"),
-            })
+        parse_stored(text, "batch", "state")
     }
 }
 

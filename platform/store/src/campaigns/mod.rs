@@ -30,10 +30,12 @@ pub use report::{
 };
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
 pub use settle::{CampaignCallEnd, record_result};
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::campaign::{CallResult, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use crate::db::backend;
+use crate::db::error::parse_stored;
 use crate::entity::campaigns::campaign::{Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
 
@@ -56,7 +58,8 @@ pub mod platform_side {
     };
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum CampaignState {
     /// Not started yet. The list may be replaced.
     Draft,
@@ -73,19 +76,9 @@ pub enum CampaignState {
 }
 
 impl CampaignState {
-    pub const ALL: [Self; 6] =
-        [Self::Draft, Self::Loading, Self::Running, Self::Paused, Self::Cancelled, Self::Finished];
-
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Draft => "draft",
-            Self::Loading => "loading",
-            Self::Running => "running",
-            Self::Paused => "paused",
-            Self::Cancelled => "cancelled",
-            Self::Finished => "finished",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 
     /// Whether the campaign's settings can be changed, which requires that it is not calling.
@@ -97,9 +90,7 @@ impl CampaignState {
     }
 
     fn parse(text: &str) -> Result<Self, StoreError> {
-        Self::ALL.into_iter().find(|state| state.as_str() == text).ok_or_else(|| {
-            StoreError::Undecodable { table: "campaign", detail: format!("the state {text:?}") }
-        })
+        parse_stored(text, "campaign", "state")
     }
 }
 

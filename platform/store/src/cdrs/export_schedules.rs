@@ -46,7 +46,7 @@ impl TryFrom<Model> for ExportSchedule {
         let filter = serde_json::from_value(row.filter)
             .map_err(|error| StoreError::Undecodable { table: TABLE, detail: error.to_string() })?;
         Ok(Self {
-            format: ExportFormat::parse(&row.format, TABLE)?,
+            format: exports::parse_name(&row.format, TABLE)?,
             id: row.id,
             account: AccountId::new(row.account),
             actor: row.who,

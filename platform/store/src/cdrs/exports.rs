@@ -3,10 +3,13 @@
 //!
 //! Long because every statement here shares one condition: who holds the export's lease, and until
 //! when.
+use std::str::FromStr;
+
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter};
 use serde_json::Value;
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, Lang, Micros};
 
 use crate::cdrs::CdrFilter;
@@ -14,68 +17,68 @@ use crate::db::backend;
 use crate::entity::cdrs::cdr_export::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
 
-macro_rules! string_enums {
-    ($($(#[$doc:meta])* $name:ident { $($(#[$of:meta])* $variant:ident $text:literal)+ })+) => {$(
-        $(#[$doc])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-        pub enum $name {
-            $($(#[$of])* $variant,)+
-        }
-
-        impl $name {
-            const ALL: &[Self] = &[$(Self::$variant),+];
-
-            /// Returns the name used in the database and the API.
-            pub const fn as_str(self) -> &'static str {
-                match self { $(Self::$variant => $text,)+ }
-            }
-
-            pub(crate) fn parse(text: &str, table: &'static str) -> Result<Self, StoreError> {
-                Self::ALL.iter().copied().find(|one| one.as_str() == text).ok_or_else(|| {
-                    StoreError::Undecodable { table, detail: format!("{text:?}") }
-                })
-            }
-        }
-    )+};
+/// Parses the stored name of an [`ExportState`] or an [`ExportFormat`].
+pub(super) fn parse_name<T: FromStr>(text: &str, table: &'static str) -> Result<T, StoreError> {
+    text.parse().map_err(|_| StoreError::Undecodable { table, detail: format!("{text:?}") })
 }
 
-string_enums! {
-    /// The output format of an export.
-    ExportFormat {
-        /// CSV with one row per leg (RFC 4180).
-        Csv "csv"
-        /// JSON Lines.
-        Lines "jsonl"
-        /// XLSX.
-        Workbook "xlsx"
-        /// XLSX with times as date cells.
-        DatedWorkbook "xlsx_dates"
-        /// CSV in Chinese.
-        CsvZh "csv_zh"
-        /// CSV in English.
-        CsvEn "csv_en"
-        /// XLSX in Chinese, with date cells.
-        WorkbookZh "xlsx_zh"
-        /// XLSX in English, with date cells.
-        WorkbookEn "xlsx_en"
-        /// No file: callbacks of up to 500 records each.
-        Push "push"
+/// The state of an export: waiting → running → ready → expired, or failed, or cancelled.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum ExportState {
+    Waiting,
+    Running,
+    /// The file can be downloaded. For a push, every callback is in the outbox.
+    Ready,
+    Failed,
+    /// Cancelled by the tenant.
+    Cancelled,
+    /// The file was deleted after its retention period.
+    Expired,
+}
+
+impl ExportState {
+    /// Returns the name used in the database and the API.
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
-    /// The state of an export: waiting → running → ready → expired, or failed, or cancelled.
-    ExportState {
-        Waiting "waiting"
-        Running "running"
-        /// The file can be downloaded. For a push, every callback is in the outbox.
-        Ready "ready"
-        Failed "failed"
-        /// Cancelled by the tenant.
-        Cancelled "cancelled"
-        /// The file was deleted after its retention period.
-        Expired "expired"
-    }
+}
+
+/// The output format of an export.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum ExportFormat {
+    /// CSV with one row per leg (RFC 4180).
+    Csv,
+    /// JSON Lines.
+    #[strum(serialize = "jsonl")]
+    Lines,
+    /// XLSX.
+    #[strum(serialize = "xlsx")]
+    Workbook,
+    /// XLSX with times as date cells.
+    #[strum(serialize = "xlsx_dates")]
+    DatedWorkbook,
+    /// CSV in Chinese.
+    CsvZh,
+    /// CSV in English.
+    CsvEn,
+    /// XLSX in Chinese, with date cells.
+    #[strum(serialize = "xlsx_zh")]
+    WorkbookZh,
+    /// XLSX in English, with date cells.
+    #[strum(serialize = "xlsx_en")]
+    WorkbookEn,
+    /// No file: callbacks of up to 500 records each.
+    Push,
 }
 
 impl ExportFormat {
+    /// Returns the stored name.
+    pub const fn as_str(self) -> &'static str {
+        self.into_str()
+    }
+
     /// Returns the format without its options.
     pub const fn base_format(self) -> BaseFormat {
         match self {
@@ -202,7 +205,7 @@ impl TryFrom<Model> for Export {
             StoreError::Undecodable { table: "cdr_export", detail: error.to_string() }
         })?;
         Ok(Self {
-            state: ExportState::parse(&row.state, "cdr_export")?,
+            state: parse_name(&row.state, "cdr_export")?,
             progress: Progress {
                 records: row.records.unsigned_abs(),
                 bytes: row.octets.unsigned_abs(),
@@ -214,7 +217,7 @@ impl TryFrom<Model> for Export {
             expires_at: row.expires_at.map(Micros),
             failure: row.failure,
             request: NewExport {
-                format: ExportFormat::parse(&row.format, "cdr_export")?,
+                format: parse_name(&row.format, "cdr_export")?,
                 id: row.id,
                 account: AccountId::new(row.account),
                 actor: row.who,

@@ -3,14 +3,17 @@
 use sea_orm::ActiveValue::Set;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId};
 
 use crate::db::compare;
+use crate::db::error::parse_stored;
 use crate::entity::conversations::recording::{ActiveModel, Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
 /// The state of a recording: writing → ready → deleted, or writing → failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum RecordingState {
     Writing,
     /// The file is complete and can be downloaded.
@@ -21,35 +24,25 @@ pub enum RecordingState {
 }
 
 impl RecordingState {
-    const ALL: [Self; 4] = [Self::Writing, Self::Ready, Self::Failed, Self::Deleted];
-
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Writing => "writing",
-            Self::Ready => "ready",
-            Self::Failed => "failed",
-            Self::Deleted => "deleted",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum RecordingLocation {
     /// In the recording node's directory.
     Disk,
+    #[strum(serialize = "objects")]
     ObjectStore,
 }
 
 impl RecordingLocation {
-    const ALL: [Self; 2] = [Self::Disk, Self::ObjectStore];
-
     /// Returns the stored name.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Disk => "disk",
-            Self::ObjectStore => "objects",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -107,13 +100,9 @@ impl TryFrom<Model> for Recording {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let undecodable = |detail: String| StoreError::Undecodable { table: "recording", detail };
-        let state = RecordingState::ALL.into_iter().find(|state| state.as_str() == row.state);
-        let location =
-            RecordingLocation::ALL.into_iter().find(|location| location.as_str() == row.place);
         Ok(Self {
-            state: state.ok_or_else(|| undecodable(format!("the state {:?}", row.state)))?,
-            location: location.ok_or_else(|| undecodable(format!("the place {:?}", row.place)))?,
+            state: parse_stored(&row.state, "recording", "state")?,
+            location: parse_stored(&row.place, "recording", "place")?,
             initial: NewRecording {
                 id: RecordingId::new(row.id),
                 account: AccountId::new(row.account),

@@ -1,3 +1,5 @@
+use std::str::FromStr;
+
 use sea_orm::{DbErr, RuntimeErr, SqlErr, sqlx};
 use yunling_domain::Fault;
 
@@ -150,6 +152,16 @@ impl StoreError {
             _ => Self::Statement(error.to_string()),
         }
     }
+}
+
+/// Parses an enum's stored name. `column` and `table` are for the error.
+pub(crate) fn parse_stored<T: FromStr>(
+    text: &str,
+    table: &'static str,
+    column: &str,
+) -> Result<T, StoreError> {
+    text.parse()
+        .map_err(|_| StoreError::Undecodable { table, detail: format!("the {column} {text:?}") })
 }
 
 impl From<DbErr> for StoreError {

@@ -20,6 +20,7 @@ use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect,
 };
+use strum::{FromRepr, IntoStaticStr};
 pub use url_source::{UrlSource, set_url};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
@@ -38,8 +39,9 @@ pub mod platform_side {
     pub use super::hold_back::{PendingFilter, hold_back, list_pending};
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, FromRepr, IntoStaticStr)]
 #[repr(i16)]
+#[strum(serialize_all = "snake_case")]
 pub enum DeliveryState {
     /// To be tried at `next_at`.
     Pending = 0,
@@ -52,16 +54,9 @@ pub enum DeliveryState {
 }
 
 impl DeliveryState {
-    const ALL: [Self; 4] = [Self::Pending, Self::Delivered, Self::Failed, Self::Disabled];
-
     /// Returns the name used in the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Pending => "pending",
-            Self::Delivered => "delivered",
-            Self::Failed => "failed",
-            Self::Disabled => "disabled",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -107,13 +102,10 @@ impl TryFrom<Model> for Delivery {
     type Error = StoreError;
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
-        let state = DeliveryState::ALL
-            .into_iter()
-            .find(|state| *state as i16 == row.state)
-            .ok_or_else(|| StoreError::Undecodable {
-                table: "delivery",
-                detail: format!("the state {}", row.state),
-            })?;
+        let state = DeliveryState::from_repr(row.state).ok_or_else(|| StoreError::Undecodable {
+            table: "delivery",
+            detail: format!("the state {}", row.state),
+        })?;
         Ok(Self {
             event: NewDelivery {
                 id: row.id,
@@ -122,7 +114,7 @@ impl TryFrom<Model> for Delivery {
                 seq: row.seq.unsigned_abs(),
                 kind: row.kind,
                 url: row.url,
-                url_source: row.url_source.as_deref().and_then(UrlSource::parse),
+                url_source: row.url_source.and_then(|source| source.parse().ok()),
                 body: row.body,
                 created_at: Micros(row.created_at),
             },

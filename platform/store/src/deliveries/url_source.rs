@@ -2,6 +2,7 @@
 
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, Micros};
 
 use crate::StoreError;
@@ -9,30 +10,24 @@ use crate::deliveries::endpoints;
 use crate::entity::deliveries::delivery::{Column, Entity};
 
 /// The field of an application that a callback inherited its URL from.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString, IntoStaticStr)]
 pub enum UrlSource {
+    #[strum(serialize = "notice_url")]
     Notice,
+    #[strum(serialize = "status_url")]
     Status,
+    #[strum(serialize = "cdr_url")]
     Cdr,
+    #[strum(serialize = "recording_url")]
     Recording,
+    #[strum(serialize = "agent_url")]
     Agent,
 }
 
 impl UrlSource {
     /// Returns the field's name.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Notice => "notice_url",
-            Self::Status => "status_url",
-            Self::Cdr => "cdr_url",
-            Self::Agent => "agent_url",
-            Self::Recording => "recording_url",
-        }
-    }
-
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        let all = [Self::Notice, Self::Status, Self::Cdr, Self::Recording, Self::Agent];
-        all.into_iter().find(|source| source.as_str() == text)
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 

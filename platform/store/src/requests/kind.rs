@@ -1,8 +1,23 @@
+use strum::{EnumString, IntoStaticStr};
+
 use crate::StoreError;
+use crate::db::error::parse_stored;
 
 /// The kind of call that a request creates.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
+#[derive(
+    Debug,
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    Hash,
+    serde::Serialize,
+    serde::Deserialize,
+    EnumString,
+    IntoStaticStr,
+)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum RequestKind {
     /// A voice notice to one number.
     Notice,
@@ -46,32 +61,11 @@ impl RequestKind {
     }
 
     /// Returns the stored name.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Notice => "notice",
-            Self::Captcha => "captcha",
-            Self::Batch => "batch",
-            Self::Click => "click",
-            Self::Inbound => "inbound",
-            Self::Agent => "agent",
-            Self::Queue => "queue",
-            Self::Flow => "flow",
-            Self::Campaign => "campaign",
-        }
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 
     pub(crate) fn parse(text: &str, table: &'static str) -> Result<Self, StoreError> {
-        match text {
-            "notice" => Ok(Self::Notice),
-            "captcha" => Ok(Self::Captcha),
-            "batch" => Ok(Self::Batch),
-            "click" => Ok(Self::Click),
-            "inbound" => Ok(Self::Inbound),
-            "agent" => Ok(Self::Agent),
-            "flow" => Ok(Self::Flow),
-            "queue" => Ok(Self::Queue),
-            "campaign" => Ok(Self::Campaign),
-            other => Err(StoreError::Undecodable { table, detail: format!("the kind {other:?}") }),
-        }
+        parse_stored(text, table, "kind")
     }
 }

@@ -11,8 +11,10 @@ use sea_orm::{
     QueryTrait,
 };
 use serde_json::Value;
+use strum::{EnumString, IntoStaticStr};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
+use crate::db::error::parse_stored;
 use crate::db::{backend, compare};
 use crate::entity::attempt;
 use crate::entity::batches::batch;
@@ -50,7 +52,8 @@ pub struct Request {
     pub state: RequestState,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum RequestState {
     /// The request's calls are queued, running or ended.
     Accepted,
@@ -64,23 +67,8 @@ pub enum RequestState {
 
 impl RequestState {
     /// Returns the name used in the database and the API.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Accepted => "accepted",
-            Self::Expanding => "expanding",
-            Self::Cancelled => "cancelled",
-            Self::Finished => "finished",
-        }
-    }
-
-    fn parse(text: &str) -> Result<Self, StoreError> {
-        [Self::Accepted, Self::Expanding, Self::Cancelled, Self::Finished]
-            .into_iter()
-            .find(|state| state.as_str() == text)
-            .ok_or_else(|| StoreError::Undecodable {
-                table: "request",
-                detail: format!("the state {text:?}"),
-            })
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -105,7 +93,7 @@ impl TryFrom<Model> for Request {
 
     fn try_from(row: Model) -> Result<Self, StoreError> {
         Ok(Self {
-            state: RequestState::parse(&row.state)?,
+            state: parse_stored(&row.state, "request", "state")?,
             accepted: NewRequest {
                 kind: RequestKind::parse(&row.kind, "request")?,
                 id: RequestId::new(row.id),

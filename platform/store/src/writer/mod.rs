@@ -21,13 +21,15 @@ use operation::TypedOperation;
 pub(crate) use queue::Queue;
 pub(crate) use receipt::purge as purge_receipts;
 use sea_orm::DatabaseTransaction;
+use strum::{Display, IntoStaticStr};
 pub(crate) use task::WriterTasks;
 use tokio::sync::oneshot;
 
 use crate::StoreError;
 
 /// The queue in which an operation waits, highest priority first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Display, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Lane {
     /// Writes that an API request or a live call is waiting for.
     Live,
@@ -42,17 +44,7 @@ pub enum Lane {
 impl Lane {
     /// The lane's metric label.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Live => "live",
-            Self::Record => "record",
-            Self::Bulk => "bulk",
-        }
-    }
-}
-
-impl fmt::Display for Lane {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+        self.into()
     }
 }
 

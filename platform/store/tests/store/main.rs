@@ -25,3 +25,4 @@ mod rows;
 mod schema;
 mod sip_traces;
 mod stalled_sessions;
+mod stored_names;

@@ -4,6 +4,7 @@ use yunling_store::{Migrate, MigrationBackups, OpenOptions, Store, StoreError};
 
 use crate::database::{TestDatabase, execute, query_i64};
 use crate::rows::NOON;
+use crate::stored_names;
 
 #[tokio::test]
 async fn opening_twice_migrates_once() {
@@ -14,6 +15,8 @@ async fn opening_twice_migrates_once() {
     let history = query_i64(&again, "SELECT COUNT(*) FROM seaql_migrations").await;
     assert_eq!(history, i64::try_from(state.applied.len()).unwrap());
     again.ping_writable().await.unwrap();
+    // No migration rewrites stored names, so existing rows rely on them.
+    stored_names::assert_unchanged();
 }
 
 #[tokio::test]
