@@ -203,8 +203,8 @@ pub async fn count_unqueued(
                WHERE finished_at IS NULL AND account = ?";
     let values = vec![account.as_str().into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let found = UnqueuedRow::find_by_statement(statement).one(connection).await?;
-    Ok(found.and_then(|found| found.numbers).map_or(0, i64::unsigned_abs))
+    let row = UnqueuedRow::find_by_statement(statement).one(connection).await?;
+    Ok(row.and_then(|row| row.numbers).map_or(0, i64::unsigned_abs))
 }
 
 /// Counts of a batch's results that have not been rolled up yet.
@@ -237,7 +237,7 @@ async fn load_progress(
         return Ok(Vec::new());
     }
     let placeholders = vec!["?"; ids.len()].join(", ");
-    let latest: String = BatchOutcome::ALL
+    let outcome_counts: String = BatchOutcome::ALL
         .iter()
         .map(|outcome| {
             let n = *outcome as i16;
@@ -246,7 +246,7 @@ async fn load_progress(
         .collect();
     // `|| ''` avoids the account index; see `compare::keys_in_account`.
     let sql = format!(
-        "SELECT b.*, {latest} COUNT(CASE WHEN r.at >= ? THEN 1 END) AS recent \
+        "SELECT b.*, {outcome_counts} COUNT(CASE WHEN r.at >= ? THEN 1 END) AS recent \
          FROM batch b LEFT JOIN batch_result r ON r.request_id = b.request_id \
          WHERE b.account || '' = ? AND b.request_id IN ({placeholders}) \
          GROUP BY b.request_id ORDER BY b.created_at DESC, b.request_id DESC"
@@ -271,8 +271,8 @@ async fn load_progress(
             let counts = ResultCountsRow::from_query_result(row, "")?;
             let in_progress = live_calls
                 .iter()
-                .find(|candidate| candidate.request_id == stored.request_id)
-                .map_or(0, |candidate| candidate.calls);
+                .find(|live| live.request_id == stored.request_id)
+                .map_or(0, |live| live.calls);
             let to_u32 = |count: i64| u32::try_from(count).unwrap_or(0);
             let results = [
                 to_u32(i64::from(stored.answered) + counts.latest_0),

@@ -228,9 +228,8 @@ async fn with_progress(
     let statement = backend::statement(connection.get_database_backend(), &sql, ids);
     let dispatched = DispatchedRow::find_by_statement(statement).all(connection).await?;
     let progress = campaigns.into_iter().map(|campaign| {
-        let rows = dispatched.iter().find(|candidate| candidate.request_id == campaign.id.as_str());
-        let dispatched =
-            rows.map_or(0, |candidate| u32::try_from(candidate.rows).unwrap_or(u32::MAX));
+        let count = dispatched.iter().find(|count| count.request_id == campaign.id.as_str());
+        let dispatched = count.map_or(0, |count| u32::try_from(count.rows).unwrap_or(u32::MAX));
         CampaignProgress { campaign, dispatched }
     });
     Ok(progress.collect())
@@ -286,9 +285,9 @@ pub async fn count_unfinished(
                AS numbers FROM campaign WHERE finished_at IS NULL AND account = ?";
     let values = vec![account.as_str().into()];
     let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let found = UnfinishedRow::find_by_statement(statement).one(connection).await?;
-    Ok(found.map_or((0, 0), |found| {
-        (found.campaigns.unsigned_abs(), found.numbers.unwrap_or(0).unsigned_abs())
+    let row = UnfinishedRow::find_by_statement(statement).one(connection).await?;
+    Ok(row.map_or((0, 0), |row| {
+        (row.campaigns.unsigned_abs(), row.numbers.unwrap_or(0).unsigned_abs())
     }))
 }
 

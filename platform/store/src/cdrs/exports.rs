@@ -550,7 +550,7 @@ pub mod platform_side {
         // The node with the file never came back to delete it, or has stopped running workers.
         let is_abandoned =
             Condition::all().add(Column::Node.is_not_null()).add(Column::ExpiresAt.lt(before.0));
-        let old: Vec<String> = Entity::find()
+        let old_ids: Vec<String> = Entity::find()
             .select_only()
             .column(Column::Id)
             .filter(
@@ -561,7 +561,7 @@ pub mod platform_side {
             .into_tuple()
             .all(tx)
             .await?;
-        let deleted = Entity::delete_many().filter(Column::Id.is_in(old)).exec(tx).await?;
+        let deleted = Entity::delete_many().filter(Column::Id.is_in(old_ids)).exec(tx).await?;
         Ok(deleted.rows_affected)
     }
 }

@@ -384,9 +384,9 @@ pub mod platform_side {
         limit: u64,
     ) -> Result<Vec<Recording>, StoreError> {
         if let Some((at, id)) = after {
-            let later = Column::CreatedAt.gt(at.0);
-            let same = Column::CreatedAt.eq(at.0).and(Column::Id.gt(id.as_str()));
-            find = find.filter(later.or(same));
+            let is_later = Column::CreatedAt.gt(at.0);
+            let is_tied = Column::CreatedAt.eq(at.0).and(Column::Id.gt(id.as_str()));
+            find = find.filter(is_later.or(is_tied));
         }
         let rows = find
             .order_by_asc(Column::CreatedAt)

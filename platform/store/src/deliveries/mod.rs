@@ -213,7 +213,7 @@ pub async fn next_seq(
     account: &AccountId,
     conversation: &ConversationId,
 ) -> Result<u32, StoreError> {
-    let last: Option<i32> = Entity::find()
+    let last_seq: Option<i32> = Entity::find()
         .select_only()
         .column(Column::Seq)
         .filter(Column::ConversationId.eq(conversation.as_str()))
@@ -223,7 +223,7 @@ pub async fn next_seq(
         .into_tuple()
         .one(connection)
         .await?;
-    Ok(last.map_or(0, |last| last.unsigned_abs().saturating_add(1)))
+    Ok(last_seq.map_or(0, |seq| seq.unsigned_abs().saturating_add(1)))
 }
 
 /// Returns a delivery and its attempts, oldest first.
@@ -278,8 +278,8 @@ pub async fn for_conversation(
         .all(connection)
         .await?;
     if !extra_ids.is_empty() {
-        let others = extra_ids.iter().map(String::as_str);
-        rows.extend(query.filter(Column::Id.is_in(others)).all(connection).await?);
+        let extra_ids = extra_ids.iter().map(String::as_str);
+        rows.extend(query.filter(Column::Id.is_in(extra_ids)).all(connection).await?);
     }
     let ids = rows.iter().map(|row| row.id.as_str());
     let attempts = delivery_attempt::Entity::find()

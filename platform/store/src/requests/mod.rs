@@ -288,7 +288,7 @@ pub async fn list_live(
         .column(campaign::Column::RequestId)
         .filter(campaign::Column::Account.eq(account.as_str()))
         .filter(Expr::cust("finished_at IS NULL"));
-    let list_live = Condition::any()
+    let is_live = Condition::any()
         .add(Column::State.eq(RequestState::Expanding.as_str()))
         .add(Column::Id.in_subquery(live_batches.into_query()))
         .add(Column::Id.in_subquery(live_campaigns.into_query()))
@@ -296,7 +296,7 @@ pub async fn list_live(
     let mut find = Entity::find()
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::Application.eq(application.as_str()))
-        .filter(list_live);
+        .filter(is_live);
     if let Some(after) = &window.after {
         find = find.filter(Column::Id.gt(after.as_str()));
     }
