@@ -37,7 +37,7 @@ pub(crate) async fn build_app(
 ) -> anyhow::Result<App> {
     let parts = AppParts {
         store,
-        packs: Packs::load(None)?,
+        packs: Packs::default(),
         settings: settings.clone(),
         keyring,
         clock: Arc::new(SystemClock),

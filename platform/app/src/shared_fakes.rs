@@ -4,8 +4,8 @@
 //! dependents twice: once for the server and once for the tests.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
-use std::sync::{Arc, LazyLock};
 
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
@@ -45,11 +45,9 @@ pub async fn store(settings: &Settings) -> Store {
 
 /// Returns an app's parts with a fake for every port. Tests replace those that they observe.
 pub fn parts(store: Store, settings: Settings, keyring: Keyring) -> AppParts {
-    static PACKS: LazyLock<Packs> =
-        LazyLock::new(|| Packs::load(None).expect("valid embedded packs"));
     AppParts {
         store,
-        packs: PACKS.clone(),
+        packs: Packs::default(),
         settings,
         keyring,
         clock: Arc::new(FakeClock::default()),

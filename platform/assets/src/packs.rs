@@ -1,6 +1,7 @@
 //! The active packs: the operator's if present, otherwise the default.
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use yunling_domain::Lang;
 
@@ -38,10 +39,13 @@ fn format_list(label: &str, items: &[String]) -> String {
 }
 
 /// One pack for each language.
-#[derive(Debug, Clone)]
+///
+/// The default value holds the default packs and decodes each on first use, which suits commands
+/// and tests. A node uses [`Packs::load`], so that no call waits for decoding.
+#[derive(Debug, Clone, Default)]
 pub struct Packs {
-    zh: Pack,
-    en: Pack,
+    zh: OnceLock<Pack>,
+    en: OnceLock<Pack>,
 }
 
 impl Packs {
@@ -54,16 +58,17 @@ impl Packs {
     /// [`PackError`] if a folder exists but is unusable. An invalid pack is never silently ignored.
     pub fn load(operator_dir: Option<&Path>) -> Result<Packs, PackError> {
         Ok(Packs {
-            zh: load_effective(Lang::Zh, operator_dir)?,
-            en: load_effective(Lang::En, operator_dir)?,
+            zh: load_effective(Lang::Zh, operator_dir)?.into(),
+            en: load_effective(Lang::En, operator_dir)?.into(),
         })
     }
 
     pub fn get(&self, lang: Lang) -> &Pack {
-        match lang {
+        let pack = match lang {
             Lang::Zh => &self.zh,
             Lang::En => &self.en,
-        }
+        };
+        pack.get_or_init(|| load_effective(lang, None).expect("the default packs are valid"))
     }
 }
 

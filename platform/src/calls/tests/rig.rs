@@ -335,7 +335,10 @@ async fn app(dir: &tempfile::TempDir, limits: &Limits) -> (App, Wakers) {
     );
     let settings = shared_fakes::settings(dir.path(), &database(dir.path()).await, &extra);
     let wakers = Wakers::default();
-    let parts = AppParts { wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
+    // Decoding a pack on first use would stall a call.
+    let packs = yunling_assets::Packs::load(None).expect("the default packs");
+    let parts =
+        AppParts { packs, wake: Arc::new(wakers.clone()), ..ports::test_parts(settings).await };
     let app = App::assemble(parts).await.expect("an app");
     apply_text(&app, &tenant(limits).to_string()).await;
     (app, wakers)
