@@ -3,8 +3,6 @@
 
 mod account_selection;
 mod basic;
-mod page_grant;
-mod role;
 mod signed_in;
 
 use std::collections::BTreeSet;
@@ -14,10 +12,9 @@ use std::sync::Arc;
 
 pub use basic::{AuthFailure, authenticate_basic};
 pub(crate) use basic::{find_credential, parse_basic};
-pub use page_grant::PageGrant;
 pub use signed_in::SignedIn;
-use yunling_domain::AccountId;
 use yunling_domain::error_code::SCOPE_MISSING;
+use yunling_domain::{AccountId, ApplicationId, Micros};
 
 use crate::AppError;
 pub use crate::config::scope::{
@@ -183,4 +180,24 @@ impl<S: ScopeKind> fmt::Debug for Granted<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Granted({}, {}, {})", S::SCOPE, self.account, self.actor)
     }
+}
+
+/// A web page's limits under a browser token, in addition to its scopes: one application, and its
+/// subject's conversations.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PageGrant {
+    pub application: ApplicationId,
+    /// The token's subject. The page can see and end only this subject's conversations.
+    pub subject: String,
+    /// The credential that minted the token. Revoking it invalidates the token.
+    pub credential: String,
+    pub expires_at: Micros,
+    /// The caller of every conversation, in stored form. `None` lets the page choose.
+    pub caller: Option<String>,
+    /// The `userData` of every conversation. `None` lets the page choose.
+    pub user_data: Option<String>,
+    /// The agent that the page may sign in as.
+    pub agent_no: Option<String>,
+    /// That agent's stamp when the token was minted.
+    pub agent_stamp: Option<String>,
 }

@@ -1,3 +1,5 @@
+//! A signed-in console user, and the scopes of each role.
+
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -5,7 +7,7 @@ use yunling_domain::AccountId;
 use yunling_domain::error_code::{ACCOUNT_MISMATCH, SCOPE_MISSING};
 
 use super::account_selection::{account_mismatch, own_or_sub_account};
-use super::{Granted, Operator, ScopeKind, Scopes};
+use super::{Granted, Operator, Scope, ScopeKind, Scopes};
 use crate::AppError;
 use crate::config::directory::{Directory, User};
 use crate::config::documents::Role;
@@ -100,5 +102,36 @@ impl Operator {
             );
         }
         Ok(self.in_account(account))
+    }
+}
+
+/// Read access, except to masked numbers.
+const READ_SCOPES: [Scope; 5] = [
+    Scope::ReadCalls,
+    Scope::ReadRecordings,
+    Scope::ReadDeliveries,
+    Scope::ReadMedia,
+    Scope::ReadSettings,
+];
+
+impl Role {
+    pub fn scopes(self) -> Scopes {
+        match self {
+            Self::Operator | Self::Owner => Scopes::All,
+            Self::Admin => {
+                let all = Scope::ALL.iter().copied();
+                Scopes::Only(all.filter(|scope| *scope != Scope::ManageAccounts).collect())
+            }
+            Self::Analyst => Scopes::Only(READ_SCOPES.into()),
+            Self::Supervisor => Scopes::Only(
+                READ_SCOPES.into_iter().chain([Scope::Dial, Scope::ReadNumbers]).collect(),
+            ),
+            Self::Agent => Scopes::Only([Scope::Dial].into()),
+        }
+    }
+
+    /// Whether the role may monitor, whisper and barge.
+    pub fn supervises(self) -> bool {
+        matches!(self, Self::Supervisor | Self::Admin | Self::Owner | Self::Operator)
     }
 }

@@ -1,13 +1,11 @@
 //! Callback URLs and deliveries.
 
 mod disabled;
-pub mod get;
-pub mod list;
+mod query;
 pub mod resend;
 pub mod test_event;
 pub mod urls;
 
 pub use disabled::{DisableCause, mail_disabled};
-pub use get::get;
-pub use list::list;
+pub use query::{get, list};
 pub use resend::resend;

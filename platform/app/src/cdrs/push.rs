@@ -14,6 +14,7 @@ use yunling_store::{Lane, RequestKind, StoreError};
 
 use super::compose::Visibility;
 use super::exports::{MAX_RECORDS, batch, by_application, push_url};
+use super::query::{find_first_leg, record_not_found};
 use crate::auth::{Granted, ResendDeliveries};
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
 use crate::{App, AppError, cdrs};
@@ -35,9 +36,7 @@ pub async fn push_one(
     id: &str,
 ) -> Result<PushedIds, AppError> {
     let account = caller.account();
-    let row = cdrs::get::find_first_leg(app, account, id)
-        .await?
-        .ok_or_else(|| cdrs::get::record_not_found(id))?;
+    let row = find_first_leg(app, account, id).await?.ok_or_else(|| record_not_found(id))?;
     let webhook_id = original_webhook_id(&row);
     let (tenant, resend_id, now) = (account.clone(), webhook_id.clone(), app.clock().now());
     let entry = audit_entry(app, caller, format!("delivery/{webhook_id}"), 1);
@@ -89,8 +88,8 @@ pub async fn push_many(
     }
     let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
     for id in ids {
-        let row = cdrs::get::find_first_leg(app, caller.account(), id).await?;
-        let row = row.ok_or_else(|| cdrs::get::record_not_found(id))?;
+        let row = find_first_leg(app, caller.account(), id).await?;
+        let row = row.ok_or_else(|| record_not_found(id))?;
         // Two call IDs may refer to the same conversation.
         if seen.insert(row.conversation_id.clone()) {
             found.push(row);

@@ -8,7 +8,6 @@
 mod attempt;
 pub(crate) mod failure_policy;
 mod recovery;
-mod schedules;
 
 use std::collections::HashSet;
 
@@ -16,7 +15,10 @@ pub use attempt::{AttemptError, JobError, attempt};
 pub use failure_policy::is_held;
 use parking_lot::Mutex;
 pub use recovery::{recover_lost_runs, recover_previous_runs, release_runs};
-pub use schedules::list as list_schedules;
+use yunling_store::jobs::{CronSchedule, cron_schedules};
+use yunling_store::{Cursor, Page, PageRequest};
+
+use crate::{App, AppError, Operator};
 
 /// The queue that exports are listed under.
 pub const EXPORTS_QUEUE: &str = "exports";
@@ -30,6 +32,25 @@ pub const CAMPAIGNS_QUEUE: &str = "feed_campaigns";
 pub(crate) struct RunningJobs {
     /// Holds only a few IDs at a time.
     run_ids: Mutex<HashSet<String>>,
+}
+
+/// Returns a page of all accounts' cron schedules, ordered by their next run.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn list_schedules(
+    app: &App,
+    _operator: &Operator,
+    page: &PageRequest,
+) -> Result<Page<CronSchedule>, AppError> {
+    let after = page.after.as_ref().map(|cursor| (cursor.at, cursor.id.as_str()));
+    let limit = page.limit.max(1);
+    let mut rows = cron_schedules(app.store().reader(), after, u64::from(limit) + 1).await?;
+    let has_more = rows.len() > limit as usize;
+    rows.truncate(limit as usize);
+    let last = rows.last().filter(|_| has_more);
+    let next = last.map(|last| Cursor { at: last.next_at, id: last.id.clone() });
+    Ok(Page { rows, next })
 }
 
 #[cfg(test)]

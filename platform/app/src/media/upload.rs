@@ -14,7 +14,7 @@ use yunling_store::config::resources::{NewResource, Resource};
 use yunling_store::config::{media_blobs, resources};
 use yunling_store::{Lane, StoreError};
 
-use super::get::MediaView;
+use super::query::MediaView;
 use crate::auth::{Granted, WriteMedia};
 use crate::config::documents::{MediaDoc, MediaName, ResourceKind, fields};
 use crate::config::quota::check_quota;
@@ -57,12 +57,12 @@ pub async fn upload(
     caller: &Granted<WriteMedia>,
     upload: Upload,
 ) -> Result<UploadOutcome, AppError> {
-    media::get::require_application(app, caller, &upload.application)?;
+    media::query::require_application(app, caller, &upload.application)?;
     let name: MediaName = upload
         .name
         .parse()
         .map_err(|problem: String| AppError::field(BAD_PARAMETER, "mediaName", problem))?;
-    let key = media::get::resource_key(&upload.application, name.as_str());
+    let key = media::query::resource_key(&upload.application, name.as_str());
     let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str().to_owned());
     let doc = MediaDoc {
         name: Parsed(name),
@@ -94,7 +94,7 @@ pub async fn upload(
         let reader = app.store().reader();
         let details = media_blobs::load_info(reader, vec![stored_name]).await?;
         let row = resources::get(reader, kind, &account, &key).await?;
-        let Some((row, doc)) = row.and_then(media::get::parse_row) else {
+        let Some((row, doc)) = row.and_then(media::query::parse_row) else {
             return Err(concurrent_change());
         };
         let view = MediaView::new(&upload.application, row, doc, &details);
@@ -234,7 +234,7 @@ pub(crate) async fn sweep_unused_audio(app: &App, now: Micros) {
                 // Blocks uploads until this transaction ends.
                 resources::bump_config_version(tx).await?;
                 let rows = resources::list_by_kind(tx, ResourceKind::Media.as_str()).await?;
-                let docs = rows.into_iter().filter_map(media::get::parse_row);
+                let docs = rows.into_iter().filter_map(media::query::parse_row);
                 let referenced: HashSet<String> = docs.map(|(_, doc)| doc.stored_name()).collect();
                 media_blobs::sweep(tx, &referenced, now).await
             })

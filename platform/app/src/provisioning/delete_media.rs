@@ -37,7 +37,7 @@ pub async fn delete_media(
     application: &ApplicationId,
     name: &str,
 ) -> Result<(), AppError> {
-    let (row, _) = media::get::load_resource(app, caller, application, name).await?;
+    let (row, _) = media::query::load_resource(app, caller, application, name).await?;
     if let Ok(Owner::Set(set)) = row.owner.parse() {
         return Err(AppError::new(CONFLICT).with_detail(format!(
             "this audio file is managed by the file set {set}: remove it from the file and apply with --prune"

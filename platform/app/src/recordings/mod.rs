@@ -11,31 +11,64 @@
 mod begin;
 mod context;
 mod expire;
-pub mod get;
 mod link;
-pub mod list;
-mod maintenance;
 mod open;
 mod publish;
+mod query;
 pub(crate) mod range;
 mod recovery;
 mod upload;
 pub(crate) mod voicemail_callback;
 
+use std::time::Duration;
+
 pub use begin::{BeginRecordingError, RecordingTarget, begin, discard};
 pub(crate) use context::RecordingContext;
 pub(crate) use expire::delete;
 pub use expire::expire;
-pub use get::get;
 pub use link::{check as check_link, signed_url};
-pub use list::list;
-pub use maintenance::run_maintenance;
 pub use open::{RecordingDownload, open};
 pub use publish::{
     RecordingOutcome, RecordingSummary, publish, summarise, summary_for_conversation,
 };
+pub use query::{by_link, get, list};
 pub use recovery::{RepairedFile, recover_after_crash, recover_unpublished};
 pub use upload::{upload_pending, upload_recording};
+use yunling_store::StoreError;
+use yunling_store::conversations::recordings::RecordingLocation;
+
+use crate::App;
+
+/// Frequent enough: retention is measured in days, and a brief object store outage is over by the
+/// next pass.
+const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(300);
+
+/// Maintains the recordings on this node's disk for as long as it runs. Every recording node does
+/// this itself, because no other can reach its files.
+pub async fn run_maintenance(app: App) {
+    loop {
+        if let Err(error) = Box::pin(maintain(&app)).await {
+            tracing::warn!(%error, "recording maintenance failed; retrying in 5 minutes");
+        }
+        tokio::time::sleep(MAINTENANCE_INTERVAL).await;
+    }
+}
+
+/// Publishes recordings whose end was not stored, uploads pending files, and deletes expired ones.
+async fn maintain(app: &App) -> Result<(), StoreError> {
+    let recovered = recover_unpublished(app).await?;
+    let uploaded = upload_pending(app).await?;
+    let deleted = expire(app, RecordingLocation::Disk).await?;
+    if recovered > 0 || uploaded > 0 || deleted > 0 {
+        tracing::info!(
+            settled = recovered,
+            moved = uploaded,
+            deleted,
+            "recording maintenance finished"
+        );
+    }
+    Ok(())
+}
 
 #[cfg(test)]
 mod tests;

@@ -8,7 +8,7 @@ use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::cluster::trunk_states;
 use yunling_store::cluster::trunk_states::DrainingTrunk;
 
-use super::list::TrunkView;
+use super::TrunkView;
 use crate::{App, AppError, Operator, trunks};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub async fn drain(
     trunk: &str,
     change: DrainAction,
 ) -> Result<TrunkView, AppError> {
-    trunks::list::get(app, operator, trunk)?;
+    trunks::get(app, operator, trunk)?;
     let now = app.clock().now();
     let draining =
         DrainingTrunk { trunk: trunk.to_owned(), since: now, actor: operator.actor().to_owned() };
@@ -55,7 +55,7 @@ pub async fn drain(
     app.reload_after_commit().await;
     // Calls that are waiting for a trunk may now proceed.
     app.wake().dispatcher();
-    trunks::list::get(app, operator, trunk)
+    trunks::get(app, operator, trunk)
 }
 
 impl DrainAction {

@@ -3,8 +3,8 @@
 
 mod counts;
 pub mod drain;
-pub mod list;
 mod messages;
+mod query;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
@@ -14,10 +14,10 @@ use arc_swap::ArcSwap;
 use counts::TrunkCounters;
 pub use counts::TrunkTotals;
 pub use drain::drain;
-pub use list::list;
 use messages::LastMessages;
 pub use messages::TrunkMessage;
 use parking_lot::Mutex;
+pub use query::{TrunkView, get, last_messages, list};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{
     ProbeState, Registration, TrunkExpectations, TrunkHealth, TrunkObservation, TrunkState,

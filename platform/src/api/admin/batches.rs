@@ -7,8 +7,8 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::outbound::batches;
+use yunling_app::outbound::batches::BatchView;
 use yunling_app::outbound::batches::change::BatchAction;
-use yunling_app::outbound::batches::get::BatchView;
 use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 

@@ -8,8 +8,8 @@ use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::config::directory;
+use yunling_app::trunks::TrunkView;
 use yunling_app::trunks::drain::DrainAction;
-use yunling_app::trunks::list::TrunkView;
 use yunling_app::trunks::{self, TrunkSnapshot, TrunkTotals};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
@@ -295,8 +295,8 @@ impl TrunksApi {
         /// The trunk's name.
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
-        let mut trunk = Trunk::new(&app, trunks::list::get(&app, &operator.0, &name.0)?);
-        let messages = trunks::list::last_messages(&app, &operator.0, &name.0);
+        let mut trunk = Trunk::new(&app, trunks::get(&app, &operator.0, &name.0)?);
+        let messages = trunks::last_messages(&app, &operator.0, &name.0);
         trunk.last_messages = Some(messages.into_iter().map(TrunkMessage::from).collect());
         Ok(Json(trunk))
     }

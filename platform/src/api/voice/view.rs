@@ -3,7 +3,7 @@
 
 use chrono_tz::Tz;
 use poem_openapi::Object;
-use yunling_app::cdrs::get_call::CallView;
+use yunling_app::cdrs::CallView;
 use yunling_domain::{Micros, Number};
 use yunling_store::attempts::{Attempt, AttemptState};
 use yunling_store::cdrs::calls::Cdr;

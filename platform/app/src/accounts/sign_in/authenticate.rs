@@ -8,7 +8,8 @@ use yunling_store::StoreError;
 use yunling_store::accounts::sessions::platform_side;
 
 use super::access_token::{self, TokenError};
-use super::{end, signing_keys};
+use super::session::force_end;
+use super::signing_keys;
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::{App, AppError};
@@ -37,7 +38,7 @@ pub async fn authenticate(app: &App, token: &str) -> Result<SignedIn, AppError> 
         None => {
             if let Some(session) = platform_side::get(app.store().reader(), &holder.session).await?
             {
-                end::force_end(app, &session, "the user is no longer allowed to sign in").await;
+                force_end(app, &session, "the user is no longer allowed to sign in").await;
             }
             Err(ended())
         }

@@ -6,9 +6,7 @@
 mod access_token;
 mod authenticate;
 mod context;
-mod end;
 mod identity;
-mod list;
 mod me;
 pub mod oidc;
 mod open;
@@ -16,6 +14,7 @@ mod password;
 mod refresh;
 mod refresh_token;
 mod second_factor;
+mod session;
 mod signing_keys;
 #[cfg(test)]
 mod tests;
@@ -25,9 +24,7 @@ mod totp;
 pub use authenticate::authenticate;
 pub(crate) use authenticate::{active_user, is_session_live, revalidate};
 pub(crate) use context::SignInContext;
-pub use end::end_session;
 pub use identity::{Identity, UserClaims};
-pub use list::list_sessions;
 pub use me::{Me, me};
 pub(crate) use open::open_session;
 pub use open::{ClientInfo, SessionTokens};
@@ -41,3 +38,4 @@ pub use second_factor::{
     remove as remove_second_factor,
 };
 pub(crate) use second_factor::{clear as drop_second_factor, verify as pass_second_factor};
+pub use session::{end_session, list_sessions};

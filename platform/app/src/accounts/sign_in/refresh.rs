@@ -6,9 +6,9 @@ use yunling_store::accounts::sessions;
 use yunling_store::accounts::sessions::platform_side;
 
 use super::SessionTokens;
-use super::end::force_end;
 use super::open::{issue_tokens, session_expiry, stored_hash};
 use super::refresh_token::{self, RefreshToken, TokenStatus, token_status};
+use super::session::force_end;
 use crate::auth::SignedIn;
 use crate::secrets::PlainSecret;
 use crate::{App, AppError};

@@ -2,19 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use yunling_domain::Micros;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+use yunling_domain::{AccountId, Micros};
 use yunling_store::Lane;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
 use yunling_store::accounts::{audit, invitations};
+use yunling_store::config::resources;
 
 use super::edit::user_not_found;
 use super::link::build_link;
 use super::permissions::{ensure_can_change, ensure_can_grant};
-use super::quota;
 use crate::auth::{Granted, ManageUsers};
-use crate::config::documents::{Email, Role};
+use crate::config::documents::{Email, ResourceKind, Role};
+use crate::config::quota::{MAX_PER_KIND, limit_reached};
 use crate::config::yaml::Text;
 use crate::requests::fields::bad_field;
 use crate::requests::idempotency::{Idempotency, IdempotentOutcome, IdempotentRequest};
@@ -63,7 +64,7 @@ pub async fn invite(
         return Err(AppError::field(CONFLICT, "email", "this user already exists in the account"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
-    quota::check_invitation(app, caller.account(), &email).await?;
+    check_user_limit(app, caller.account(), &email).await?;
     issue_link(app, caller, InvitationPurpose::Invitation, (email, role, name), repeatable).await
 }
 
@@ -168,4 +169,20 @@ fn audit_entry(
         object,
         detail,
     }
+}
+
+/// Checks that an invitation fits the account's user limit. Pending invitations count, because each
+/// must be able to become a user and all are listed at once. Inviting an address again takes no
+/// further slot.
+///
+/// # Errors
+/// `CONFLICT`.
+async fn check_user_limit(app: &App, account: &AccountId, email: &str) -> Result<(), AppError> {
+    let (reader, now) = (app.store().reader(), app.clock().now());
+    let users = resources::count(reader, ResourceKind::User.as_str(), account.as_str()).await?;
+    let others = invitations::count_others_invited(reader, account, email, now).await?;
+    if users + others < MAX_PER_KIND {
+        return Ok(());
+    }
+    Err(limit_reached("users and pending invitations", MAX_PER_KIND))
 }

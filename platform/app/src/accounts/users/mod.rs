@@ -3,7 +3,6 @@
 
 mod accept;
 mod change;
-mod change_password;
 mod document;
 mod edit;
 mod forgotten_password;
@@ -14,17 +13,14 @@ mod list;
 mod mail_link;
 mod operators;
 mod permissions;
-mod quota;
 mod remove;
-mod remove_second_factor;
 mod revocation;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use accept::join_invited;
 pub use accept::{AcceptRequest, LinkInfo, accept, inspect_link};
-pub use change::{UserUpdate, change};
-pub use change_password::change_password;
+pub use change::{UserUpdate, change, change_password};
 pub(crate) use document::{authorise_detach, authorise_put};
 pub use forgotten_password::send_reset_links;
 pub use invite::{IssuedLink, invite, list_invitations, reset_password, withdraw};
@@ -32,6 +28,5 @@ pub use list::{UserState, UserView, list};
 pub use mail_link::mail_link;
 pub use operators::{an_operator_can_sign_in, create_operator, set_operator_password};
 pub(crate) use permissions::is_creator_authorised;
-pub use remove::remove;
-pub use remove_second_factor::{remove_operators_second_factor, remove_second_factor};
+pub use remove::{remove, remove_operators_second_factor, remove_second_factor};
 pub(crate) use revocation::revoke_for_row;

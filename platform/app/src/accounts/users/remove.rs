@@ -1,9 +1,13 @@
+//! Removes a user, or a user's second factor.
+
 use serde_json::json;
-use yunling_domain::error_code::CONFLICT;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 
 use super::edit::{Edit, EditTarget, edit, user_doc, user_not_found};
 use super::permissions::ensure_can_change;
-use crate::auth::{Granted, ManageUsers};
+use crate::accounts::sign_in::drop_second_factor;
+use crate::auth::{Granted, ManageUsers, Operator};
 use crate::config::stored::Owner;
 use crate::{App, AppError};
 
@@ -28,4 +32,36 @@ pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Re
         Ok(Edit { doc: None, action: "user.remove", detail, keep_session: None, used_link: None })
     })
     .await
+}
+
+/// Removes a user's lost second factor. They sign in with only their password until they set up
+/// another.
+///
+/// # Errors
+/// `NOT_FOUND`; `SCOPE_MISSING` if the user has permissions that the caller lacks.
+pub async fn remove_second_factor(
+    app: &App,
+    caller: &Granted<ManageUsers>,
+    email: &str,
+) -> Result<(), AppError> {
+    let directory = app.directory();
+    let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
+    ensure_can_change(caller.scopes(), user.role)?;
+    drop_second_factor(app, user, caller.actor()).await
+}
+
+/// Removes the second factor of a platform operator, whom no account manages.
+///
+/// # Errors
+/// `NOT_FOUND`.
+pub async fn remove_operators_second_factor(
+    app: &App,
+    operator: &Operator,
+    email: &str,
+) -> Result<(), AppError> {
+    let (directory, platform) = (app.directory(), AccountId::new(""));
+    let user = directory.user(&platform, email).ok_or_else(|| {
+        AppError::new(NOT_FOUND).with_detail("no operator has this email address")
+    })?;
+    drop_second_factor(app, user, operator.actor()).await
 }

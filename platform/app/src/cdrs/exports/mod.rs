@@ -16,7 +16,6 @@ mod open;
 mod order;
 mod pages;
 mod push;
-mod reopen;
 mod schedule;
 mod stalls;
 mod worker;
@@ -26,13 +25,13 @@ pub use link::{check as check_link, for_caller as link_for};
 pub use open::{Download, find_by_link, open, open_for_caller};
 pub use order::{ExportRequest, cancel, get, list, order};
 pub(crate) use push::{MAX_RECORDS, batch, by_application, url as push_url};
-pub(crate) use reopen::reopen;
 pub use schedule::{
     ExportScheduleRequest, MAX_SCHEDULES, add as add_schedule, delete as delete_schedule, fire_due,
     list as list_schedules,
 };
 use stalls::StallTracker;
 use tokio::sync::Semaphore;
+pub(crate) use worker::reopen;
 pub use worker::{ExportPace, QUEUE, write_due};
 
 /// Limit on the exports that a node writes at once, which leaves disk and CPU for calls.

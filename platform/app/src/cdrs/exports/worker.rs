@@ -9,11 +9,11 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::exports::platform_side::ExportEnd;
 use yunling_store::cdrs::exports::{Export, ExportFormat, LeaseHolder, Progress, platform_side};
 use yunling_store::jobs::JobInfo;
-use yunling_store::{Lane, StoreError, attempts, cdrs, deliveries};
+use yunling_store::{ConnectionTrait, Lane, StoreError, attempts, cdrs, deliveries};
 
 use super::{file, notify, push};
-use crate::App;
-use crate::jobs::{self, AttemptError, JobError};
+use crate::jobs::{AttemptError, JobError};
+use crate::{App, jobs};
 
 /// How long a silent worker is assumed to be alive.
 const LEASE_MS: i64 = 30_000;
@@ -322,4 +322,16 @@ pub(super) async fn save_progress(
             Box::pin(async move { platform_side::save_progress(tx, &id, &holder, &progress).await })
         })
         .await
+}
+
+/// Makes an export due again when an operator retries it. Ignores other kinds of work.
+pub(crate) async fn reopen(
+    tx: &impl ConnectionTrait,
+    work: &JobInfo,
+    now: Micros,
+) -> Result<(), StoreError> {
+    if work.queue == QUEUE && !work.subject.is_empty() {
+        platform_side::reopen(tx, &work.subject, now).await?;
+    }
+    Ok(())
 }

@@ -1,12 +1,17 @@
 //! An account's do-not-call list. Its notices, batches and campaigns skip listed numbers.
 
-pub mod add;
-pub mod list;
-pub mod remove;
 pub mod upload;
 
-use crate::AppError;
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::accounts::audit;
+use yunling_store::accounts::audit::AuditEntry;
+use yunling_store::compliance::do_not_call;
+use yunling_store::compliance::do_not_call::DoNotCallEntry;
+use yunling_store::{Lane, Page, PageRequest, StoreError};
+
+use crate::auth::{Granted, ReadCalls, SendNotices};
 use crate::requests::fields::parse_dialable_number;
+use crate::{App, AppError};
 
 const MAX_NOTE_CHARS: usize = 200;
 
@@ -21,6 +26,104 @@ fn parse_number(field: &str, text: &str) -> Result<String, AppError> {
 /// Trims and truncates a note, and removes NUL characters.
 fn clean_note(text: &str) -> String {
     text.trim().chars().filter(|c| *c != '\0').take(MAX_NOTE_CHARS).collect()
+}
+
+/// Returns one page of the list, newest first, optionally filtered to one `number`.
+///
+/// # Errors
+/// `BAD_NUMBER`; `BAD_PARAMETER` for an invalid cursor.
+pub async fn list_numbers(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    number: Option<&str>,
+    page: &PageRequest,
+) -> Result<Page<DoNotCallEntry>, AppError> {
+    let number = number.map(|text| parse_number("number", text)).transpose()?;
+    let reader = app.store().reader();
+    Ok(do_not_call::list(reader, caller.account(), number.as_deref(), page).await?)
+}
+
+/// Adds a number and returns whether it is new. An existing entry is unchanged. Once this returns,
+/// the account dials the number only for calls that the callee requests.
+///
+/// # Errors
+/// `BAD_NUMBER`.
+pub async fn add_number(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    number: &str,
+    text: &str,
+) -> Result<bool, AppError> {
+    let now = app.clock().now();
+    let number = parse_number("number", number)?;
+    let listed = DoNotCallEntry {
+        number: number.clone(),
+        note: clean_note(text),
+        added_by: caller.actor().to_owned(),
+        added_at: now,
+    };
+    let entry = AuditEntry {
+        at: now,
+        account: caller.account().clone(),
+        actor: caller.actor().to_owned(),
+        action: "do_not_call.add".to_owned(),
+        object: format!("do_not_call/{number}"),
+        detail: serde_json::json!({ "note": listed.note }),
+    };
+    let account = caller.account().clone();
+    let added = app
+        .store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                let added = do_not_call::add(tx, &account, &[listed], now).await?;
+                if added > 0 {
+                    audit::append(tx, &entry).await?;
+                }
+                Ok::<_, StoreError>(added)
+            })
+        })
+        .await?;
+    app.wake().dispatcher();
+    Ok(added > 0)
+}
+
+/// Removes a number. Campaign rows that were closed because it was listed stay closed.
+///
+/// # Errors
+/// `BAD_NUMBER`; `NOT_FOUND` if the number is not listed.
+pub async fn remove_number(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    number: &str,
+) -> Result<(), AppError> {
+    let number = parse_number("number", number)?;
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: caller.account().clone(),
+        actor: caller.actor().to_owned(),
+        action: "do_not_call.remove".to_owned(),
+        object: format!("do_not_call/{number}"),
+        detail: serde_json::json!({}),
+    };
+    let account = caller.account().clone();
+    let removed = app
+        .store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                let removed = do_not_call::remove(tx, &account, &number).await?;
+                if removed {
+                    audit::append(tx, &entry).await?;
+                }
+                Ok::<_, StoreError>(removed)
+            })
+        })
+        .await?;
+    if removed {
+        return Ok(());
+    }
+    Err(AppError::new(NOT_FOUND).with_detail("the number is not on the list"))
 }
 
 #[cfg(test)]

@@ -13,18 +13,18 @@ async fn adds_and_removes_numbers_in_any_format() {
     let world = World::open().await;
     let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
     let app = &world.app;
-    assert!(add::add_number(app, &editor, "138 0010 0001", " asked us by mail ").await.unwrap());
-    assert!(!add::add_number(app, &editor, "+8613800100001", "again").await.unwrap());
-    let found = list::list_numbers(app, &reader, Some("013800100001"), &PAGE).await.unwrap().rows;
+    assert!(add_number(app, &editor, "138 0010 0001", " asked us by mail ").await.unwrap());
+    assert!(!add_number(app, &editor, "+8613800100001", "again").await.unwrap());
+    let found = list_numbers(app, &reader, Some("013800100001"), &PAGE).await.unwrap().rows;
     assert_eq!(found.len(), 1);
     assert_eq!(
         (found[0].number.as_str(), found[0].note.as_str()),
         ("+8613800100001", "asked us by mail")
     );
-    remove::remove_number(app, &editor, "0086 13800100001").await.unwrap();
-    let again = remove::remove_number(app, &editor, "13800100001").await.unwrap_err();
+    remove_number(app, &editor, "0086 13800100001").await.unwrap();
+    let again = remove_number(app, &editor, "13800100001").await.unwrap_err();
     assert_eq!(again.code, NOT_FOUND);
-    let invalid = add::add_number(app, &editor, "x", "").await.unwrap_err();
+    let invalid = add_number(app, &editor, "x", "").await.unwrap_err();
     assert_eq!((invalid.code, invalid.field.as_deref()), (BAD_NUMBER, Some("number")));
 }
 
@@ -33,7 +33,7 @@ async fn upload_accepts_or_rejects_each_line() {
     let world = World::open().await;
     let (editor, reader) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
     let app = &world.app;
-    add::add_number(app, &editor, "13800100001", "").await.unwrap();
+    add_number(app, &editor, "13800100001", "").await.unwrap();
     let mut file =
         String::from("number,note\n13800100001,x\n13800100002,\"by mail, twice\"\nabc\n");
     for n in 0..1_200 {
@@ -43,7 +43,7 @@ async fn upload_accepts_or_rejects_each_line() {
     let uploaded = upload::upload_numbers(app, &editor, file.into_bytes().into()).await.unwrap();
     assert_eq!((uploaded.added, uploaded.known, uploaded.rejected), (1_201, 1, 2));
     assert_eq!(uploaded.reasons.iter().map(|(line, _)| *line).collect::<Vec<_>>(), [1, 4]);
-    let found = list::list_numbers(app, &reader, Some("13800100002"), &PAGE).await.unwrap().rows;
+    let found = list_numbers(app, &reader, Some("13800100002"), &PAGE).await.unwrap().rows;
     assert_eq!(found[0].note, "by mail, twice");
     let error =
         upload::upload_numbers(app, &editor, vec![0xff, 0xff, 0xff].into()).await.unwrap_err();
@@ -78,7 +78,7 @@ async fn every_number_of_an_untidy_file_is_listed() {
         );
     }
     let page = PageRequest { limit: 100, ..PAGE };
-    let listed = list::list_numbers(&world.app, &reader, None, &page).await.unwrap().rows;
+    let listed = list_numbers(&world.app, &reader, None, &page).await.unwrap().rows;
     assert_eq!(listed.iter().filter(|entry| entry.number.starts_with("+861380100")).count(), 39);
 
     let one_line: String = (0..1_000).map(|n| format!("139{:08},", n / 2)).collect();

@@ -11,7 +11,7 @@ use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
 use super::Directory;
 use super::build::unseal_secrets;
-use crate::config::documents::{Fields, ResourceKind, SecretName};
+use crate::config::documents::{AgentDoc, AgentNumber, Fields, ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{Fingerprint, Keyring, PasswordHash, PlainSecret};
 
@@ -131,4 +131,26 @@ fn add_one(
         _ => {}
     }
     Ok(())
+}
+
+/// An account's agents, keyed by `pstn_number` in stored form. An agent who is "offline on duty" is
+/// reached on this number (RESOLUTIONS, click-to-dial from a CRM page).
+#[derive(Debug, Default)]
+pub struct AgentPhones(HashMap<String, Vec<AgentNumber>>);
+
+impl AgentPhones {
+    pub(super) fn add(&mut self, agent: AgentDoc) {
+        if let Some(phone) = agent.pstn_number {
+            self.0.entry(phone.0.0.stored()).or_default().push(agent.number.0);
+        }
+    }
+
+    /// Returns the agent at a stored number. Returns `None` if several agents share it, because a
+    /// guess could attribute calls to the wrong agent.
+    pub fn agent_at(&self, number: &str) -> Option<&AgentNumber> {
+        match self.0.get(number)?.as_slice() {
+            [only] => Some(only),
+            _ => None,
+        }
+    }
 }

@@ -2,7 +2,6 @@
 //! call path never queries the database for it. A running call keeps the snapshot that it started
 //! with.
 
-mod agent_phones;
 mod allowed_addresses;
 mod build;
 mod centre;
@@ -13,9 +12,8 @@ mod read;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-pub use agent_phones::AgentPhones;
 pub use allowed_addresses::AllowedAddresses;
-pub use centre::{AgentSecrets, InboundNumber, compile};
+pub use centre::{AgentPhones, AgentSecrets, InboundNumber, compile};
 pub use media_cache::{Audio, MediaCache};
 pub use model::{
     Account, Application, Credential, CredentialKind, MediaRef, RegisterAs, Trunk, TrunkLogin, User,

@@ -3,7 +3,7 @@
 use yunling_domain::RequestId;
 use yunling_store::batches::{self};
 
-use super::get::{BatchView, view};
+use super::query::{BatchView, view};
 use crate::auth::{Granted, SendNotices};
 use crate::requests::control;
 use crate::{App, AppError};

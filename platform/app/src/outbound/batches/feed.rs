@@ -1,20 +1,20 @@
 //! Queues the next numbers of each batch for the dispatcher, adds up results and finishes batches.
 //! All state is in the database, so a crash between two steps neither loses nor repeats work.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
-use yunling_domain::batch::{self, Backlog, CANCELLED_RULE, RATE_WINDOW_MS};
+use yunling_domain::batch::{Backlog, CANCELLED_RULE, RATE_WINDOW_MS};
 use yunling_domain::policy::Rule;
-use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros};
-use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, batch};
+use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::batches::platform_side::{
-    LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers,
+    LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers, upcoming,
 };
 use yunling_store::batches::{Batch, BatchNumber, BatchState};
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, Lane, StoreError, attempts};
 
-use super::caller_ids::CallerIds;
 use crate::App;
+use crate::compliance::caller_id_pools;
 use crate::outbound::batches;
 
 /// The number of a batch's results that one write adds up.
@@ -246,5 +246,41 @@ async fn add_up_batch(
         if added < u64::from(RESULTS_PER_WRITE) {
             return Ok(());
         }
+    }
+}
+
+/// Stored caller IDs by callee, for the next numbers of a batch that uses a pool.
+#[derive(Default)]
+struct CallerIds(HashMap<String, String>);
+
+impl CallerIds {
+    /// Runs before the feed's transaction, so that reading call history does not hold the writer.
+    async fn choose(app: &App, batch: &Batch, count: u32) -> Result<Self, StoreError> {
+        let mut chosen = Self::default();
+        let (Some(pool), BatchState::Running) = (&batch.from_pool, batch.state) else {
+            return Ok(chosen);
+        };
+        // Another node may have just added the pool.
+        app.refresh_in_cluster().await?;
+        let directory = app.directory();
+        let Some(account) = directory.account(&batch.account) else { return Ok(chosen) };
+        let Some(application) = account.applications.get(&batch.application) else {
+            return Ok(chosen);
+        };
+        for callee in upcoming(app.store().reader(), batch, count).await? {
+            if let Ok(to) = Number::parse_dialable(&callee)
+                && let Some(from) =
+                    caller_id_pools::choose(app, account, application, pool, &to).await?
+            {
+                chosen.0.insert(callee, from.stored());
+            }
+        }
+        Ok(chosen)
+    }
+
+    /// If another node took the expected callees first, later ones still get a number from the
+    /// pool.
+    fn for_callee(&self, callee: &str) -> Option<String> {
+        self.0.get(callee).or_else(|| self.0.values().next()).cloned()
     }
 }

@@ -6,8 +6,8 @@ use yunling_domain::{Micros, RequestId};
 use yunling_store::campaigns::platform_side::advance_schedule;
 use yunling_store::campaigns::{self, Campaign, CampaignState, CampaignTransition};
 
-use super::get::{CampaignView, view};
 use super::not_found;
+use super::query::{CampaignView, view};
 use super::recur::next_fire_time;
 use crate::auth::{Granted, SendNotices};
 use crate::requests::control;

@@ -10,7 +10,7 @@ use yunling_store::requests::{self, NewRequest};
 
 use super::FINISHED_URL_KEY;
 use super::definition::{self, CampaignDefinition};
-use super::get::{CampaignView, view};
+use super::query::{CampaignView, view};
 use crate::auth::{Granted, SendNotices};
 use crate::config::directory::Application;
 use crate::outbound::notices;

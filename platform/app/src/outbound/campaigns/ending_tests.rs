@@ -114,10 +114,11 @@ async fn a_campaign_is_retained_as_long_as_its_cdrs() {
     assert_eq!(crate::cdrs::expire(&world.app).await.unwrap(), 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 1);
     assert_eq!(expire::expire_campaigns(&world.app).await.unwrap(), 0);
-    let gone = get::get_campaign(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap_err();
+    let gone =
+        query::get_campaign(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap_err();
     assert_eq!(gone.code, NOT_FOUND);
     assert_eq!(view_of(&world, &running).await.progress.dispatched, 1, "what goes on stays");
-    let page = list::list_campaigns(&world.app, &world.caller(), None, &PAGE).await.unwrap();
+    let page = query::list_campaigns(&world.app, &world.caller(), None, &PAGE).await.unwrap();
     assert_eq!(page.rows.len(), 1);
 }
 
@@ -152,7 +153,7 @@ async fn notice(world: &World, to: &str) -> Result<notices::submit::AcceptedCall
 async fn do_not_call_blocks_notices_but_not_captchas() {
     let world = World::open().await;
     let caller = world.caller::<SendNotices>();
-    do_not_call::add::add_number(&world.app, &caller, "+86 138 0010 0001", "").await.unwrap();
+    do_not_call::add_number(&world.app, &caller, "+86 138 0010 0001", "").await.unwrap();
     let error = notice(&world, "13800100001").await.unwrap_err();
     assert_eq!(error.code, DO_NOT_CALL);
     notice(&world, "13800100002").await.unwrap();
@@ -161,7 +162,7 @@ async fn do_not_call_blocks_notices_but_not_captchas() {
     notices::submit_captcha(&world.app, &caller, &captcha, RequestMetadata::default())
         .await
         .unwrap();
-    do_not_call::remove::remove_number(&world.app, &caller, "13800100001").await.unwrap();
+    do_not_call::remove_number(&world.app, &caller, "13800100001").await.unwrap();
     notice(&world, "13800100001").await.unwrap();
 }
 

@@ -9,13 +9,11 @@ mod definition;
 mod ending_tests;
 pub mod expire;
 pub mod feed;
-pub mod get;
-pub mod list;
 mod pacing;
 pub mod plan;
 pub mod prepare_call;
-pub mod preview_list;
-pub mod preview_message;
+pub mod preview;
+pub mod query;
 #[cfg(test)]
 mod queue_tests;
 mod recur;

@@ -12,7 +12,7 @@ use yunling_store::campaigns::{self, Campaign, DueNumber};
 
 use super::change::first_fire;
 use super::feed::{DecisionInputs, effective_rules, load_pool};
-use super::{get, not_found};
+use super::{not_found, query};
 use crate::auth::{Granted, ReadCalls};
 use crate::config::directory::Application;
 use crate::{App, AppError};
@@ -81,7 +81,7 @@ pub async fn plan_campaign(
     caller: &Granted<ReadCalls>,
     id: &RequestId,
 ) -> Result<DryRun, AppError> {
-    let campaign = get::get_campaign(app, caller, id).await?.progress.campaign;
+    let campaign = query::get_campaign(app, caller, id).await?.progress.campaign;
     let directory = app.directory();
     let application = directory.application(caller.account(), &campaign.application).cloned();
     let (now, rules) = (plan_time(&campaign, app.clock().now()), effective_rules(app, &campaign));

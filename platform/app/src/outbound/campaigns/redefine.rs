@@ -10,8 +10,8 @@ use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use super::change::first_fire;
 use super::definition::{self, CampaignDefinition, ValidDefinition};
-use super::get::{CampaignView, view};
 use super::not_found;
+use super::query::{CampaignView, view};
 use crate::auth::{Granted, SendNotices};
 use crate::outbound::notices;
 use crate::requests::fields::FieldText;

@@ -5,7 +5,7 @@ use yunling_domain::campaign::CallResult;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT};
 
 use super::change::CampaignAction;
-use super::get::CampaignView;
+use super::query::CampaignView;
 use super::tests::{
     DAY_MS, apply_action, create_draft, definition, end_call, list_of, open_attempts, retry,
     run_feed, start_campaign, view_of,

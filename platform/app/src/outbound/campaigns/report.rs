@@ -7,7 +7,7 @@ use yunling_store::campaigns::{
 };
 use yunling_store::{MAX_PAGE_SIZE, StoreError};
 
-use super::{get, not_found};
+use super::{not_found, query};
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
 
@@ -76,7 +76,7 @@ pub async fn get_report(
     id: &RequestId,
 ) -> Result<CampaignResults, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
-    let progress = get::get_campaign(app, caller, id).await?.progress;
+    let progress = query::get_campaign(app, caller, id).await?.progress;
     let outcomes = campaigns::outcomes(reader, account, id).await?;
     let hours = campaigns::hourly_stats(reader, account, id).await?;
     Ok(CampaignResults { progress, outcomes, hours })

@@ -26,7 +26,7 @@ async fn end_open_calls(world: &World, id: &RequestId, first: CallResult) {
     end_calls(world, attempts, CallResult::Confirmed, None).await;
 }
 
-fn count(view: &get::CampaignView, result: NumberResult) -> u32 {
+fn count(view: &query::CampaignView, result: NumberResult) -> u32 {
     view.progress.campaign.count(result)
 }
 

@@ -17,8 +17,8 @@ use yunling_store::campaigns::{CampaignState, ListCounts, ListMode};
 
 use super::change::{self, CampaignAction};
 use super::feed::{self, CampaignFeedReport};
-use super::get::CampaignView;
 use super::plan::DryRunOutcome;
+use super::query::CampaignView;
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::conversations::finish::{ConversationFacts, LegRecord};
@@ -96,7 +96,7 @@ pub(super) async fn apply_action(
 }
 
 pub(super) async fn view_of(world: &World, id: &RequestId) -> CampaignView {
-    get::get_campaign(&world.app, &world.caller::<ReadCalls>(), id).await.unwrap()
+    query::get_campaign(&world.app, &world.caller::<ReadCalls>(), id).await.unwrap()
 }
 
 pub(super) async fn run_feed(world: &World) -> CampaignFeedReport {
@@ -436,7 +436,7 @@ async fn caps_and_do_not_call_apply_across_campaigns() {
     let second = start_campaign(&world, &capped, &list_of(3)).await;
     assert_eq!(run_feed(&world).await.queued, 1, "two of them have had their call of the day");
     let write_caller = world.caller::<SendNotices>();
-    crate::compliance::do_not_call::add::add_number(&world.app, &write_caller, "13800000002", "")
+    crate::compliance::do_not_call::add_number(&world.app, &write_caller, "13800000002", "")
         .await
         .unwrap();
     let attempts = open_attempts(&world, &second).await.pop().unwrap();
@@ -465,7 +465,7 @@ async fn a_dry_run_reports_outcomes_and_changes_nothing() {
     let list = "number,amount\n13800000001,1\n13800000002,1\n+442071234567,1\n+85221234567,1\n";
     let id = create_draft(&world, &definition(), list).await;
     let (write_caller, read_caller) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
-    crate::compliance::do_not_call::add::add_number(&world.app, &write_caller, "13800000002", "")
+    crate::compliance::do_not_call::add_number(&world.app, &write_caller, "13800000002", "")
         .await
         .unwrap();
     let plan = plan::plan_campaign(&world.app, &read_caller, &id).await.unwrap();
@@ -503,7 +503,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     let runs = async |count: usize| {
         let read_caller = world.caller::<ReadCalls>();
         let found =
-            list::list_campaigns(&world.app, &read_caller, Some(&id), &page).await.unwrap().rows;
+            query::list_campaigns(&world.app, &read_caller, Some(&id), &page).await.unwrap().rows;
         assert_eq!(found.len(), count);
         found
     };

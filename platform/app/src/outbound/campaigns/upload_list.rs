@@ -69,7 +69,7 @@ pub(super) async fn parse_list(
     id: &RequestId,
     file: ListFile,
 ) -> Result<(Roster, CampaignContents), AppError> {
-    let view = super::get::view(app, caller, id).await?;
+    let view = super::query::view(app, caller, id).await?;
     let directory = app.directory();
     let application = directory
         .application(caller.account(), &view.progress.campaign.application)

@@ -6,7 +6,7 @@ use yunling_store::config::resources;
 use yunling_store::config::resources::NewResource;
 use yunling_store::{Lane, StoreError};
 
-use super::view::parse_stored;
+use super::query::parse_stored;
 use super::{ResourceEditor, ResourceView, get, permissions};
 use crate::accounts::users;
 use crate::config::documents::ResourceKind;

@@ -3,18 +3,14 @@
 //! A change here replaces the stored document but not its owner, so a file's next `apply` merges
 //! three ways: the change stays, unless the file changed the same field, which is a conflict.
 
-mod audio_file;
 mod create;
 mod delete;
 mod detach;
-mod get;
-mod list;
 mod permissions;
 mod put;
-mod quota;
+mod query;
 mod sub_accounts;
 mod submitted;
-mod view;
 mod yaml;
 
 use std::sync::Arc;
@@ -22,11 +18,9 @@ use std::sync::Arc;
 pub use create::{CreateOutcome, create};
 pub use delete::delete;
 pub use detach::detach;
-pub use get::get;
-pub use list::list;
 pub use put::{PutOutcome, plan, put};
+pub use query::{ResourceView, get, list};
 pub use submitted::SubmittedDocument;
-pub use view::ResourceView;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_store::config::resources::Resource;
 

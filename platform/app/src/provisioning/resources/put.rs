@@ -1,19 +1,24 @@
+//! Creates or replaces a resource, or plans doing so.
+
+use serde_json::Value;
 use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
 use yunling_store::StoreError;
+use yunling_store::config::{media_blobs, resources};
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, lookup};
 
 use super::{
-    Area, MAX_TRIES, ResourceEditor, ResourceView, SubmittedDocument, audio_file,
-    concurrent_change, get, permissions, quota,
+    Area, MAX_TRIES, ResourceEditor, ResourceView, SubmittedDocument, concurrent_change, get,
+    permissions,
 };
 use crate::accounts::users;
 use crate::config::directory;
-use crate::config::documents::{DocumentFile, Resource, ResourceKind, SecretName};
+use crate::config::documents::{DocumentFile, MediaDoc, Resource, ResourceKind, SecretName};
+use crate::media::import::UploadPermit;
 use crate::provisioning::apply;
 use crate::provisioning::apply::{Action, ApplyError, Plan, PlanOptions, Step};
 use crate::requests::condition::Precondition;
 use crate::secrets::PlainSecret;
-use crate::{App, AppError};
+use crate::{App, AppError, media};
 
 /// The result of a PUT.
 #[derive(Debug)]
@@ -132,9 +137,7 @@ pub async fn plan(
             require_stored_secrets(resource, stored.as_ref())?;
             match editor.reader.area {
                 Area::Users => users::authorise_put(app, &editor.scopes, resource).await?,
-                Area::Media => {
-                    upload_permits.extend(audio_file::load_original(app, resource).await?)
-                }
+                Area::Media => upload_permits.extend(load_original(app, resource).await?),
                 Area::Platform | Area::Account | Area::SubAccounts => {}
             }
         }
@@ -146,7 +149,7 @@ pub async fn plan(
                 reject_rotation(step)?;
             }
             if stored.is_none() {
-                quota::check_create(app, editor, kind, key).await?;
+                permissions::check_create(app, editor, kind, key).await?;
             }
             return Ok(plan);
         }
@@ -183,4 +186,37 @@ fn reject_rotation(step: &Step) -> Result<(), AppError> {
         }
         None => Ok(()),
     }
+}
+
+/// Loads the original file if it must be imported again at another loudness. In that case, returns
+/// an upload permit to hold until the import is done.
+///
+/// # Errors
+/// `OVERLOADED` if no permit is free. `BAD_PARAMETER` if the account has no such file: files are
+/// stored once for all accounts, and knowing the hash must not give access to another account's
+/// file.
+async fn load_original(
+    app: &App,
+    submitted: &mut Resource,
+) -> Result<Option<UploadPermit>, AppError> {
+    let fields = Value::Object(submitted.doc.clone());
+    let wanted: MediaDoc = serde_json::from_value(fields).map_err(|_| unknown_hash())?;
+    let (reader, kind) = (app.store().reader(), ResourceKind::Media.as_str());
+    let rows = resources::list_for_account(reader, kind, &submitted.account).await?;
+    let docs = rows.into_iter().filter_map(media::query::parse_row).map(|(_, doc)| doc);
+    let matching: Vec<MediaDoc> = docs.filter(|doc| doc.sha256 == wanted.sha256).collect();
+    let first = matching.first().ok_or_else(unknown_hash)?;
+    if matching.iter().any(|doc| doc.stored_name() == wanted.stored_name()) {
+        return Ok(None);
+    }
+    let permit = app.import_capacity().try_acquire()?;
+    let found = media_blobs::get(reader, &first.stored_name()).await?;
+    submitted.blob = found.map(|found| found.original.into());
+    Ok(Some(permit))
+}
+
+fn unknown_hash() -> AppError {
+    let detail =
+        "no audio file has this hash: upload it to the media library, or use `yunling apply`";
+    AppError::field(BAD_PARAMETER, "sha256", detail)
 }

@@ -1,7 +1,6 @@
 //! Decodes an uploaded number list as spreadsheets save it: UTF-8, GB18030 (GBK, Excel's "CSV" on
 //! Chinese Windows) or UTF-16. An .xlsx workbook is converted to CSV.
 
-mod preview;
 #[cfg(test)]
 mod properties;
 mod workbook;
@@ -10,8 +9,8 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
-pub use preview::ImportPreview;
-pub(crate) use preview::{PREVIEW_REASONS, PREVIEW_ROWS};
+use yunling_domain::campaign::{Entry, Roster};
+use yunling_domain::csv::Column;
 use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::multipart;
@@ -106,6 +105,44 @@ fn decode(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
                         as CSV UTF-8";
         invalid(expected)
     })
+}
+
+/// How many accepted rows a preview shows.
+pub(crate) const PREVIEW_ROWS: usize = 5;
+/// How many rejected rows a preview shows.
+pub(crate) const PREVIEW_REASONS: usize = 100;
+
+/// A file as an import would read it. The target list is not consulted.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ImportPreview {
+    /// The detected columns; none for a do-not-call file without a header.
+    pub columns: Vec<Column>,
+    /// The first numbers in national form, each with its spoken contents or its note.
+    pub rows: Vec<(String, Vec<String>)>,
+    /// Distinct valid numbers.
+    pub numbers: u64,
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
+    /// Rejected rows.
+    pub rejected: u64,
+    /// The line and reason of the first rejected rows.
+    pub reasons: Vec<(u32, String)>,
+}
+
+impl ImportPreview {
+    /// `texts` returns the values to show beside a number.
+    pub(crate) fn from_roster(roster: Roster, texts: impl Fn(&Entry) -> Vec<String>) -> Self {
+        let row = |entry: &Entry| (entry.number.national().to_owned(), texts(entry));
+        let reasons = roster.rejected.iter().take(PREVIEW_REASONS);
+        Self {
+            rows: roster.entries.iter().take(PREVIEW_ROWS).map(row).collect(),
+            numbers: roster.entries.len() as u64,
+            duplicates: roster.duplicates.into(),
+            rejected: roster.rejected.len() as u64,
+            reasons: reasons.map(|row| (row.line, row.reason.clone())).collect(),
+            columns: roster.columns,
+        }
+    }
 }
 
 #[cfg(test)]

@@ -6,17 +6,20 @@
 
 mod compose;
 mod identify;
-mod list;
 mod rate_limit;
 mod writer;
 
-pub use list::list_requests as list;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 pub use writer::{expire, run_writer};
 use yunling_domain::Micros;
+use yunling_store::requests::api_requests;
+use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter, MAX_SCANNED_ROWS};
+use yunling_store::{Page, PageRequest};
 
+use crate::auth::{Granted, ReadAudit};
 use crate::secrets::PlainSecret;
+use crate::{App, AppError};
 
 /// A few seconds of a busy node's requests. Further ones are dropped and counted.
 const QUEUE_CAPACITY: usize = 4_096;
@@ -67,4 +70,19 @@ impl RequestLog {
 
 fn count_dropped(reason: &'static str, count: u64) {
     metrics::counter!("yunling_request_log_dropped_total", "why" => reason).increment(count);
+}
+
+/// Returns one page of the account's logged requests that match the filter, newest first. Each page
+/// scans a limited number of rows, so a short or empty page may still have a next one.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadAudit>,
+    filter: &ApiRequestFilter,
+    page: &PageRequest,
+) -> Result<Page<ApiRequest>, AppError> {
+    let (reader, account) = (app.store().reader(), caller.account());
+    Ok(api_requests::list(reader, account, filter, page, MAX_SCANNED_ROWS).await?)
 }

@@ -2,7 +2,7 @@
 
 use poem_openapi::{Enum, Object};
 use yunling_app::AppError;
-use yunling_app::outbound::campaigns::get::CampaignView;
+use yunling_app::outbound::campaigns::query::CampaignView;
 use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryInput, WindowInput};
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};

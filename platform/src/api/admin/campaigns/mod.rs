@@ -16,7 +16,7 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::outbound::campaigns::change::CampaignAction;
 use yunling_app::outbound::campaigns::{
-    change, create, get, list, plan, preview_list, preview_message, redefine, report, upload_list,
+    change, create, plan, preview, query, redefine, report, upload_list,
 };
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
@@ -121,7 +121,7 @@ impl CampaignsApi {
     ) -> Result<Json<CampaignPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
         let parent = run_of.0.map(RequestId::new);
-        let found = list::list_campaigns(&app, &caller.0, parent.as_ref(), &page).await?;
+        let found = query::list_campaigns(&app, &caller.0, parent.as_ref(), &page).await?;
         Ok(Json(CampaignPage {
             campaigns: found.rows.iter().map(CampaignSummary::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -146,7 +146,7 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
-        let view = get::get_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
+        let view = query::get_campaign(&app, &caller.0, &RequestId::new(campaign_id.0)).await?;
         Ok(Json(view.into()))
     }
 
@@ -249,7 +249,7 @@ impl CampaignsApi {
     ) -> Result<Json<ListPreview>, Problem> {
         let id = RequestId::new(campaign_id.0);
         let (file, _permit) = body.read(&app, caller.0.account()).await?;
-        Ok(Json(preview_list::preview_list(&app, &caller.0, &id, file).await?.into()))
+        Ok(Json(preview::preview_list(&app, &caller.0, &id, file).await?.into()))
     }
 
     /// Play a campaign's message
@@ -272,7 +272,7 @@ impl CampaignsApi {
         body: JsonBody<CampaignSample>,
     ) -> Result<AudioResponse, Problem> {
         let id = RequestId::new(campaign_id.0);
-        let wav = preview_message::preview_message(&app, &caller.0, &id, &body.0.variables).await?;
+        let wav = preview::preview_message(&app, &caller.0, &id, &body.0.variables).await?;
         Ok(AudioResponse::Wav(Binary(wav)))
     }
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use poem_openapi::{Enum, Object};
-use yunling_app::outbound::campaigns::get::CampaignView;
 use yunling_app::outbound::campaigns::plan::{DryRun, DryRunNumber, DryRunOutcome};
+use yunling_app::outbound::campaigns::query::CampaignView;
 use yunling_app::outbound::campaigns::report::{CampaignResults, state_name};
 use yunling_domain::campaign::{CallResult, NumberResult};
 use yunling_domain::i18n;

@@ -7,7 +7,7 @@ use poem_openapi::types::Any;
 use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
 use yunling_app::auth::ReadCalls;
-use yunling_app::cdrs::get_call::CallView;
+use yunling_app::cdrs::CallView;
 use yunling_app::{App, AppError, cdrs, conversations};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 use yunling_domain::event::ConversationEvent;
@@ -308,7 +308,7 @@ impl CallsApi {
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let event_log = cdrs::get_call::event_log(&app, &caller.0, &id).await?;
+        let event_log = cdrs::event_log(&app, &caller.0, &id).await?;
         let events = event_log.iter().map(TimelineEvent::from_event).collect::<Result<_, _>>()?;
         let has_sip_trace = conversations::get_sip::has_stored_trace(&app, &caller.0, &id).await?;
         let sip = has_sip_trace.then(|| crate::api::admin::conversations::sip_path(&id));

@@ -7,7 +7,7 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::compliance::do_not_call::upload::UploadReport;
-use yunling_app::compliance::do_not_call::{add, list, remove, upload};
+use yunling_app::compliance::do_not_call::{self, upload};
 use yunling_domain::Number;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
 
@@ -134,7 +134,7 @@ impl DoNotCallApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<DoNotCallPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list::list_numbers(&app, &caller.0, number.0.as_deref(), &page).await?;
+        let found = do_not_call::list_numbers(&app, &caller.0, number.0.as_deref(), &page).await?;
         Ok(Json(DoNotCallPage {
             numbers: found.rows.into_iter().map(DoNotCall::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -159,7 +159,7 @@ impl DoNotCallApi {
         app: Data<&App>,
         body: JsonBody<NewDoNotCall>,
     ) -> Result<Json<AddedDoNotCall>, Problem> {
-        let added = add::add_number(&app, &caller.0, &body.0.number, &body.0.note).await?;
+        let added = do_not_call::add_number(&app, &caller.0, &body.0.number, &body.0.note).await?;
         Ok(Json(AddedDoNotCall { added }))
     }
 
@@ -221,7 +221,7 @@ impl DoNotCallApi {
         /// The phone number, in any format.
         number: Path<String>,
     ) -> Result<RemoveResponse, Problem> {
-        remove::remove_number(&app, &caller.0, &number.0).await?;
+        do_not_call::remove_number(&app, &caller.0, &number.0).await?;
         Ok(RemoveResponse::Removed)
     }
 }

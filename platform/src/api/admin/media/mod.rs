@@ -7,7 +7,7 @@ use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::payload::{Binary, Json};
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadMedia, WriteMedia};
-use yunling_app::media::get::MediaView;
+use yunling_app::media::MediaView;
 use yunling_app::media::import::MediaWarning;
 use yunling_app::media::upload::{Upload, UploadOutcome};
 use yunling_app::{App, media, provisioning};
@@ -337,7 +337,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<OriginalResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let file = media::preview::original(&app, &caller.0, &application, &media_name.0).await?;
+        let file = media::original(&app, &caller.0, &application, &media_name.0).await?;
         Ok(OriginalResponse::File(Binary(file), "attachment".to_owned()))
     }
 

@@ -1,4 +1,4 @@
-//! Lists, marks and deletes voicemail.
+//! The voicemail inbox: lists, marks and deletes messages.
 
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;

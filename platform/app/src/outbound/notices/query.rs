@@ -1,18 +1,36 @@
-//! Lists a request's ended calls by page, or the live call of a single-number request.
+//! Reads an account's requests and their calls.
 
 use yunling_domain::RequestId;
-use yunling_store::attempts::{self, AttemptState};
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::attempts::AttemptState;
 use yunling_store::cdrs::calls;
 use yunling_store::cdrs::calls::CallFilter;
-use yunling_store::{Page, PageRequest, RequestKind};
+use yunling_store::requests::Request;
+use yunling_store::{Page, PageRequest, RequestKind, attempts, requests};
 
 use crate::auth::{Granted, ReadCalls};
-use crate::cdrs::get_call::CallView;
+use crate::cdrs::CallView;
 use crate::compliance::number_privacy;
-use crate::outbound::notices;
 use crate::{App, AppError};
 
-/// Returns one page of a request's calls, newest first.
+/// Returns the request with this ID.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's request.
+pub async fn get(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    id: &RequestId,
+) -> Result<Request, AppError> {
+    let found = requests::get(app.store().reader(), caller.account(), id).await?;
+    let mut found = found
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail(format!("request {id} not found")))?;
+    number_privacy::mask_request(caller, &mut found);
+    Ok(found)
+}
+
+/// Returns one page of a request's ended calls, newest first, or the live call of a single-number
+/// request.
 ///
 /// # Errors
 /// `NOT_FOUND` if the account has no such request; `BAD_PARAMETER` for an invalid cursor.
@@ -22,7 +40,7 @@ pub async fn list_calls(
     request: &RequestId,
     page: &PageRequest,
 ) -> Result<Page<CallView>, AppError> {
-    let found = notices::get(app, caller, request).await?;
+    let found = get(app, caller, request).await?;
     let reader = app.store().reader();
     let is_bulk = matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign);
     // Read before the CDRs, so that a call that ends between the two reads is found there.

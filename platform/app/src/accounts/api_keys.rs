@@ -1,14 +1,17 @@
-//! Mints an API key. It works as its account's Basic password, and its scopes never exceed its
-//! creator's.
+//! Mints and revokes API keys.
+//!
+//! A key works as its account's Basic password, and its scopes never exceed its creator's.
 
 use std::collections::BTreeSet;
 
 use serde_json::json;
-use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MISSING_PARAMETER, SCOPE_MISSING};
-use yunling_store::StoreError;
+use yunling_domain::error_code::{
+    BAD_PARAMETER, CONFLICT, MISSING_PARAMETER, NOT_FOUND, SCOPE_MISSING,
+};
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::credentials::{Credential, CredentialKind};
 use yunling_store::accounts::{audit, credentials};
+use yunling_store::{Lane, StoreError};
 
 use crate::auth::{Granted, ManageKeys, Scope};
 use crate::config::directory::AllowedAddresses;
@@ -118,6 +121,41 @@ fn too_many_keys() -> AppError {
     AppError::new(CONFLICT).with_detail(format!(
         "the account has reached its limit of {MAX_ACTIVE_KEYS} active API keys: revoke one first"
     ))
+}
+
+/// Revokes the account's key with this ID. Idempotent.
+///
+/// # Errors
+/// `NOT_FOUND` if the account has no such key. The account token does not count as a key.
+pub async fn revoke_api_key(
+    app: &App,
+    caller: &Granted<ManageKeys>,
+    id: &str,
+) -> Result<(), AppError> {
+    if !credentials::has_key(app.store().reader(), caller.account(), id).await? {
+        return Err(AppError::new(NOT_FOUND).with_detail("API key not found"));
+    }
+    let now = app.clock().now();
+    let (account, id) = (caller.account().clone(), id.to_owned());
+    let entry = AuditEntry {
+        at: now,
+        account: account.clone(),
+        actor: caller.actor().to_owned(),
+        action: "api_key.revoke".to_owned(),
+        object: format!("api_key/{id}"),
+        detail: serde_json::json!({}),
+    };
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                credentials::revoke(tx, &account, &id, now).await?;
+                audit::append(tx, &entry).await
+            })
+        })
+        .await?;
+    app.reload_after_commit().await;
+    Ok(())
 }
 
 #[cfg(test)]

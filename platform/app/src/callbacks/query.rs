@@ -1,8 +1,9 @@
-//! Reads one callback delivery and its attempts.
+//! Reads an account's callback deliveries.
 
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
-use yunling_store::deliveries::{self, Delivery};
+use yunling_store::deliveries::{Delivery, DeliveryFilter};
+use yunling_store::{Page, PageRequest, deliveries};
 
 use crate::auth::{Granted, ReadDeliveries};
 use crate::{App, AppError};
@@ -20,4 +21,17 @@ pub async fn get(
     found.ok_or_else(|| {
         AppError::new(NOT_FOUND).with_detail(format!("callback delivery {id} not found"))
     })
+}
+
+/// Returns one page of the deliveries that match the filter, newest first.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadDeliveries>,
+    filter: &DeliveryFilter,
+    page: &PageRequest,
+) -> Result<Page<Delivery>, AppError> {
+    Ok(deliveries::list(app.store().reader(), caller.account(), filter, page).await?)
 }

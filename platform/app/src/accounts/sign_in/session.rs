@@ -1,4 +1,4 @@
-//! Sign-out.
+//! Lists and ends a user's sessions.
 
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
@@ -9,6 +9,15 @@ use yunling_store::{Lane, StoreError};
 
 use crate::auth::SignedIn;
 use crate::{App, AppError};
+
+/// Lists the caller's active sessions, newest first.
+///
+/// # Errors
+/// Database errors.
+pub async fn list_sessions(app: &App, signed_in: &SignedIn) -> Result<Vec<Session>, AppError> {
+    let (user, now) = (&signed_in.user, app.clock().now());
+    Ok(sessions::list(app.store().reader(), &user.account, &user.email, now).await?)
+}
 
 /// Ends one of the caller's sessions. Its access tokens stop working at once on this node, and
 /// within a second on others.

@@ -1,13 +1,18 @@
+//! Reads stored resources, as the API shows them.
+
 use std::collections::BTreeMap;
 
 use yunling_domain::Micros;
-use yunling_domain::error_code::INTERNAL;
+use yunling_domain::error_code::{INTERNAL, NOT_FOUND};
+use yunling_store::config::resources;
 use yunling_store::config::resources::Resource;
+use yunling_store::{Page, PageRequest};
 
-use crate::AppError;
+use super::{Area, ResourceReader, sub_accounts};
 use crate::config::documents::{Fields, ResourceKind, SecretName};
 use crate::config::stored::StoredDoc;
 use crate::secrets::Fingerprint;
+use crate::{App, AppError};
 
 /// A resource as the API shows it.
 #[derive(Debug, Clone, PartialEq)]
@@ -57,4 +62,46 @@ pub(crate) fn parse_stored(row: Resource) -> Result<StoredDoc, AppError> {
         tracing::error!(%error, "failed to read or update a stored resource");
         AppError::new(INTERNAL)
     })
+}
+
+/// Returns one resource.
+///
+/// # Errors
+/// `NOT_FOUND`.
+pub async fn get(
+    app: &App,
+    reader: &ResourceReader,
+    kind: ResourceKind,
+    key: &str,
+) -> Result<ResourceView, AppError> {
+    let row = reader.load_row(app, kind, key).await?;
+    ResourceView::from_row(row.ok_or_else(|| reader.not_found(kind, key))?)
+}
+
+/// Returns a page of one kind of resource, ordered by key. Resources that this release cannot read
+/// are skipped.
+///
+/// # Errors
+/// `NOT_FOUND` for a kind outside the reader's area.
+pub async fn list(
+    app: &App,
+    reader: &ResourceReader,
+    kind: ResourceKind,
+    page: &PageRequest,
+) -> Result<Page<ResourceView>, AppError> {
+    if !reader.area.contains(kind) {
+        return Err(AppError::new(NOT_FOUND));
+    }
+    let connection = app.store().reader();
+    let found = match kind {
+        ResourceKind::Account if reader.area == Area::SubAccounts => {
+            return sub_accounts::list(app, reader, page).await;
+        }
+        ResourceKind::Account => {
+            resources::page_of_all_accounts(connection, kind.as_str(), page).await?
+        }
+        _ => resources::page(connection, kind.as_str(), &reader.account, page).await?,
+    };
+    let rows = found.rows.into_iter().filter_map(|row| ResourceView::from_row(row).ok()).collect();
+    Ok(Page { rows, next: found.next })
 }

@@ -1,11 +1,11 @@
-//! Reads one campaign, with its counts.
+//! Reads an account's campaigns, with their counts.
 
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::campaigns::{self, CampaignProgress, CampaignState};
+use yunling_store::campaigns::{CampaignProgress, CampaignState};
 use yunling_store::deliveries::UrlSource;
-use yunling_store::requests;
+use yunling_store::{Page, PageRequest, campaigns, requests};
 
 use super::{FINISHED_URL_KEY, not_found};
 use crate::auth::{Granted, ReadCalls, ScopeKind};
@@ -75,4 +75,17 @@ pub(super) async fn view<S: ScopeKind>(
         cdr_url: callbacks::urls::explicit(&urls, UrlSource::Notice),
         finished_url: url(FINISHED_URL_KEY),
     })
+}
+
+/// Returns one page of the account's campaigns, or of the runs of `parent`, newest first.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list_campaigns(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    parent: Option<&RequestId>,
+    page: &PageRequest,
+) -> Result<Page<CampaignProgress>, AppError> {
+    Ok(campaigns::list(app.store().reader(), caller.account(), parent, page).await?)
 }

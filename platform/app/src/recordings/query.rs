@@ -1,9 +1,10 @@
-//! Finds one recording, by account or by signed link.
+//! Reads recordings, by account or by signed link.
 
 use yunling_domain::RecordingId;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::conversations::recordings;
-use yunling_store::conversations::recordings::Recording;
+use yunling_store::conversations::recordings::{Recording, RecordingFilter};
+use yunling_store::{Page, PageRequest};
 
 use crate::auth::{Granted, ReadRecordings};
 use crate::{App, AppError};
@@ -33,4 +34,17 @@ pub async fn by_link(app: &App, id: &RecordingId, path: &str) -> Result<Recordin
 
 fn not_found(id: &RecordingId) -> AppError {
     AppError::new(NOT_FOUND).with_detail(format!("recording {id} not found"))
+}
+
+/// Returns one page of the recordings that match the filter, newest first.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadRecordings>,
+    filter: &RecordingFilter,
+    page: &PageRequest,
+) -> Result<Page<Recording>, AppError> {
+    Ok(recordings::list(app.store().reader(), caller.account(), filter, page).await?)
 }

@@ -1,12 +1,15 @@
-//! Reads one audio file of an application's media library.
+//! Reads an application's media library: its files' details and audio.
 
 use std::collections::HashMap;
+use std::ops::Bound;
 
+use yunling_assets::preview_wav;
 use yunling_domain::error_code::{NOT_FOUND, UNKNOWN_APPLICATION};
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::config::media_blobs::{MediaBlob, MediaInfo};
 use yunling_store::config::resources::Resource;
 use yunling_store::config::{media_blobs, resources};
+use yunling_store::{Cursor, MAX_PAGE_SIZE, Page, PageRequest};
 
 use super::import::MediaReport;
 use crate::auth::{Granted, ReadMedia, ScopeKind};
@@ -52,7 +55,7 @@ pub async fn get(
 ///
 /// # Errors
 /// As [`get()`].
-pub(crate) async fn load_blob(
+async fn load_blob(
     app: &App,
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
@@ -127,4 +130,68 @@ impl MediaView {
             updated_at: row.updated_at,
         }
     }
+}
+
+/// Returns the page of files after the cursor's name. Files added or removed between pages do not
+/// shift the others.
+///
+/// # Errors
+/// `UNKNOWN_APPLICATION` if the account has no such application.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadMedia>,
+    application: &ApplicationId,
+    page: &PageRequest,
+) -> Result<Page<MediaView>, AppError> {
+    let directory = app.directory();
+    let library = &directory
+        .application(caller.account(), application)
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?
+        .media;
+    let limit = page.limit.clamp(1, MAX_PAGE_SIZE) as usize;
+    let after = page.after.as_ref().map_or(Bound::Unbounded, |after| Bound::Excluded(&*after.id));
+    let mut names = library.range::<str, _>((after, Bound::Unbounded)).map(|(name, _)| name);
+    let page_names: Vec<&String> = names.by_ref().take(limit).collect();
+    let has_more = names.next().is_some();
+
+    let keys = page_names.iter().map(|name| resource_key(application, name)).collect();
+    let reader = app.store().reader();
+    let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str());
+    let rows = resources::get_many(reader, kind, account, keys).await?;
+    let mut found: Vec<_> = rows.into_iter().filter_map(parse_row).collect();
+    found.sort_by(|(_, a), (_, b)| a.name.as_str().cmp(b.name.as_str()));
+    let stored_names = found.iter().map(|(_, doc)| doc.stored_name()).collect();
+    let details = media_blobs::load_info(reader, stored_names).await?;
+
+    let rows = found.into_iter().map(|(row, doc)| MediaView::new(application, row, doc, &details));
+    // The cursor is the last name examined, even if its row has since been deleted.
+    let last = page_names.last().filter(|_| has_more);
+    let next = last.map(|name| Cursor { at: Micros(0), id: (*name).clone() });
+    Ok(Page { rows: rows.collect(), next })
+}
+
+/// Returns the audio that callees hear, as an 8 kHz, 16-bit mono WAV file.
+///
+/// # Errors
+/// `UNKNOWN_APPLICATION` or `NOT_FOUND` if the account has no such application or file.
+pub async fn preview(
+    app: &App,
+    caller: &Granted<ReadMedia>,
+    application: &ApplicationId,
+    name: &str,
+) -> Result<Vec<u8>, AppError> {
+    Ok(preview_wav(&load_blob(app, caller, application, name).await?.alaw))
+}
+
+/// Returns the file as it was uploaded.
+///
+/// # Errors
+/// As [`preview()`].
+pub async fn original(
+    app: &App,
+    caller: &Granted<ReadMedia>,
+    application: &ApplicationId,
+    name: &str,
+) -> Result<Vec<u8>, AppError> {
+    Ok(load_blob(app, caller, application, name).await?.original)
 }

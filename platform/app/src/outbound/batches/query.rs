@@ -1,9 +1,10 @@
-//! Reads one batch, with its counts and pace.
+//! Reads an account's batches, with their counts and pace.
 
 use yunling_domain::batch::{Pace, RATE_WINDOW_MS, pace};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{Micros, RequestId};
-use yunling_store::batches::{self, BatchProgress, BatchState};
+use yunling_store::batches::{BatchProgress, BatchState};
+use yunling_store::{Page, PageRequest, batches};
 
 use crate::auth::{Granted, ReadCalls, ScopeKind};
 use crate::{App, AppError};
@@ -59,4 +60,20 @@ pub(crate) async fn view<S: ScopeKind>(
     let since = now.plus_ms(-RATE_WINDOW_MS);
     let found = batches::get(app.store().reader(), caller.account(), id, since).await?;
     found.map(|progress| BatchView::new(app, progress, now)).ok_or_else(|| not_found(id))
+}
+
+/// Returns one page of the account's batches, newest first.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid cursor.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    page: &PageRequest,
+) -> Result<Page<BatchView>, AppError> {
+    let now = app.clock().now();
+    let since = now.plus_ms(-RATE_WINDOW_MS);
+    let found = batches::list(app.store().reader(), caller.account(), since, page).await?;
+    let rows = found.rows.into_iter().map(|progress| BatchView::new(app, progress, now)).collect();
+    Ok(Page { rows, next: found.next })
 }

@@ -1,5 +1,0 @@
-//! The voicemail inbox.
-
-mod inbox;
-
-pub use inbox::{InboxMessage, delete, list, set_heard};

@@ -1,0 +1,89 @@
+//! Previews a campaign's list or message without storing anything.
+
+use yunling_assets::preview_wav;
+use yunling_domain::campaign::{Entry, Variables};
+use yunling_domain::contents::Content;
+use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND, UNKNOWN_APPLICATION};
+use yunling_domain::speech::{say, tokens_to_text};
+use yunling_domain::{Lang, RequestId};
+
+use super::upload_list;
+use crate::auth::{Granted, SendNotices};
+use crate::config::directory::Account;
+use crate::media::render::{Piece, render};
+use crate::media::speech;
+use crate::requests::list_text::{ImportPreview, ListFile};
+use crate::{App, AppError};
+
+/// Previews what uploading the file would import, with the first rows as they would be spoken.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's campaign; `BAD_PARAMETER` for a file that an upload
+/// would reject.
+pub async fn preview_list(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    file: ListFile,
+) -> Result<ImportPreview, AppError> {
+    let (roster, contents) = upload_list::parse_list(app, caller, id, file).await?;
+    let directory = app.directory();
+    let account = directory.account(caller.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
+    Ok(ImportPreview::from_roster(roster, |entry: &Entry| {
+        let items = contents.fill(&entry.variables).map(|spec| spec.contents).unwrap_or_default();
+        items.iter().map(|(content, lang)| content_text(app, account, content, *lang)).collect()
+    }))
+}
+
+/// Returns the spoken form of a value or text, or the name of a voice file.
+fn content_text(app: &App, account: &Account, content: &Content, lang: Lang) -> String {
+    if let Content::Text { text, .. } = content {
+        return speech::to_script(app, account, text, lang);
+    }
+    let settings = &app.settings().speech.grammar();
+    let tokens =
+        content.grammar_input().and_then(|(kind, text)| say(kind, text, lang, settings).ok());
+    tokens.map_or_else(|| content.text().to_owned(), |tokens| tokens_to_text(&tokens, lang))
+}
+
+/// G.711 has one byte per sample, at 8 kHz.
+const BYTES_PER_MS: usize = 8;
+const MAX_BYTES: usize = 5 * 60 * 1_000 * BYTES_PER_MS;
+const ALAW_SILENCE: u8 = 0xd5;
+
+/// Returns a WAV file of one play, cut off after five minutes. `variables` represent a row of the
+/// list.
+///
+/// # Errors
+/// `NOT_FOUND`, also for another account's campaign; `BAD_PARAMETER` for a value that is missing or
+/// cannot be spoken; `UNKNOWN_MEDIA`; text-to-speech errors.
+pub async fn preview_message(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    variables: &Variables,
+) -> Result<Vec<u8>, AppError> {
+    let view = super::query::view(app, caller, id).await?;
+    let directory = app.directory();
+    let (account, application) = directory
+        .account(caller.account())
+        .zip(directory.application(caller.account(), &view.progress.campaign.application))
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let spec = view
+        .contents
+        .fill(variables)
+        .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
+    let speech = speech::synthesise_now(app, account, &spec.contents).await?;
+    let mut alaw = Vec::new();
+    for piece in render(app, application, &spec, &speech).await?.contents {
+        match piece {
+            Piece::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
+            Piece::Silence { ms } => {
+                alaw.resize(alaw.len() + ms as usize * BYTES_PER_MS, ALAW_SILENCE);
+            }
+            Piece::Mark(_) => {}
+        }
+        alaw.truncate(MAX_BYTES);
+    }
+    Ok(preview_wav(&alaw))
+}
