@@ -10,6 +10,6 @@ pub mod search;
 
 pub(crate) use compose::compose;
 pub use count::count;
-pub use query::{CallView, event_log, get, get_call, list_calls};
+pub use query::{CallView, get, get_call, get_event_log, list_calls};
 pub use retention::expire;
 pub use search::search;

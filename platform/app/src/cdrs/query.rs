@@ -83,7 +83,7 @@ pub async fn get_call(
 ///
 /// # Errors
 /// `NOT_FOUND` if it has not ended, or belongs to another account.
-pub async fn event_log(
+pub async fn get_event_log(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &ConversationId,

@@ -8,6 +8,6 @@ pub mod upload;
 pub mod voices;
 
 pub(crate) use import::import;
-pub use query::{MediaView, get, list, original, preview};
+pub use query::{MediaView, get, get_original, list, preview};
 pub use render::render;
 pub use upload::upload;

@@ -187,7 +187,7 @@ pub async fn preview(
 ///
 /// # Errors
 /// As [`preview()`].
-pub async fn original(
+pub async fn get_original(
     app: &App,
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,

@@ -25,7 +25,7 @@ pub fn signed_url(app: &App, recording: &Recording) -> String {
 ///
 /// # Errors
 /// `LINK_INVALID`, `LINK_EXPIRED`.
-pub fn check(
+pub fn check_link(
     app: &App,
     path: &str,
     expires: Option<&str>,

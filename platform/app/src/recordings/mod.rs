@@ -26,12 +26,12 @@ pub use begin::{BeginRecordingError, RecordingTarget, begin, discard};
 pub(crate) use context::RecordingContext;
 pub(crate) use expire::delete;
 pub use expire::expire;
-pub use link::{check as check_link, signed_url};
+pub use link::{check_link, signed_url};
 pub use open::{RecordingDownload, open};
 pub use publish::{
     RecordingOutcome, RecordingSummary, publish, summarise, summary_for_conversation,
 };
-pub use query::{by_link, get, list};
+pub use query::{find_by_link, get, list};
 pub use recovery::{RepairedFile, recover_after_crash, recover_unpublished};
 pub use upload::{upload_pending, upload_recording};
 use yunling_store::StoreError;

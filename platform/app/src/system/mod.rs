@@ -10,5 +10,5 @@ pub mod status;
 
 pub use audit::list_audit;
 pub use orphans::cancel_orphans;
-pub use overview::overview;
-pub use status::status;
+pub use overview::get_overview;
+pub use status::get_status;

@@ -59,7 +59,7 @@ pub struct RecentFailure {
 ///
 /// # Errors
 /// The database cannot be read.
-pub async fn overview(
+pub async fn get_overview(
     app: &App,
     caller: &Granted<ReadCalls>,
     hours: u32,

@@ -33,7 +33,7 @@ pub struct DiskSpace {
 ///
 /// # Errors
 /// The database cannot be read.
-pub async fn status(app: &App, _operator: &Operator) -> Result<PlatformStatus, AppError> {
+pub async fn get_status(app: &App, _operator: &Operator) -> Result<PlatformStatus, AppError> {
     let store = app.store();
     let folder = app.settings().data_dir.clone();
     // A hanging disk must not block a thread that serves calls.

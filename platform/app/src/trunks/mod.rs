@@ -17,7 +17,7 @@ pub use drain::drain;
 use messages::LastMessages;
 pub use messages::TrunkMessage;
 use parking_lot::Mutex;
-pub use query::{TrunkView, get, last_messages, list};
+pub use query::{TrunkView, get, list, list_messages};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{
     ProbeState, Registration, TrunkExpectations, TrunkHealth, TrunkObservation, TrunkState,

@@ -40,6 +40,6 @@ pub fn get(app: &App, operator: &Operator, name: &str) -> Result<TrunkView, AppE
 }
 
 /// Returns a trunk's recent SIP messages outside calls, oldest first.
-pub fn last_messages(app: &App, _operator: &Operator, name: &str) -> Vec<TrunkMessage> {
+pub fn list_messages(app: &App, _operator: &Operator, name: &str) -> Vec<TrunkMessage> {
     app.trunks().last_messages(name)
 }

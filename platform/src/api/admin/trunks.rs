@@ -296,7 +296,7 @@ impl TrunksApi {
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
         let mut trunk = Trunk::new(&app, trunks::get(&app, &operator.0, &name.0)?);
-        let messages = trunks::last_messages(&app, &operator.0, &name.0);
+        let messages = trunks::list_messages(&app, &operator.0, &name.0);
         trunk.last_messages = Some(messages.into_iter().map(TrunkMessage::from).collect());
         Ok(Json(trunk))
     }

@@ -30,7 +30,7 @@ async fn respond(app: &App, request: &Request) -> Result<Response, LinkError> {
     let id =
         recordings::check_link(app, &path, params.expires.as_deref(), params.signature.as_deref())
             .map_err(without_length)?;
-    let recording = recordings::by_link(app, &id, &path).await.map_err(without_length)?;
+    let recording = recordings::find_by_link(app, &id, &path).await.map_err(without_length)?;
     let range = request.header(header::RANGE);
     let download = recordings::open(app, &recording, range)
         .await

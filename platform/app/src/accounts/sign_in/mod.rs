@@ -7,10 +7,10 @@ mod access_token;
 mod authenticate;
 mod context;
 mod identity;
-mod me;
 pub mod oidc;
 mod open;
 mod password;
+mod profile;
 mod refresh;
 mod refresh_token;
 mod second_factor;
@@ -25,17 +25,14 @@ pub use authenticate::authenticate;
 pub(crate) use authenticate::{active_user, is_session_live, revalidate};
 pub(crate) use context::SignInContext;
 pub use identity::{Identity, UserClaims};
-pub use me::{Me, me};
 pub(crate) use open::open_session;
 pub use open::{ClientInfo, SessionTokens};
 pub use password::{AccountChoice, SignInOutcome, SignInRequest, with_password};
-pub(crate) use password::{
-    check_agent_password, confirm as confirm_password, hash, throttle_link_request,
-};
+pub(crate) use password::{check_agent_password, confirm_password, hash, throttle_link_request};
+pub use profile::{Me, get_profile};
 pub use refresh::refresh;
 pub use second_factor::{
-    SecondFactorSetup, begin as begin_second_factor, confirm as confirm_second_factor,
-    remove as remove_second_factor,
+    SecondFactorSetup, begin_second_factor, confirm_second_factor, remove_second_factor,
 };
-pub(crate) use second_factor::{clear as drop_second_factor, verify as pass_second_factor};
+pub(crate) use second_factor::{clear_second_factor, verify_second_factor};
 pub use session::{end_session, list_sessions};

@@ -14,7 +14,7 @@ use yunling_store::config::resources;
 
 use super::access_token::{self, TokenHolder};
 use super::refresh_token::{self, RefreshToken};
-use super::{Me, active_user, end_session, me, signing_keys};
+use super::{Me, active_user, end_session, get_profile, signing_keys};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::PlainSecret;
@@ -148,6 +148,6 @@ pub(super) async fn issue_tokens(
         tracing::error!(%error, "failed to sign an access token");
         AppError::new(INTERNAL)
     })?;
-    let me = me(app, signed_in).await?;
+    let me = get_profile(app, signed_in).await?;
     Ok(SessionTokens { access_token, expires_at, refresh_token, refresh_expires_at, me })
 }

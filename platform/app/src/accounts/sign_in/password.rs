@@ -12,7 +12,7 @@ use yunling_store::accounts::audit::AuditEntry;
 
 use super::open::open_session;
 use super::throttle::{PER_MAILBOX, PER_NETWORK, PER_USER, ThrottleRule};
-use super::{ClientInfo, SessionTokens, second_factor};
+use super::{ClientInfo, SessionTokens, verify_second_factor};
 use crate::auth::AuthFailure;
 use crate::config::directory::User;
 use crate::config::documents::Email;
@@ -87,7 +87,7 @@ pub async fn with_password(
     if directory.account(&user.account).is_some_and(|account| account.suspended) {
         return Err(AuthFailure::Suspended.into());
     }
-    if let Err(error) = second_factor::verify(app, user, request.code.as_deref()).await {
+    if let Err(error) = verify_second_factor(app, user, request.code.as_deref()).await {
         let is_wrong = error.code == SIGN_IN_REFUSED;
         return Err(if is_wrong { audit_rejection(app, &email, client).await } else { error });
     }
@@ -98,7 +98,7 @@ pub async fn with_password(
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED`, naming `field`; `TOO_MANY_SIGN_INS`.
-pub(crate) async fn confirm(
+pub(crate) async fn confirm_password(
     app: &App,
     user: &Arc<User>,
     password: PlainSecret,

@@ -10,7 +10,7 @@ use yunling_store::accounts::user_auth::UserAuthState;
 use yunling_store::accounts::{audit, user_auth};
 use yunling_store::{Lane, StoreError};
 
-use super::password::confirm as confirm_password;
+use super::password::confirm_password;
 use super::throttle::PER_SECOND_FACTOR;
 use super::{ClientInfo, totp};
 use crate::auth::SignedIn;
@@ -42,7 +42,7 @@ fn seal_context(user: &User) -> String {
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED` for a wrong password; `CONFLICT` if the user already has a second factor.
-pub async fn begin(
+pub async fn begin_second_factor(
     app: &App,
     signed_in: &SignedIn,
     password: PlainSecret,
@@ -74,7 +74,11 @@ pub async fn begin(
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED` for a wrong or expired code; `CONFLICT` if setup has not been started.
-pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<String>, AppError> {
+pub async fn confirm_second_factor(
+    app: &App,
+    signed_in: &SignedIn,
+    code: &str,
+) -> Result<Vec<String>, AppError> {
     let user = &signed_in.user;
     let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let pending = facts.factor_pending.clone().ok_or_else(|| {
@@ -106,21 +110,25 @@ pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED` for a wrong password.
-pub async fn remove(
+pub async fn remove_second_factor(
     app: &App,
     signed_in: &SignedIn,
     password: PlainSecret,
     client: &ClientInfo,
 ) -> Result<(), AppError> {
     confirm_password(app, &signed_in.user, password, client, "password").await?;
-    clear(app, &signed_in.user, &signed_in.actor()).await
+    clear_second_factor(app, &signed_in.user, &signed_in.actor()).await
 }
 
 /// Removes a user's second factor without a password check.
 ///
 /// # Errors
 /// Database errors.
-pub(crate) async fn clear(app: &App, user: &User, actor: &str) -> Result<(), AppError> {
+pub(crate) async fn clear_second_factor(
+    app: &App,
+    user: &User,
+    actor: &str,
+) -> Result<(), AppError> {
     update_facts(app, user, Some(("second_factor.remove", actor.to_owned())), |facts| {
         let last_sign_in_at = facts.last_sign_in_at;
         *facts =
@@ -136,7 +144,11 @@ pub(crate) async fn clear(app: &App, user: &User, actor: &str) -> Result<(), App
 /// # Errors
 /// `SECOND_FACTOR_REQUIRED` without a code; `SIGN_IN_REFUSED` for a wrong or used one;
 /// `TOO_MANY_SIGN_INS`.
-pub(crate) async fn verify(app: &App, user: &User, code: Option<&str>) -> Result<(), AppError> {
+pub(crate) async fn verify_second_factor(
+    app: &App,
+    user: &User,
+    code: Option<&str>,
+) -> Result<(), AppError> {
     let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let Some(sealed) = &facts.factor else { return Ok(()) };
     let code = code.ok_or_else(|| AppError::new(SECOND_FACTOR_REQUIRED))?;

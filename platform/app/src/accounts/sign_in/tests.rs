@@ -335,5 +335,5 @@ fn app_now(world: &World) -> yunling_domain::Micros {
 }
 
 async fn profile(world: &World, signed_in: &SignedIn) -> Me {
-    me(&world.app, signed_in).await.unwrap()
+    get_profile(&world.app, signed_in).await.unwrap()
 }

@@ -8,7 +8,7 @@ use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
 use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc, user_doc, user_not_found};
 use super::invite::role_name;
 use super::permissions::is_creator_authorised;
-use crate::accounts::sign_in::{ClientInfo, SessionTokens, open_session, pass_second_factor};
+use crate::accounts::sign_in::{ClientInfo, SessionTokens, open_session, verify_second_factor};
 use crate::config::documents::{Role, UserDoc};
 use crate::config::yaml::Parsed;
 use crate::requests::fields::bad_field;
@@ -69,7 +69,7 @@ pub async fn accept(
     if link.purpose == InvitationPurpose::PasswordReset {
         let directory = app.directory();
         let user = directory.user(&account, &email).ok_or_else(user_not_found)?;
-        pass_second_factor(app, user, request.code.as_deref()).await?;
+        verify_second_factor(app, user, request.code.as_deref()).await?;
     }
     let actor = format!("user {email}");
     let target = EditTarget { account: &account, email: &email, actor: &actor };

@@ -6,7 +6,7 @@ use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 
 use super::edit::{Edit, EditTarget, edit, user_doc, user_not_found};
 use super::permissions::ensure_can_change;
-use crate::accounts::sign_in::drop_second_factor;
+use crate::accounts::sign_in::clear_second_factor;
 use crate::auth::{Granted, ManageUsers, Operator};
 use crate::config::stored::Owner;
 use crate::{App, AppError};
@@ -47,7 +47,7 @@ pub async fn remove_second_factor(
     let directory = app.directory();
     let user = directory.user(caller.account(), email).ok_or_else(user_not_found)?;
     ensure_can_change(caller.scopes(), user.role)?;
-    drop_second_factor(app, user, caller.actor()).await
+    clear_second_factor(app, user, caller.actor()).await
 }
 
 /// Removes the second factor of a platform operator, whom no account manages.
@@ -63,5 +63,5 @@ pub async fn remove_operators_second_factor(
     let user = directory.user(&platform, email).ok_or_else(|| {
         AppError::new(NOT_FOUND).with_detail("no operator has this email address")
     })?;
-    drop_second_factor(app, user, operator.actor()).await
+    clear_second_factor(app, user, operator.actor()).await
 }

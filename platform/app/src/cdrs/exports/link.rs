@@ -17,7 +17,7 @@ pub(super) fn file_name(export: &Export) -> String {
 }
 
 /// Returns a new link if there is a finished file and the caller may see all of its contents.
-pub fn for_caller<S: ScopeKind>(app: &App, caller: &Granted<S>, export: &Export) -> Option<String> {
+pub fn link_for<S: ScopeKind>(app: &App, caller: &Granted<S>, export: &Export) -> Option<String> {
     let has_file = export.state_at(app.clock().now()) == ExportState::Ready
         && export.request.format != ExportFormat::Push;
     (has_file && order::ensure_can_read(caller, export).is_ok()).then(|| signed_url(app, export))
@@ -34,7 +34,7 @@ pub(super) fn signed_url(app: &App, export: &Export) -> String {
 ///
 /// # Errors
 /// `LINK_INVALID`, `LINK_EXPIRED`.
-pub fn check<'a>(
+pub fn check_link<'a>(
     app: &App,
     name: &'a str,
     expires: Option<&str>,

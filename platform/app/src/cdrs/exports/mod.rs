@@ -21,13 +21,12 @@ mod stalls;
 mod worker;
 
 pub use expire::expire;
-pub use link::{check as check_link, for_caller as link_for};
+pub use link::{check_link, link_for};
 pub use open::{Download, find_by_link, open, open_for_caller};
 pub use order::{ExportRequest, cancel, get, list, order};
-pub(crate) use push::{MAX_RECORDS, batch, by_application, url as push_url};
+pub(crate) use push::{MAX_RECORDS, batch, by_application, push_url};
 pub use schedule::{
-    ExportScheduleRequest, MAX_SCHEDULES, add as add_schedule, delete as delete_schedule, fire_due,
-    list as list_schedules,
+    ExportScheduleRequest, MAX_SCHEDULES, add_schedule, delete_schedule, fire_due, list_schedules,
 };
 use stalls::StallTracker;
 use tokio::sync::Semaphore;

@@ -8,7 +8,7 @@ use yunling_store::cdrs::exports::{Export, ExportFormat, Progress};
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
 use super::order::ExportRequest;
-use super::push;
+use super::push_url;
 use crate::auth::{Granted, Scope, ScopeKind};
 use crate::{App, AppError};
 
@@ -36,7 +36,7 @@ pub(super) fn validate<S: ScopeKind>(
         let detail = format!("application {application} not found");
         return Err(AppError::field(BAD_PARAMETER, FIELD, detail));
     }
-    if push::url(app, caller.account(), application).is_none() {
+    if push_url(app, caller.account(), application).is_none() {
         let detail = format!("the application {application} has no cdr_url");
         return Err(AppError::field(NO_CDR_URL, FIELD, detail));
     }
@@ -54,7 +54,7 @@ pub(super) fn callback(
 ) -> Option<NewDelivery> {
     let ordered = &export.request;
     let application = ordered.notify_application.clone()?;
-    let Some(url) = push::url(app, &ordered.account, &application) else {
+    let Some(url) = push_url(app, &ordered.account, &application) else {
         tracing::warn!(export = ordered.id, %application, "skipped an export callback because cdr_url is no longer set");
         return None;
     };

@@ -54,7 +54,7 @@ pub(super) async fn write_slice(
         let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
         for (application, records) in by_application(&page.records(app, &ordered.account)) {
-            let Some(url) = url(app, &ordered.account, &application) else { continue };
+            let Some(url) = push_url(app, &ordered.account, &application) else { continue };
             progress.records += records.len() as u64;
             checkpoint.callbacks += 1;
             let id = callback_id(&ordered.id, checkpoint.callbacks);
@@ -98,7 +98,11 @@ pub(crate) fn batch(
 }
 
 /// Returns the URL to which an application's records are pushed. Without one, a push skips them.
-pub(crate) fn url(app: &App, account: &AccountId, application: &ApplicationId) -> Option<String> {
+pub(crate) fn push_url(
+    app: &App,
+    account: &AccountId,
+    application: &ApplicationId,
+) -> Option<String> {
     let directory = app.directory();
     let application = directory.application(account, application)?;
     application.cdr_url.as_deref().map(str::to_owned)

@@ -43,7 +43,7 @@ pub struct ExportScheduleRequest {
 /// `BAD_PARAMETER` for an invalid zone, or a cron expression that is invalid or never fires;
 /// `TOO_MANY_EXPORTS`; `SCOPE_MISSING` if the caller may not request callbacks; `NO_CDR_URL` if the
 /// application cannot receive them; `Idempotency-Key` errors.
-pub async fn add<S: ScopeKind>(
+pub async fn add_schedule<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     wanted: ExportScheduleRequest,
@@ -55,7 +55,7 @@ pub async fn add<S: ScopeKind>(
         None => store(app, caller, wanted, repeatable).await?,
     };
     // A replay also returns the current state.
-    let mut schedules = list(app, caller).await?.into_iter();
+    let mut schedules = list_schedules(app, caller).await?.into_iter();
     let outcome = schedules.find(|schedule| schedule.id == added.outcome);
     let outcome = outcome.ok_or_else(|| schedule_not_found(&added.outcome))?;
     Ok(IdempotentOutcome { outcome, replayed: added.replayed })
@@ -136,7 +136,7 @@ async fn store<S: ScopeKind>(
 ///
 /// # Errors
 /// Database errors.
-pub async fn list<S: ScopeKind>(
+pub async fn list_schedules<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
 ) -> Result<Vec<ExportSchedule>, AppError> {
@@ -147,7 +147,7 @@ pub async fn list<S: ScopeKind>(
 ///
 /// # Errors
 /// `NOT_FOUND`.
-pub async fn delete<S: ScopeKind>(
+pub async fn delete_schedule<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &str,

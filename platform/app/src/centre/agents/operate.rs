@@ -222,7 +222,7 @@ async fn audit(
 }
 
 /// Returns one agent's live state.
-pub async fn state(
+pub async fn get_state(
     app: &App,
     caller: &Granted<ReadCalls>,
     number: &str,
@@ -236,7 +236,7 @@ pub async fn state(
 }
 
 /// Returns the live state of every queue and agent.
-pub async fn wallboard(
+pub async fn get_wallboard(
     app: &App,
     caller: &Granted<ReadCalls>,
 ) -> Result<(Vec<QueueView>, Vec<AgentView>), AppError> {

@@ -80,7 +80,7 @@ impl AgentReport {
 }
 
 /// An agent's periods, newest first. A deleted agent's history stays readable.
-pub async fn history(
+pub async fn get_history(
     app: &App,
     caller: &Granted<ReadCalls>,
     agent: &str,

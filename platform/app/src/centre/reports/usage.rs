@@ -28,7 +28,7 @@ pub struct MonthlyUsage {
 ///
 /// # Errors
 /// `BAD_PARAMETER` for an invalid month.
-pub async fn monthly_usage(
+pub async fn get_monthly_usage(
     app: &App,
     caller: &Granted<ReadCalls>,
     month: Option<&str>,

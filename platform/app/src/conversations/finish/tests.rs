@@ -89,7 +89,7 @@ async fn answered_call_stores_cdr_event_log_and_one_callback() {
     assert_eq!((record.result, record.duration_s, record.input_key.as_deref()), (0, 10, Some("1")));
     assert_eq!((record.cause.as_str(), record.trunk.as_deref()), ("completed", Some("carrier-a")));
     assert_eq!(record.rule.as_deref(), Some("passed"));
-    assert_eq!(cdrs::event_log(&world.app, &reader, &conversation).await.unwrap(), events);
+    assert_eq!(cdrs::get_event_log(&world.app, &reader, &conversation).await.unwrap(), events);
     let request = notices::get(&world.app, &reader, &accepted.request_id).await.unwrap();
     assert_eq!(request.state, RequestState::Finished);
     let request_calls =
@@ -186,7 +186,7 @@ async fn other_accounts_cannot_read_or_resend() {
     let app = &world.app;
     let errors = [
         cdrs::get_call(app, &calls, &accepted.call_id).await.err(),
-        cdrs::event_log(app, &calls, &conversation).await.err(),
+        cdrs::get_event_log(app, &calls, &conversation).await.err(),
         notices::get(app, &calls, &accepted.request_id).await.err(),
         notices::list_calls(app, &calls, &accepted.request_id, &PAGE).await.err(),
         callbacks::get(app, &deliveries, &id).await.err(),

@@ -121,7 +121,7 @@ pub struct CsvChunk {
 ///
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign.
-pub async fn numbers_csv(
+pub async fn export_numbers(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
@@ -163,12 +163,12 @@ pub fn state_name(row: &NumberRow) -> &'static str {
     }
 }
 
-/// Like [`numbers_csv`], for the list's rejected rows: the original columns, followed by
+/// Like [`export_numbers`], for the list's rejected rows: the original columns, followed by
 /// [`REJECTED_HEADERS`].
 ///
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign.
-pub async fn rejected_csv(
+pub async fn export_rejected(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,

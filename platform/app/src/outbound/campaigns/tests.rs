@@ -254,13 +254,15 @@ async fn rejected_rows_are_returned_with_their_reasons() {
     let counts = upload(&world, &id, list.as_bytes()).await.unwrap();
     assert_eq!((counts.total, counts.rejected, counts.duplicates), (1, 1, 1));
     let read_caller = world.caller::<ReadCalls>();
-    let first = report::rejected_csv(&world.app, &read_caller, &id, None, Lang::En).await.unwrap();
+    let first =
+        report::export_rejected(&world.app, &read_caller, &id, None, Lang::En).await.unwrap();
     let header = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
     assert!(first.text.starts_with(&format!("{header}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
     assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
-    let rest =
-        report::rejected_csv(&world.app, &read_caller, &id, first.after, Lang::En).await.unwrap();
+    let rest = report::export_rejected(&world.app, &read_caller, &id, first.after, Lang::En)
+        .await
+        .unwrap();
     assert_eq!((rest.text.as_str(), rest.after), ("", None));
 
     let bad = [&b"number\n1\n"[..], b"", b"number,amount\n\xff\n"];

@@ -28,7 +28,8 @@ pub struct ImportedList {
 }
 
 /// Parses and stores a list. Rejected rows are stored with their reasons
-/// ([`rejected_csv`](super::report::rejected_csv)). `permit` is held until the list is stored.
+/// ([`export_rejected`](super::report::export_rejected)). `permit` is held until the list is
+/// stored.
 ///
 /// # Errors
 /// `NOT_FOUND`, also for another account's campaign; `CONFLICT` if the campaign cannot take the

@@ -103,6 +103,6 @@ impl MeApi {
     /// Returns the signed-in user with their current role and scopes.
     #[oai(path = "/api/v1/me", method = "get", operation_id = "getMe", tag = "Tags::SignIn")]
     async fn get_me(&self, caller: UserCaller, app: Data<&App>) -> Result<Json<Me>, Problem> {
-        Ok(Json(Me::from(&sign_in::me(&app, &caller.0).await?)))
+        Ok(Json(Me::from(&sign_in::get_profile(&app, &caller.0).await?)))
     }
 }

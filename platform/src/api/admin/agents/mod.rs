@@ -197,7 +197,7 @@ impl AgentsApi {
         caller: Caller<ReadCalls>,
         app: Data<&App>,
     ) -> Result<Json<Wallboard>, Problem> {
-        let (queues, agents) = agents::wallboard(&app, &caller.0).await?;
+        let (queues, agents) = agents::get_wallboard(&app, &caller.0).await?;
         Ok(Json(Wallboard {
             queues: queues.into_iter().map(Into::into).collect(),
             agents: agents.into_iter().map(Into::into).collect(),
@@ -221,7 +221,7 @@ impl AgentsApi {
         #[oai(name = "agentNo")]
         agent_no: Path<String>,
     ) -> Result<Json<AgentState>, Problem> {
-        Ok(Json(agents::state(&app, &caller.0, &agent_no.0).await?.into()))
+        Ok(Json(agents::get_state(&app, &caller.0, &agent_no.0).await?.into()))
     }
 
     /// Perform an agent operation

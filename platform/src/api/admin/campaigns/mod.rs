@@ -343,7 +343,7 @@ impl CampaignsApi {
         let (app, caller) = (app.clone(), Arc::new(caller.0));
         CsvFile::streamed("numbers.csv", move |after| {
             let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
-            async move { report::numbers_csv(&app, &caller, &id, after).await }
+            async move { report::export_numbers(&app, &caller, &id, after).await }
         })
         .await
     }
@@ -372,7 +372,7 @@ impl CampaignsApi {
         let lang = request_language();
         CsvFile::streamed("rejected.csv", move |after| {
             let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
-            async move { report::rejected_csv(&app, &caller, &id, after, lang).await }
+            async move { report::export_rejected(&app, &caller, &id, after, lang).await }
         })
         .await
     }

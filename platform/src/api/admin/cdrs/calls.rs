@@ -308,7 +308,7 @@ impl CallsApi {
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let event_log = cdrs::event_log(&app, &caller.0, &id).await?;
+        let event_log = cdrs::get_event_log(&app, &caller.0, &id).await?;
         let events = event_log.iter().map(TimelineEvent::from_event).collect::<Result<_, _>>()?;
         let has_sip_trace = conversations::get_sip::has_stored_trace(&app, &caller.0, &id).await?;
         let sip = has_sip_trace.then(|| crate::api::admin::conversations::sip_path(&id));

@@ -337,7 +337,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<OriginalResponse, Problem> {
         let application = ApplicationId::new(appid.0);
-        let file = media::original(&app, &caller.0, &application, &media_name.0).await?;
+        let file = media::get_original(&app, &caller.0, &application, &media_name.0).await?;
         Ok(OriginalResponse::File(Binary(file), "attachment".to_owned()))
     }
 

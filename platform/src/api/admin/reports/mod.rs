@@ -184,7 +184,7 @@ impl ReportsApi {
     ) -> Result<Json<AgentHistory>, Problem> {
         let range = time_range(since.0.as_deref(), until.0.as_deref())?;
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = agents::history(&app, &caller.0, &agent.0, range, &page).await?;
+        let found = agents::get_history(&app, &caller.0, &agent.0, range, &page).await?;
         Ok(Json(AgentHistory::new(found, app.clock().now())))
     }
 }

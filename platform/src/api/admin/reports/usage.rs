@@ -108,7 +108,7 @@ impl UsageApi {
         application: Query<Option<String>>,
     ) -> Result<Json<MonthlyUsage>, Problem> {
         let found =
-            usage::monthly_usage(&app, &caller.0, month.0.as_deref(), application.0.as_deref())
+            usage::get_monthly_usage(&app, &caller.0, month.0.as_deref(), application.0.as_deref())
                 .await?;
         let directory = app.directory();
         let by_day = |(date, usage): (chrono::NaiveDate, Usage)| DayUsage {

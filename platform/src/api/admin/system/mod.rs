@@ -113,7 +113,7 @@ impl SystemApi {
         app: Data<&App>,
     ) -> Result<Json<SystemStatus>, Problem> {
         let PlatformStatus { nodes, database, database_bytes, disk, calls_now, config_version } =
-            system::status(&app, &operator.0).await?;
+            system::get_status(&app, &operator.0).await?;
         let (this_node, now) = (app.settings().node.0.to_string(), app.clock().now());
         Ok(Json(SystemStatus {
             version: env!("CARGO_PKG_VERSION").to_owned(),

@@ -171,7 +171,7 @@ impl OverviewApi {
             let expected = format!("expected 1 to {MAX_HOURS}");
             return Err(AppError::field(BAD_PARAMETER, "hours", expected).into());
         }
-        let found = system::overview(&app, &caller.0, hours).await?;
+        let found = system::get_overview(&app, &caller.0, hours).await?;
         Ok(Json(Overview {
             live: LiveLoad {
                 conversations: found.live.conversations,

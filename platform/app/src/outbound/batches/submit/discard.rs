@@ -14,7 +14,7 @@ const LOAD_TIMEOUT_MS: i64 = 10 * 60 * 1_000;
 ///
 /// # Errors
 /// Database errors.
-pub async fn unready(app: &App) -> Result<usize, StoreError> {
+pub async fn discard_unready(app: &App) -> Result<usize, StoreError> {
     let partial = loading_on_node(app.store().reader(), app.settings().node.0).await?;
     for (account, id) in &partial {
         drop_all(app, account, id).await?;
@@ -28,7 +28,7 @@ pub async fn unready(app: &App) -> Result<usize, StoreError> {
 ///
 /// # Errors
 /// Database errors.
-pub async fn orphaned(app: &App) -> Result<usize, StoreError> {
+pub async fn discard_orphaned(app: &App) -> Result<usize, StoreError> {
     let now = app.clock().now();
     let partial =
         loading_on_lost_nodes(app.store().reader(), now.plus_ms(-LOAD_TIMEOUT_MS), now).await?;

@@ -1,3 +1,5 @@
+//! Reads the signed-in user's profile.
+
 use yunling_domain::AccountId;
 use yunling_store::accounts::user_auth;
 
@@ -24,7 +26,7 @@ pub struct Me {
 ///
 /// # Errors
 /// Database errors.
-pub async fn me(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
+pub async fn get_profile(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
     let user = &signed_in.user;
     let facts = user_auth::get(app.store().reader(), &user.account, &user.email).await?;
     let account = app.directory().account(&user.account).cloned();
