@@ -166,7 +166,7 @@ mod tests {
     use super::*;
     use crate::accounts;
     use crate::auth::{Principal, Scopes};
-    use crate::fakes::{ACCOUNT, World};
+    use crate::testing::fakes::{ACCOUNT, World};
 
     #[tokio::test]
     async fn a_key_grants_only_its_own_scopes() {

@@ -263,7 +263,7 @@ mod tests {
     use super::*;
     use crate::accounts;
     use crate::auth::{ManageKeys, authenticate_basic};
-    use crate::fakes::{ACCOUNT, APPID, World};
+    use crate::testing::fakes::{ACCOUNT, APPID, World};
 
     fn caller_with_key(world: &World, key: &str) -> Granted<Dial> {
         let login = base64::engine::general_purpose::STANDARD.encode(format!("{ACCOUNT}:{key}"));

@@ -112,7 +112,7 @@ mod tests {
 
     use super::*;
     use crate::auth::{Principal, Scope};
-    use crate::fakes::{ACCOUNT, TENANT, TOKEN, World};
+    use crate::testing::fakes::{ACCOUNT, TENANT, TOKEN, World};
 
     #[tokio::test]
     async fn new_token_replaces_the_old_one() {

@@ -125,7 +125,7 @@ mod tests {
     use yunling_domain::AccountId;
 
     use super::*;
-    use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+    use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
     fn keys(world: &World) -> Vec<String> {
         let directory = world.app.directory();

@@ -147,7 +147,7 @@ mod tests {
     use super::*;
     use crate::accounts;
     use crate::auth::{ManageKeys, Operator, ReadCalls, Scope, SendNotices};
-    use crate::fakes::{ACCOUNT, TENANT, TOKEN, World};
+    use crate::testing::fakes::{ACCOUNT, TENANT, TOKEN, World};
 
     fn authenticate(world: &World, header: &str, account: &str) -> Result<Principal, AuthFailure> {
         authenticate_basic(&world.app, Some(header), account, None)

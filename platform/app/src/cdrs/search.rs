@@ -113,7 +113,7 @@ async fn scan_in_steps(
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::fakes::{ACCOUNT, World};
+    use crate::testing::fakes::{ACCOUNT, World};
 
     /// Ten notices, the oldest of which used a different trunk.
     const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \

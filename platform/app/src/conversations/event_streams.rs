@@ -70,7 +70,7 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
     use crate::config::settings::EventStreamLimits;
-    use crate::fakes::World;
+    use crate::testing::fakes::World;
 
     #[tokio::test]
     async fn permits_are_limited_per_account_and_conversation_and_released() {

@@ -11,8 +11,8 @@ use yunling_store::{PageRequest, StoreError};
 use super::*;
 use crate::auth::{Operator, ReadCalls};
 use crate::cdrs::exports;
-use crate::fakes::{TENANT, World};
 use crate::system::dead_letters::{delete, list, retry};
+use crate::testing::fakes::{TENANT, World};
 
 fn work(mark: &str) -> JobInfo {
     JobInfo {

@@ -6,8 +6,8 @@ use yunling_store::accounts::invitations::InvitationPurpose;
 use super::*;
 use crate::accounts::users::{IssuedLink, invite, mail_link, withdraw};
 use crate::config::documents::Role;
-use crate::fakes::{World, keyring};
 use crate::ports::SendMailFuture;
+use crate::testing::fakes::{World, keyring};
 
 /// Returns scripted responses, last first, and records the emails it receives.
 struct FakeMailServer {

@@ -197,7 +197,7 @@ mod tests {
     use yunling_domain::{AccountId, ApplicationId};
 
     use super::*;
-    use crate::fakes::{ACCOUNT, APPID, World};
+    use crate::testing::fakes::{ACCOUNT, APPID, World};
 
     fn voice(name: &str) -> (Content, Lang) {
         (Content::Voice { name: name.to_owned() }, Lang::Zh)

@@ -71,7 +71,7 @@ mod tests {
     use yunling_domain::{AccountId, ApplicationId};
 
     use super::*;
-    use crate::fakes::{ACCOUNT, APPID, World};
+    use crate::testing::fakes::{ACCOUNT, APPID, World};
 
     #[tokio::test]
     async fn named_prompts_override_defaults_and_missing_ones_fall_back() {

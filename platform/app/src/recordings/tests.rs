@@ -20,10 +20,10 @@ use super::*;
 use crate::auth::Dial;
 use crate::conversations;
 use crate::conversations::finish::{ConversationFacts, LegRecord};
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::outbound::click_to_call;
 use crate::outbound::click_to_call::submit::ClickRequest;
 use crate::ports::{ByteStream, ObjectError, ObjectFuture, ObjectStorage};
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 

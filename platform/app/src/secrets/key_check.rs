@@ -62,7 +62,7 @@ fn compare_keys(known: &BTreeMap<String, i64>, held: &[(String, i64)]) -> KeyChe
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::fakes::World;
+    use crate::testing::fakes::World;
 
     #[tokio::test]
     async fn database_accepts_only_its_own_keys_and_follows_rotation() {
@@ -94,6 +94,6 @@ mod tests {
         let error = world.reopen_with_keyring(keyring.unwrap()).await.unwrap_err().to_string();
         assert!(error.contains("data/secret.key does not match this database"), "{error}");
         assert!(error.contains("use the key test"), "{error}");
-        assert!(world.reopen_with_keyring(crate::fakes::keyring()).await.is_ok());
+        assert!(world.reopen_with_keyring(crate::testing::fakes::keyring()).await.is_ok());
     }
 }

@@ -224,7 +224,7 @@ mod tests {
     use std::os::unix::fs::PermissionsExt;
 
     use super::*;
-    use crate::fakes::CountingRandom;
+    use crate::testing::fakes::CountingRandom;
 
     #[test]
     fn a_key_is_minted_once_and_private() {

@@ -85,7 +85,7 @@ impl fmt::Debug for PasswordHash {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fakes::CountingRandom;
+    use crate::testing::fakes::CountingRandom;
 
     #[test]
     fn a_password_matches_its_hash_only() {

@@ -90,7 +90,7 @@ fn cipher(key: &[u8; 32]) -> LessSafeKey {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::fakes::{CountingRandom, keyring};
+    use crate::testing::fakes::{CountingRandom, keyring};
 
     #[test]
     fn unseals_only_in_its_own_context() {

@@ -59,7 +59,7 @@ impl fmt::Debug for WebhookSecret {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::fakes::CountingRandom;
+    use crate::testing::fakes::CountingRandom;
 
     #[test]
     fn secrets_are_read_and_minted_in_the_common_form() {

@@ -73,7 +73,7 @@ mod tests {
     use yunling_store::{PageRequest, TimeRange};
 
     use super::*;
-    use crate::fakes::{TENANT, World};
+    use crate::testing::fakes::{TENANT, World};
 
     #[tokio::test]
     async fn a_trunk_is_drained_once_audited_and_resumed() {

@@ -1,7 +1,7 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 use super::*;
-use crate::fakes::World;
+use crate::testing::fakes::World;
 
 #[tokio::test]
 async fn trunk_health_reaches_the_gate_and_survives_unrelated_changes() {
@@ -25,7 +25,7 @@ async fn trunk_health_reaches_the_gate_and_survives_unrelated_changes() {
     assert_eq!((snapshot.cps, snapshot.counts.failed["no_reply"]), (1, 1));
 
     // A new address resets the trunk's health.
-    let moved = crate::fakes::TENANT.replace("127.0.0.1:5070", "127.0.0.1:5072");
+    let moved = crate::testing::fakes::TENANT.replace("127.0.0.1:5070", "127.0.0.1:5072");
     world.apply(&moved).await.unwrap();
     assert!(trunks.known_down().is_empty());
     assert_eq!(trunks.snapshot("carrier-a", now).unwrap().counts.dialled, 1, "its counts go on");

@@ -103,7 +103,7 @@ pub(super) fn token_status(session: &Session, hashes: &[String], now: Micros) ->
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::fakes::CountingRandom;
+    use crate::testing::fakes::CountingRandom;
 
     #[test]
     fn verifies_only_our_tokens_and_derives_one_successor() {

@@ -6,8 +6,8 @@ use yunling_domain::error_code::{
 
 use super::*;
 use crate::auth::{ManageUsers, ReadCalls, SignedIn};
-use crate::fakes::{ACCOUNT, TENANT, World};
 use crate::secrets::PlainSecret;
+use crate::testing::fakes::{ACCOUNT, TENANT, World};
 
 /// A sub-account, users of every kind, and one user in two accounts.
 const USERS: &str = r#"

@@ -4,7 +4,7 @@ use yunling_store::PageRequest;
 
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
-use crate::fakes::World;
+use crate::testing::fakes::World;
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };
 

@@ -289,8 +289,9 @@ mod tests {
     #[test]
     fn bundle_is_validated_like_a_file() {
         let dir = tempfile::tempdir().unwrap();
-        std::fs::write(dir.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
-        let file = read("tenant.yaml", crate::fakes::TENANT, dir.path(), &|_| None).unwrap();
+        std::fs::write(dir.path().join("prompt1.wav"), crate::testing::fakes::tone_wav()).unwrap();
+        let file =
+            read("tenant.yaml", crate::testing::fakes::TENANT, dir.path(), &|_| None).unwrap();
         let wire = file.to_wire();
         assert!(DocumentFile::from_wire(wire.clone()).is_ok());
         let pointer_to = |kind: &str| {

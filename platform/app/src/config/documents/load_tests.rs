@@ -19,8 +19,8 @@ fn docs(file: &DocumentFile) -> Vec<serde_json::Value> {
 #[test]
 fn splits_a_tenant_file_into_resources() {
     let dir = tempfile::tempdir().unwrap();
-    std::fs::write(dir.path().join("prompt1.wav"), crate::fakes::tone_wav()).unwrap();
-    let file = read_in(dir.path(), crate::fakes::TENANT).unwrap();
+    std::fs::write(dir.path().join("prompt1.wav"), crate::testing::fakes::tone_wav()).unwrap();
+    let file = read_in(dir.path(), crate::testing::fakes::TENANT).unwrap();
     assert_eq!(file.set, "tenant.yaml");
     insta::assert_json_snapshot!(docs(&file));
     let caller_id =

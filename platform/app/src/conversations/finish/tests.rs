@@ -15,9 +15,9 @@ use yunling_store::{PageRequest, attempts};
 use super::*;
 use crate::auth::{ReadCalls, ReadDeliveries, ResendDeliveries};
 use crate::cdrs::CallView;
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::outbound::notices;
 use crate::outbound::notices::submit::{AcceptedCall, NoticeRequest, RequestMetadata};
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::{callbacks, cdrs};
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };

@@ -4,8 +4,8 @@ use parking_lot::Mutex;
 use yunling_domain::AccountId;
 
 use super::*;
-use crate::fakes::{ACCOUNT, World, tone_wav};
 use crate::ports::{SynthesisError, SynthesisFuture, Synthesiser};
+use crate::testing::fakes::{ACCOUNT, World, tone_wav};
 
 /// Never responds to "hang", rejects "reject", and fails the first time on "flaky".
 #[derive(Default)]

@@ -34,8 +34,8 @@ mod tests {
 
     use super::*;
     use crate::config::settings::CampaignHours;
-    use crate::fakes::{ACCOUNT, World};
     use crate::ports::Clock as _;
+    use crate::testing::fakes::{ACCOUNT, World};
 
     #[tokio::test]
     async fn batches_wait_outside_configured_hours() {

@@ -19,10 +19,10 @@ use super::tests::{
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::compliance::do_not_call;
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::outbound::notices;
 use crate::outbound::notices::submit::{NoticeRequest, RequestMetadata};
 use crate::system;
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 100 };
 

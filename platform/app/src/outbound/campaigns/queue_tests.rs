@@ -20,9 +20,9 @@ use super::prepare_call::{self, PreparedCall};
 use super::tests::{definition, list_of, open_attempts, run_feed, start_campaign, view_of};
 use super::{CampaignDefinition, create};
 use crate::conversations::finish::{ConversationFacts, LegRecord};
-use crate::fakes::{ACCOUNT, TENANT, World};
 use crate::outbound::notices;
 use crate::ports::{AgentRef, Centre, OperationFuture};
+use crate::testing::fakes::{ACCOUNT, TENANT, World};
 use crate::{callbacks, cdrs, conversations};
 
 struct OneQueue(Mutex<QueueView>);

@@ -12,7 +12,7 @@ use super::tests::{
 };
 use super::*;
 use crate::auth::SendNotices;
-use crate::fakes::World;
+use crate::testing::fakes::World;
 
 fn hours(from: &str, to: &str) -> Vec<WindowInput> {
     vec![WindowInput { days: vec![], from: from.to_owned(), to: to.to_owned() }]

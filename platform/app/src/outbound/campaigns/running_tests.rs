@@ -14,7 +14,7 @@ use super::tests::{
 };
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
-use crate::fakes::{TENANT, World};
+use crate::testing::fakes::{TENANT, World};
 
 const MINUTE_MS: i64 = 60_000;
 const HOUR_MS: i64 = 60 * MINUTE_MS;

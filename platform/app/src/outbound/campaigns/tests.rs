@@ -22,7 +22,7 @@ use super::query::CampaignView;
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::conversations::finish::{ConversationFacts, LegRecord};
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 use crate::{cdrs, conversations};
 
 pub(super) const DAY_MS: i64 = 24 * 3_600_000;

@@ -7,7 +7,7 @@ use super::prepare_call::{self, PreparedCall};
 use super::tests::{DAY_MS, definition, list_of, open_attempts, run_feed, start_campaign, view_of};
 use super::{CampaignDefinition, create};
 use crate::auth::SendNotices;
-use crate::fakes::{TENANT, World};
+use crate::testing::fakes::{TENANT, World};
 
 async fn apply_office(world: &World, special_days: &str) {
     let hours = r#"[{ from: "09:00", to: "18:00" }]"#;

@@ -3,7 +3,7 @@ use yunling_domain::{AccountId, ApplicationId};
 use yunling_store::{PageRequest, TimeRange};
 
 use super::*;
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 #[tokio::test]
 async fn apply_fills_the_directory_and_audit_log_and_is_idempotent() {
@@ -49,9 +49,12 @@ async fn no_secret_is_stored_in_plain_text() {
     let rows = resources::load_all(world.app.store().reader()).await.unwrap();
     let output: String =
         rows.iter().map(|row| format!("{} {:?}\n", row.doc, row.applied)).collect();
-    for secret in
-        ["trunk-pass", "change-me", crate::fakes::TOKEN, "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"]
-    {
+    for secret in [
+        "trunk-pass",
+        "change-me",
+        crate::testing::fakes::TOKEN,
+        "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3",
+    ] {
         assert!(!output.contains(secret), "{secret} lies in the clear");
     }
     assert!(output.contains("$argon2id$"));
@@ -94,7 +97,10 @@ async fn a_problem_blocks_the_whole_apply() {
 #[tokio::test]
 async fn two_accounts_cannot_share_a_token() {
     let world = World::open().await;
-    let text = format!("set: more\naccounts: [{{ sid: thief, token: {} }}]\n", crate::fakes::TOKEN);
+    let text = format!(
+        "set: more\naccounts: [{{ sid: thief, token: {} }}]\n",
+        crate::testing::fakes::TOKEN
+    );
     assert!(matches!(world.apply(&text).await, Err(ApplyError::TokenUsed)));
     assert!(world.app.directory().account(&AccountId::new("thief")).is_none());
 }
@@ -178,7 +184,7 @@ async fn documents_import_audio_and_preserve_api_uploads() {
     let upload = Upload {
         application: ApplicationId::new("b"),
         name: "x".to_owned(),
-        bytes: crate::fakes::tone_wav().into(),
+        bytes: crate::testing::fakes::tone_wav().into(),
         level: yunling_assets::LevelMode::Normalised,
         condition: Precondition::Unconditional,
     };

@@ -166,7 +166,7 @@ mod tests {
 
     use super::*;
     use crate::auth::{ManageKeys, Operator};
-    use crate::fakes::{ACCOUNT, World};
+    use crate::testing::fakes::{ACCOUNT, World};
 
     fn request_by(world: &World, actor: &str) -> IdempotentRequest {
         let caller =

@@ -72,7 +72,7 @@ mod tests {
     use base64::Engine as _;
 
     use super::*;
-    use crate::fakes::{ACCOUNT, TOKEN, World};
+    use crate::testing::fakes::{ACCOUNT, TOKEN, World};
 
     #[tokio::test]
     async fn identifies_api_clients_but_not_console_users() {

@@ -14,8 +14,8 @@ use crate::accounts::sign_in::{
 };
 use crate::auth::{Granted, ManageUsers, SignedIn};
 use crate::config::documents::Role;
-use crate::fakes::{ACCOUNT, TENANT, World};
 use crate::secrets::PlainSecret;
+use crate::testing::fakes::{ACCOUNT, TENANT, World};
 
 mod revocation;
 

@@ -18,7 +18,7 @@ use super::worker::{claim, write_one};
 use super::*;
 use crate::auth::{Granted, Principal, ReadCalls, ResendDeliveries, Scope, Scopes};
 use crate::cdrs;
-use crate::fakes::{ACCOUNT, TENANT, World};
+use crate::testing::fakes::{ACCOUNT, TENANT, World};
 
 mod callbacks;
 mod nodes;

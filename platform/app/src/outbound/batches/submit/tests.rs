@@ -9,9 +9,9 @@ use yunling_store::requests::{self, NewRequest, RequestState};
 use super::*;
 use crate::auth::ReadCalls;
 use crate::config::settings::CampaignHours;
-use crate::fakes::{ACCOUNT, APPID, World};
 use crate::outbound::{batches, notices};
 use crate::requests::idempotency::Idempotency;
+use crate::testing::fakes::{ACCOUNT, APPID, World};
 
 fn batch(to: &str) -> Value {
     json!({ "appid": APPID, "to": to, "contents": [{ "type": "digits", "content": "1" }] })

@@ -8,7 +8,7 @@ use yunling_store::requests;
 
 use super::*;
 use crate::auth::Operator;
-use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+use crate::testing::fakes::{ACCOUNT, APPID, TENANT, World};
 
 /// The sample request from the published interface.
 fn sample() -> Value {
@@ -224,7 +224,7 @@ async fn a_route_chooses_the_trunks_or_refuses() {
     let world = World::open().await;
     let routed = |trunk: &str| {
         let third = "  - { name: carrier-c, uri: \"sip:127.0.0.1:5072\" }\naccounts:";
-        let tenant = crate::fakes::TENANT.replace("accounts:", third);
+        let tenant = crate::testing::fakes::TENANT.replace("accounts:", third);
         format!("{tenant}routes: [{{ prefix: \"0086138\", trunks: [{trunk}] }}]\n")
     };
     let dangling = world.apply(&routed("carrier-x")).await.unwrap_err().to_string();
