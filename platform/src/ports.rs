@@ -118,8 +118,9 @@ impl Events for EventBroadcaster {
 pub(crate) async fn test_parts(
     settings: yunling_app::config::settings::Settings,
 ) -> yunling_app::AppParts {
+    use yunling_app::AppParts;
     use yunling_app::secrets::Keyring;
-    use yunling_app::{AppParts, shared_fakes};
+    use yunling_app::testing::shared_fakes;
 
     use crate::clock::SystemRandom;
 

@@ -26,16 +26,14 @@ pub mod provisioning;
 pub mod recordings;
 pub mod requests;
 pub mod secrets;
-pub mod shared_fakes;
 pub mod system;
+pub mod testing;
 pub mod trunks;
 
 mod app;
 mod background;
 mod error;
 mod forwarding;
-#[cfg(test)]
-mod testing;
 
 pub use app::{App, AppParts, AssembleError};
 pub use auth::{Granted, Operator, Principal};

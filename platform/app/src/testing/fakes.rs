@@ -7,6 +7,8 @@ use yunling_domain::AccountId;
 use yunling_domain::trunk_health::TrunkObservation;
 use yunling_store::db::test_database;
 
+use super::shared_fakes::{self, CountingWake, FakeClock};
+pub(crate) use super::shared_fakes::{ACCOUNT, APPID, CountingRandom, TOKEN};
 use crate::auth::{Granted, Operator, ScopeKind};
 use crate::config::documents;
 use crate::config::documents::DocumentFile;
@@ -14,8 +16,6 @@ use crate::config::settings::Settings;
 use crate::ports::Clock as _;
 use crate::provisioning::apply::{ApplyError, ApplyReport, PlanOptions, apply};
 use crate::secrets::Keyring;
-use crate::shared_fakes::{self, CountingWake, FakeClock};
-pub(crate) use crate::shared_fakes::{ACCOUNT, APPID, CountingRandom, TOKEN};
 use crate::{App, AppParts, AssembleError};
 
 /// A keyring that is the same in every test.

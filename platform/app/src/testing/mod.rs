@@ -1,4 +1,7 @@
-//! Fakes and fuzz targets for the crate's tests.
+//! Fakes, fixtures and fuzz targets.
 
+#[cfg(test)]
 pub(crate) mod fakes;
+#[cfg(test)]
 mod fuzzing;
+pub mod shared_fakes;
