@@ -13,10 +13,10 @@ use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 
 use super::Problem;
-use super::common::caller::Caller;
-use super::common::csv_body::CsvBody;
-use super::common::list_preview::ListPreview;
-use super::common::query::{format_time, page};
+use super::conventions::caller::Caller;
+use super::conventions::csv_body::CsvBody;
+use super::conventions::list_preview::ListPreview;
+use super::conventions::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A batch voice notification.

@@ -7,8 +7,8 @@ mod batches;
 pub(crate) mod callbacks;
 mod campaigns;
 mod cdrs;
-pub(crate) mod common;
 pub(crate) mod compliance;
+pub(crate) mod conventions;
 mod conversations;
 mod flows;
 mod media;
@@ -18,7 +18,7 @@ mod system;
 mod trunks;
 mod voicemails;
 
-pub(super) use common::problem::Problem;
+pub(super) use conventions::problem::Problem;
 use poem_openapi::OpenApi;
 
 /// Every operation of the admin API.

@@ -15,8 +15,8 @@ use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
 
 use super::Problem;
-use super::common::caller::OperatorCaller;
-use super::common::query::format_time;
+use super::conventions::caller::OperatorCaller;
+use super::conventions::query::format_time;
 use super::conversations::MessageDirection;
 use crate::api::language::localized;
 use crate::api::tags::Tags;

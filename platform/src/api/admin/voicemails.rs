@@ -11,9 +11,9 @@ use yunling_app::{App, recordings};
 use yunling_domain::RecordingId;
 
 use super::Problem;
-use super::common::body::JsonBody;
-use super::common::caller::Caller;
-use super::common::query::{format_time, page};
+use super::conventions::body::JsonBody;
+use super::conventions::caller::Caller;
+use super::conventions::query::{format_time, page};
 use crate::api::tags::Tags;
 
 /// A message that a caller left.

@@ -112,7 +112,7 @@ impl CrashTest {
     fn top_up(&mut self) {
         let running = self.posted - results::count_events(&self.world.customer.callbacks());
         for _ in running..NOTICES {
-            let behaviour = self.BEHAVIOURS[rng.usize(..BEHAVIOURS.len())];
+            let behaviour = BEHAVIOURS[self.rng.usize(..BEHAVIOURS.len())];
             let to = format!("138{:06}{behaviour}", self.posted);
             self.posted += 1;
             let (api, post_permits) = (self.world.api.clone(), Arc::clone(&self.post_permits));

@@ -12,10 +12,10 @@ use yunling_store::accounts::credentials;
 use yunling_store::accounts::credentials::Credential;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::common::query::{format_time, page};
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::query::{format_time, page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 

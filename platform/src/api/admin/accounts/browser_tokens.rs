@@ -11,10 +11,10 @@ use yunling_app::auth::Dial;
 use yunling_domain::ApplicationId;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::query::format_time;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 

@@ -8,7 +8,7 @@ use yunling_app::accounts::sign_in;
 use yunling_app::config::documents::Role;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::UserCaller;
+use crate::api::admin::conventions::caller::UserCaller;
 use crate::api::tags::Tags;
 
 /// A user role.

@@ -9,8 +9,8 @@ use yunling_app::secrets::PlainSecret;
 
 use super::same_origin::SameOrigin;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::UserCaller;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::UserCaller;
 use crate::api::tags::Tags;
 
 /// A password change.

@@ -7,7 +7,7 @@ use yunling_app::accounts::users;
 
 use super::same_origin::SameOrigin;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
+use crate::api::admin::conventions::body::JsonBody;
 use crate::api::language::UserLanguage;
 use crate::api::tags::Tags;
 

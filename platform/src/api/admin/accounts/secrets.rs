@@ -11,7 +11,7 @@ use yunling_domain::ApplicationId;
 use yunling_domain::error_code::INTERNAL;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
+use crate::api::admin::conventions::caller::Caller;
 use crate::api::tags::Tags;
 
 /// A new signing secret.

@@ -16,9 +16,9 @@ use super::me::Me;
 use super::refresh_cookie::{self, RefreshCookie};
 use super::same_origin::SameOrigin;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::UserCaller;
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::UserCaller;
+use crate::api::admin::conventions::query::format_time;
 use crate::api::language::{ProblemLanguage, title};
 use crate::api::tags::Tags;
 

@@ -15,10 +15,10 @@ use yunling_app::centre::agents;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Params;
 
-use super::common::query::format_time;
+use super::conventions::query::format_time;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::{Caller, UserCaller};
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::{Caller, UserCaller};
 use crate::api::tags::Tags;
 
 /// An agent's live state.

@@ -13,9 +13,9 @@ use yunling_domain::ConversationId;
 use yunling_domain::centre::operation::Params;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 

@@ -12,10 +12,10 @@ use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, Resend};
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::idempotent::{IdempotentResponse, request_key};
-use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::idempotent::{IdempotentResponse, request_key};
+use crate::api::admin::conventions::query::{format_time, page, time_range};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::localized;
 use crate::api::tags::Tags;

@@ -17,8 +17,8 @@ use yunling_workers::{blocked_address, send_test_event};
 
 use super::deliveries::CallbackAttempt;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
 use crate::api::tags::Tags;
 
 /// One of an application's callback URLs.

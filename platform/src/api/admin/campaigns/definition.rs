@@ -7,7 +7,7 @@ use yunling_app::outbound::campaigns::{CampaignDefinition, ContentInput, RetryIn
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
 use yunling_domain::{Micros, Number};
 
-use crate::api::admin::common::query::{format_time, time_range};
+use crate::api::admin::conventions::query::{format_time, time_range};
 
 /// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]

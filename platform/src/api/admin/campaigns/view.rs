@@ -11,7 +11,7 @@ use yunling_domain::i18n;
 use yunling_store::campaigns::{CampaignProgress, CampaignState, NumberRow, NumberStatus};
 
 use super::definition::NewCampaign;
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::query::format_time;
 use crate::api::language::request_language;
 
 /// A campaign's progress.

@@ -18,8 +18,8 @@ use yunling_store::cdrs::calls::{CallFilter, Cdr};
 
 use super::conditions::{CallType, parse_number};
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 use crate::api::voice::live_state;
 

@@ -12,7 +12,7 @@ use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::cdrs::CdrFilter;
 
-use crate::api::admin::common::query::{format_time, time_range};
+use crate::api::admin::conventions::query::{format_time, time_range};
 
 /// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
 /// too many records.

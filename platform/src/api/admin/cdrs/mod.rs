@@ -20,10 +20,10 @@ use yunling_store::PageRequest;
 use yunling_store::cdrs::exports::ExportFormat;
 
 use super::Problem;
-use super::common::body::JsonBody;
-use super::common::caller::Caller;
-use super::common::idempotent::{IdempotentResponse, request_key};
-use super::common::query::{format_time, page};
+use super::conventions::body::JsonBody;
+use super::conventions::caller::Caller;
+use super::conventions::idempotent::{IdempotentResponse, request_key};
+use super::conventions::query::{format_time, page};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 

@@ -12,11 +12,11 @@ use yunling_domain::Number;
 use yunling_store::compliance::do_not_call::DoNotCallEntry;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::csv_body::CsvBody;
-use crate::api::admin::common::list_preview::{ListPreview, RejectedLine};
-use crate::api::admin::common::query::{format_time, page};
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::csv_body::CsvBody;
+use crate::api::admin::conventions::list_preview::{ListPreview, RejectedLine};
+use crate::api::admin::conventions::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

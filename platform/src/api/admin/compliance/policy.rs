@@ -11,7 +11,7 @@ use yunling_app::{App, compliance};
 use yunling_domain::Lang;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
+use crate::api::admin::conventions::caller::Caller;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

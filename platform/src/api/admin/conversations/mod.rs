@@ -14,8 +14,8 @@ use yunling_domain::sip_trace::{self, Direction, SipTrace, StartLine, ladder, pc
 use yunling_domain::{AccountId, ConversationId};
 
 use super::Problem;
-use super::common::caller::{Caller, OperatorCaller};
-use super::common::query::format_time;
+use super::conventions::caller::{Caller, OperatorCaller};
+use super::conventions::query::format_time;
 use crate::api::tags::Tags;
 
 /// Returns the API path of a conversation's SIP trace.

@@ -12,8 +12,8 @@ use yunling_store::conversations::recordings::{
 };
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::query::{format_time, page, time_range};
 use crate::api::files::recording_response::RecordingResponse;
 use crate::api::language::localized;
 use crate::api::tags::Tags;

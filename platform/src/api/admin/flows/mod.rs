@@ -17,10 +17,10 @@ use yunling_store::centre::flow_versions;
 
 use self::simulation::{FlowSimulation, FlowSimulationRequest};
 use super::Problem;
-use super::common::body::JsonBody;
-use super::common::caller::Caller;
-use super::common::precondition::parse_precondition;
-use super::common::query::{format_time, parse_time};
+use super::conventions::body::JsonBody;
+use super::conventions::caller::Caller;
+use super::conventions::precondition::parse_precondition;
+use super::conventions::query::{format_time, parse_time};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

@@ -15,10 +15,10 @@ use yunling_assets::LevelMode;
 use yunling_domain::ApplicationId;
 
 use super::Problem;
-use super::common::audio_body::AudioBody;
-use super::common::caller::Caller;
-use super::common::precondition::parse_precondition;
-use super::common::query::{format_time, page};
+use super::conventions::audio_body::AudioBody;
+use super::conventions::caller::Caller;
+use super::conventions::precondition::parse_precondition;
+use super::conventions::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

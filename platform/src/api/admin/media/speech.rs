@@ -12,8 +12,8 @@ use yunling_domain::Lang;
 
 use super::AudioResponse;
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::Caller;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::Caller;
 use crate::api::tags::Tags;
 
 /// A text to speak.

@@ -13,9 +13,9 @@ use yunling_app::centre::reports::{Interval, agents, queues};
 
 use self::view::{AgentHistory, AgentReport, QueueReport};
 use super::Problem;
-use super::common::caller::Caller;
-use super::common::csv_file::CsvFile;
-use super::common::query::{page, time_range};
+use super::conventions::caller::Caller;
+use super::conventions::csv_file::CsvFile;
+use super::conventions::query::{page, time_range};
 use crate::api::tags::Tags;
 
 /// The length of a report's intervals, in the account's zone.

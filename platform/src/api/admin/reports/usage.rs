@@ -11,7 +11,7 @@ use yunling_domain::ApplicationId;
 use yunling_store::cdrs::call_counts::Usage;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
+use crate::api::admin::conventions::caller::Caller;
 use crate::api::tags::Tags;
 
 /// An account's usage in one calendar month.

@@ -8,7 +8,7 @@ use yunling_domain::Micros;
 use yunling_store::Page;
 use yunling_store::centre::reports::Period;
 
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::query::format_time;
 
 /// Metrics for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
 /// `callBacks` and `closed`. A ratio or average of no visits is null.

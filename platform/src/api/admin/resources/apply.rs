@@ -13,8 +13,8 @@ use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::body::JsonBody;
-use crate::api::admin::common::caller::OperatorCaller;
+use crate::api::admin::conventions::body::JsonBody;
+use crate::api::admin::conventions::caller::OperatorCaller;
 use crate::api::tags::Tags;
 
 /// Documents include their media files. This fits several of the largest (32 MiB each, in base64).

@@ -16,8 +16,8 @@ use yunling_app::config::documents;
 
 use super::collection::{Access, COLLECTIONS, Collection, Operation};
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::{Caller, OperatorCaller};
-use crate::api::admin::common::idempotent::replayed_header;
+use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
+use crate::api::admin::conventions::idempotent::replayed_header;
 use crate::api::idempotency_key::IdempotencyKey;
 
 const JSON: &str = "application/json";

@@ -7,7 +7,7 @@ use yunling_app::AppError;
 use yunling_app::provisioning::apply::Plan;
 use yunling_app::provisioning::resources::{PutOutcome, ResourceView};
 
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::query::format_time;
 use crate::api::language::localized;
 
 pub(super) fn resource_json(view: ResourceView) -> Value {

@@ -13,8 +13,8 @@ use yunling_store::Page;
 use yunling_store::accounts::audit::{AuditFilter, StoredAuditEntry};
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::{Caller, OperatorCaller};
-use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::admin::conventions::caller::{Caller, OperatorCaller};
+use crate::api::admin::conventions::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 
 /// An audit log entry.

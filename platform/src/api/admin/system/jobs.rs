@@ -12,8 +12,8 @@ use yunling_store::jobs::{CronKind, CronSchedule, JobFailure};
 use yunling_workers::admin::{self, Queue};
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::OperatorCaller;
-use crate::api::admin::common::query::{format_time, page};
+use crate::api::admin::conventions::caller::OperatorCaller;
+use crate::api::admin::conventions::query::{format_time, page};
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

@@ -14,8 +14,8 @@ use yunling_domain::Micros;
 use yunling_store::cluster::lease::NodeRow;
 
 use super::Problem;
-use super::common::caller::OperatorCaller;
-use super::common::query::format_time;
+use super::conventions::caller::OperatorCaller;
+use super::conventions::query::format_time;
 use crate::api::tags::Tags;
 
 /// The platform's status.

@@ -13,9 +13,9 @@ use yunling_store::cdrs::call_counts::CallCount;
 use yunling_store::deliveries::FailingUrl;
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::bilingual::Bilingual;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::bilingual::Bilingual;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::query::format_time;
 use crate::api::language::localized;
 use crate::api::tags::Tags;
 

@@ -10,8 +10,8 @@ use yunling_app::system::request_log;
 use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
 
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::query::{format_time, page, time_range};
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::query::{format_time, page, time_range};
 use crate::api::tags::Tags;
 
 /// A logged request and its response. Passwords, tokens, codes and files are removed.

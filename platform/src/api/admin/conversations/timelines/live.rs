@@ -3,7 +3,7 @@
 use poem_openapi::Object;
 use yunling_app::conversations::timeline;
 
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::query::format_time;
 
 /// Current call activity.
 #[derive(Debug, Object)]

@@ -21,8 +21,8 @@ use yunling_domain::ConversationId;
 use self::live::{LiveConversation, LiveConversations};
 use self::view::{ConversationTimeline, TimelineEvent};
 use crate::api::admin::Problem;
-use crate::api::admin::common::caller::Caller;
-use crate::api::admin::common::query::page;
+use crate::api::admin::conventions::caller::Caller;
+use crate::api::admin::conventions::query::page;
 use crate::api::tags::Tags;
 
 /// The keep-alive interval of an idle stream. Proxies close connections that are silent for a

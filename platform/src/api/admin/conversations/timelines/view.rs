@@ -10,8 +10,8 @@ use yunling_domain::records::call_quality::Mos;
 
 use super::super::recordings::Recording;
 use crate::api::admin::callbacks::deliveries::CallbackDelivery;
-use crate::api::admin::common::bilingual::Bilingual;
-use crate::api::admin::common::query::format_time;
+use crate::api::admin::conventions::bilingual::Bilingual;
+use crate::api::admin::conventions::query::format_time;
 
 /// A conversation's complete history.
 #[derive(Debug, Object)]
