@@ -3,7 +3,7 @@
 //! [`Store::open`] migrates the schema and provides a read-only pool ([`Store::reader`]) and the
 //! single [`Writer`], which commits many operations at once and replies to each after its commit.
 //! Each module holds one aggregate. Functions take the account that owns the rows; cross-tenant
-//! operations are in the `platform_side` modules.
+//! operations are in the `cross_tenant` modules.
 //!
 //! Functions that write take a transaction, so that several can be committed together:
 //! ```text

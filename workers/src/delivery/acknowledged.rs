@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, HashMap};
 
 use yunling_domain::Micros;
-use yunling_store::deliveries::endpoints::platform_side::is_any_disabled;
-use yunling_store::deliveries::platform_side::{Acknowledged, acknowledge};
+use yunling_store::deliveries::cross_tenant::{Acknowledged, acknowledge};
+use yunling_store::deliveries::endpoints::cross_tenant::is_any_disabled;
 use yunling_store::{DatabaseTransaction, Merge, StoreError};
 
 use super::endpoint_status::{self, Destination};

@@ -8,7 +8,7 @@ use yunling_app::requests::trace_context;
 use yunling_domain::Micros;
 use yunling_store::StoreError;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{self, PendingFilter};
+use yunling_store::deliveries::cross_tenant::{self, PendingFilter};
 use yunling_store::requests::trace_contexts;
 
 use super::record::{self, AttemptRecord};
@@ -34,7 +34,7 @@ pub(super) async fn attempt_traced(app: App, sender: Sender, delivery: Delivery)
         return Box::pin(attempt(app, sender, delivery)).await;
     }
     let id = &delivery.event.id;
-    let parent = trace_contexts::platform_side::get(app.store().reader(), id).await;
+    let parent = trace_contexts::cross_tenant::get(app.store().reader(), id).await;
     let span = tracing::info_span!(
         "callback",
         method = "POST",
@@ -116,7 +116,7 @@ async fn had_extra_try(app: &App, delivery: &Delivery) -> bool {
         return false;
     }
     let id = &delivery.event.id;
-    match platform_side::first_of_round(app.store().reader(), id, delivery.tries).await {
+    match cross_tenant::first_of_round(app.store().reader(), id, delivery.tries).await {
         Ok(first) => first.as_ref().is_some_and(sender::had_no_connection),
         Err(error) => {
             tracing::warn!(delivery = id, %error, "failed to read this round's callback attempts");

@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{self, DueQuery};
+use yunling_store::deliveries::cross_tenant::{self, DueQuery};
 use yunling_store::{Lane, StoreError};
 
 use super::attempt::{self, AttemptResult};
@@ -177,7 +177,7 @@ impl Deliverer {
             exclude_endpoints: [self.lanes.full_endpoints(), self.ahead.endpoints()].concat(),
             exclude_accounts: self.lanes.full_accounts(),
         };
-        let mut due = platform_side::due(self.app.store().reader(), &wanted).await?;
+        let mut due = cross_tenant::due(self.app.store().reader(), &wanted).await?;
         if !due.deliveries.is_empty() {
             // Another node may have changed the URL or the signing secret just now.
             self.app.refresh_in_cluster().await?;
@@ -222,7 +222,7 @@ impl Deliverer {
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
                     let read = wanted.iter().map(|(id, version)| (id.as_str(), *version));
-                    platform_side::claim(tx, &read.collect::<Vec<_>>(), until).await
+                    cross_tenant::claim(tx, &read.collect::<Vec<_>>(), until).await
                 })
             })
             .await;
@@ -274,7 +274,7 @@ impl Deliverer {
         }
         self.has_backlog = true;
         let releasing = self.app.store().writer().write(Lane::Live, move |tx| {
-            Box::pin(async move { platform_side::release(tx, &unsent).await })
+            Box::pin(async move { cross_tenant::release(tx, &unsent).await })
         });
         if let Err(error) = releasing.await {
             tracing::warn!(%error, "unsent callbacks wait until their claims expire");

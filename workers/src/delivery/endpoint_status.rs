@@ -5,7 +5,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::endpoints::{Endpoint, platform_side};
+use yunling_store::deliveries::endpoints::{Endpoint, cross_tenant};
 use yunling_store::{DatabaseTransaction, StoreError};
 
 const AUDIT_ACTOR: &str = "deliveries";
@@ -21,7 +21,7 @@ pub(crate) async fn disable_receiver(
     reason: &str,
     now: Micros,
 ) -> Result<(), StoreError> {
-    platform_side::disable(tx, receiver.id, reason, now).await?;
+    cross_tenant::disable(tx, receiver.id, reason, now).await?;
     let object = (&receiver.account, receiver.id, receiver.url.as_str());
     append_audit(tx, object, "endpoint.disable", reason, now).await
 }
@@ -37,7 +37,7 @@ pub(crate) async fn disable_url(
     now: Micros,
 ) -> Result<(), StoreError> {
     let (account, url) = (&delivery.account, delivery.event.url.as_str());
-    match platform_side::disable_url(tx, account, url, reason, now).await? {
+    match cross_tenant::disable_url(tx, account, url, reason, now).await? {
         Some(id) => append_audit(tx, (account, id, url), "endpoint.disable", reason, now).await,
         None => Ok(()),
     }
@@ -71,7 +71,7 @@ pub(crate) async fn enable(
     now: Micros,
 ) -> Result<(), StoreError> {
     let reason = "a resent callback succeeded";
-    for enabled in platform_side::enable_receiver_and_url(tx, account, *receiver, url).await? {
+    for enabled in cross_tenant::enable_receiver_and_url(tx, account, *receiver, url).await? {
         let object = (account, enabled.id, enabled.url.as_str());
         append_audit(tx, object, "endpoint.enable", reason, now).await?;
     }

@@ -2,7 +2,7 @@
 //! stops half-way, the rest are attempted, get the same response, and are held back then.
 
 use yunling_app::App;
-use yunling_store::deliveries::platform_side::{PendingFilter, hold_back, list_pending};
+use yunling_store::deliveries::cross_tenant::{PendingFilter, hold_back, list_pending};
 use yunling_store::{BULK_ROWS, Cursor, Lane, StoreError};
 
 /// Holds back all matching pending deliveries and returns their number.

@@ -7,7 +7,7 @@ use url::{Host, Url};
 use yunling_app::callbacks::test_event::TestEvent;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 
 use super::guard::AddressGuard;
 use super::sender::Sender;

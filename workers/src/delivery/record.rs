@@ -5,7 +5,7 @@ use std::time::Duration;
 use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{
+use yunling_store::deliveries::cross_tenant::{
     DeliveryAttempt, FailureAction, postpone, record_failure,
 };
 use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};

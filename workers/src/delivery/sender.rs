@@ -11,7 +11,7 @@ use yunling_app::requests::trace_context;
 use yunling_app::secrets::WebhookSecret;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 
 use super::guard::{AddressGuard, BlockedAddress};
 use super::resolver::GuardedResolver;

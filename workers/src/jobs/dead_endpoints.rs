@@ -6,8 +6,8 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use yunling_app::callbacks::{self, DisableCause};
 use yunling_domain::Micros;
+use yunling_store::deliveries::cross_tenant::PendingFilter;
 use yunling_store::deliveries::endpoints::Endpoint;
-use yunling_store::deliveries::platform_side::PendingFilter;
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState, endpoints};
 use yunling_store::{Lane, PageRequest, StoreError, TimeRange};
 

@@ -43,9 +43,9 @@ pub(crate) async fn read(app: &App) -> Result<BTreeMap<&'static str, QueueDepth>
             }
         }
     }
-    let (waiting, since) = deliveries::platform_side::overdue(store.reader(), now).await?;
+    let (waiting, since) = deliveries::cross_tenant::overdue(store.reader(), now).await?;
     depths.insert(RetryDeliveries::QUEUE, QueueDepth { waiting, since });
-    let (waiting, since) = exports::platform_side::backlog(store.reader(), now).await?;
+    let (waiting, since) = exports::cross_tenant::backlog(store.reader(), now).await?;
     depths.insert(Exports::QUEUE, QueueDepth { waiting, since });
     Ok(depths)
 }

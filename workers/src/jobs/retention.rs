@@ -46,11 +46,11 @@ impl Job for Retention {
         let keep_days = i64::from(context.app().settings().sip_trace.keep_days);
         let sip_traces =
             purge_in_batches(&context, now.plus_ms(-keep_days * DAY_MS), |tx, before, limit| {
-                Box::pin(sip_traces::platform_side::purge(tx, before, limit))
+                Box::pin(sip_traces::cross_tenant::purge(tx, before, limit))
             })
             .await?;
         let contexts = purge_in_batches(&context, week_ago, |tx, before, limit| {
-            Box::pin(trace_contexts::platform_side::purge(tx, before, limit))
+            Box::pin(trace_contexts::cross_tenant::purge(tx, before, limit))
         })
         .await?;
         let requests = request_log::expire(context.app()).await?;
@@ -81,7 +81,7 @@ async fn purge_idempotency(context: &JobContext, before: Micros) -> Result<u64, 
         let writer = context.app().store().writer();
         let deleted = writer
             .write_with_backpressure(Lane::Bulk, move |tx| {
-                Box::pin(async move { idempotency::platform_side::purge(tx, before, limit).await })
+                Box::pin(async move { idempotency::cross_tenant::purge(tx, before, limit).await })
             })
             .await?;
         purged += deleted;
@@ -119,13 +119,13 @@ async fn purge_attempts(context: &JobContext, before: Micros) -> Result<u64, Sto
     loop {
         let limit = BULK_ROWS as u64;
         let ids =
-            attempts::platform_side::ended_ids(store.reader(), before, after_id, limit).await?;
+            attempts::cross_tenant::ended_ids(store.reader(), before, after_id, limit).await?;
         let Some(last) = ids.last() else { return Ok(purged) };
         after_id = *last;
         purged += store
             .writer()
             .write_with_backpressure(Lane::Bulk, move |tx| {
-                Box::pin(async move { attempts::platform_side::purge_ended(tx, &ids).await })
+                Box::pin(async move { attempts::cross_tenant::purge_ended(tx, &ids).await })
             })
             .await?;
     }
@@ -139,7 +139,7 @@ async fn purge_endpoints(context: &JobContext, before: Micros) -> Result<u64, St
         let deleted = writer
             .write_with_backpressure(Lane::Bulk, move |tx| {
                 Box::pin(
-                    async move { endpoints::platform_side::purge_idle(tx, before, limit).await },
+                    async move { endpoints::cross_tenant::purge_idle(tx, before, limit).await },
                 )
             })
             .await?;

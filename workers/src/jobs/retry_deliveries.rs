@@ -43,7 +43,7 @@ impl Job for RetryDeliveries {
             return Ok(());
         };
         let (app, reader) = (context.app(), context.app().store().reader());
-        let due = deliveries::platform_side::due_at_endpoint(
+        let due = deliveries::cross_tenant::due_at_endpoint(
             reader,
             endpoint,
             app.clock().now(),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use yunling_app::jobs;
 use yunling_app::outbound::{batches, campaigns};
 use yunling_store::StoreError;
-use yunling_store::deliveries::platform_side::next_due_at;
+use yunling_store::deliveries::cross_tenant::next_due_at;
 
 use super::context::JobContext;
 use super::worker::Job;

@@ -2,7 +2,7 @@ use std::net::TcpListener;
 
 use yunling_domain::Micros;
 use yunling_store::deliveries::DeliveryState;
-use yunling_store::deliveries::platform_side::next_due_at;
+use yunling_store::deliveries::cross_tenant::next_due_at;
 use yunling_testkit::customer::{CustomerServer, OK};
 use yunling_workers::Workers;
 

@@ -1,7 +1,7 @@
 //! Reads an account's callback deliveries.
 
 use yunling_domain::error_code::NOT_FOUND;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 use yunling_store::deliveries::{Delivery, DeliveryFilter};
 use yunling_store::{Page, PageRequest, deliveries};
 

@@ -1,6 +1,6 @@
 //! Adds ended calls to the overview's counts, and deletes old counts.
 
-use yunling_store::cdrs::call_counts::platform_side::{purge, roll_up};
+use yunling_store::cdrs::call_counts::cross_tenant::{purge, roll_up};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use crate::App;

@@ -2,8 +2,8 @@
 //! Recordings have their own retention.
 
 use yunling_domain::{AccountId, Micros};
-use yunling_store::accounts::credentials::platform_side::deleted_accounts;
-use yunling_store::cdrs::platform_side;
+use yunling_store::accounts::credentials::cross_tenant::deleted_accounts;
+use yunling_store::cdrs::cross_tenant;
 use yunling_store::centre::retention;
 use yunling_store::{Cursor, Lane, StoreError};
 
@@ -50,7 +50,7 @@ async fn expire_account(app: &App, account: &AccountId, before: Micros) -> Resul
     loop {
         let reader = app.store().reader();
         let expired =
-            platform_side::started_before(reader, account, before, after.as_ref(), CALLS_PER_WRITE)
+            cross_tenant::started_before(reader, account, before, after.as_ref(), CALLS_PER_WRITE)
                 .await?;
         let Some(last) = expired.last() else { break };
         after = Some(last.cursor.clone());
@@ -59,7 +59,7 @@ async fn expire_account(app: &App, account: &AccountId, before: Micros) -> Resul
             .store()
             .writer()
             .write_with_backpressure(Lane::Bulk, move |tx| {
-                Box::pin(async move { platform_side::purge(tx, &account, &expired).await })
+                Box::pin(async move { cross_tenant::purge(tx, &account, &expired).await })
             })
             .await?;
     }
@@ -77,7 +77,7 @@ async fn purge_callbacks(app: &App, account: &AccountId, before: Micros) -> Resu
         let tenant = account.clone();
         let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(
-                async move { platform_side::purge_callbacks(tx, &tenant, before, max_rows).await },
+                async move { cross_tenant::purge_callbacks(tx, &tenant, before, max_rows).await },
             )
         });
         if purging.await? < u64::from(max_rows) {

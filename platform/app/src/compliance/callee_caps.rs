@@ -8,7 +8,7 @@ use chrono_tz::Tz;
 use yunling_domain::campaign::{Caps, PastCall, Zones};
 use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{AccountId, CallId, Micros, Number};
-use yunling_store::campaigns::platform_side::{lock_callees, past_calls};
+use yunling_store::campaigns::cross_tenant::{lock_callees, past_calls};
 use yunling_store::cdrs::calls;
 use yunling_store::compliance::do_not_call;
 use yunling_store::{

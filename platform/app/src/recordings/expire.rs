@@ -6,7 +6,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::centre::voicemails;
 use yunling_store::conversations::recordings;
-use yunling_store::conversations::recordings::{Recording, RecordingLocation, platform_side};
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, cross_tenant};
 use yunling_store::{Lane, StoreError};
 
 use crate::ports::ObjectError;
@@ -52,8 +52,8 @@ async fn delete_before(
     loop {
         let after = last_seen.as_ref().map(|(at, id)| (*at, id));
         let reader = app.store().reader();
-        let page = platform_side::created_before(reader, location, owner, before, after, PAGE_SIZE)
-            .await?;
+        let page =
+            cross_tenant::created_before(reader, location, owner, before, after, PAGE_SIZE).await?;
         let Some(last) = page.last() else { return Ok(deleted) };
         last_seen = Some((last.initial.created_at, last.initial.id.clone()));
         for recording in &page {

@@ -28,7 +28,7 @@ pub async fn get(
 /// # Errors
 /// `NOT_FOUND` if there is no such recording, or its path differs.
 pub async fn find_by_link(app: &App, id: &RecordingId, path: &str) -> Result<Recording, AppError> {
-    let found = recordings::platform_side::get(app.store().reader(), id).await?;
+    let found = recordings::cross_tenant::get(app.store().reader(), id).await?;
     found.filter(|recording| recording.initial.key == path).ok_or_else(|| not_found(id))
 }
 

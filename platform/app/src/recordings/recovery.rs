@@ -3,7 +3,7 @@ use std::path::{Path, PathBuf};
 use yunling_domain::Micros;
 use yunling_store::StoreError;
 use yunling_store::conversations::conversation_ends;
-use yunling_store::conversations::recordings::{Recording, platform_side};
+use yunling_store::conversations::recordings::{Recording, cross_tenant};
 
 use super::publish::{RecordingOutcome, publish};
 use crate::App;
@@ -32,7 +32,7 @@ pub async fn recover_after_crash(
     node: &str,
     repaired: &[RepairedFile],
 ) -> Result<usize, StoreError> {
-    let unfinished = platform_side::unfinished(app.store().reader(), node).await?;
+    let unfinished = cross_tenant::unfinished(app.store().reader(), node).await?;
     for recording in &unfinished {
         let outcome = outcome_after_crash(app, recording, repaired).await;
         publish(app, &recording.initial.account, &recording.initial.id, outcome).await?;
@@ -54,7 +54,7 @@ pub async fn recover_unpublished(app: &App) -> Result<u64, StoreError> {
     let node = app.settings().node.0.to_string();
     let (reader, before) = (app.store().reader(), app.clock().now().plus_ms(-GRACE_PERIOD_MS));
     let mut recovered = 0;
-    for recording in platform_side::unfinished(reader, &node).await? {
+    for recording in cross_tenant::unfinished(reader, &node).await? {
         let info = &recording.initial;
         if app.recording_context().is_active(&info.id) {
             continue;

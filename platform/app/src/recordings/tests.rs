@@ -252,7 +252,7 @@ async fn pending_files_are_uploaded_and_a_removed_file_is_reported_once() {
     assert_eq!(now.deleted_at, Some(world.app.clock().now()));
     assert_eq!(open(&world.app, &now, None).await.unwrap_err().code, RECORDING_DELETED);
     let node = world.app.settings().node.0.to_string();
-    let on_disk = rows::platform_side::on_disk(reader, &node, None, 10);
+    let on_disk = rows::cross_tenant::on_disk(reader, &node, None, 10);
     assert_eq!(on_disk.await.unwrap(), [], "nothing is tried again");
     // A stale row from before the upload does not mark the recording as missing.
     assert!(!upload_recording(&world.app, &pending[0]).await.unwrap());

@@ -4,7 +4,7 @@ use std::time::Duration;
 use yunling_domain::{Micros, RecordingId};
 use yunling_store::centre::voicemails;
 use yunling_store::conversations::recordings;
-use yunling_store::conversations::recordings::{Recording, RecordingLocation, platform_side};
+use yunling_store::conversations::recordings::{Recording, RecordingLocation, cross_tenant};
 use yunling_store::{Lane, StoreError};
 
 use crate::App;
@@ -165,7 +165,7 @@ pub async fn upload_pending(app: &App) -> Result<u64, StoreError> {
     let mut without_folder = 0_u64;
     'account_slots: loop {
         let after = last_seen.as_ref().map(|(at, id)| (*at, id));
-        let page = platform_side::on_disk(app.store().reader(), &node, after, PAGE_SIZE).await?;
+        let page = cross_tenant::on_disk(app.store().reader(), &node, after, PAGE_SIZE).await?;
         let Some(last) = page.last() else { break };
         last_seen = Some((last.initial.created_at, last.initial.id.clone()));
         for recording in &page {

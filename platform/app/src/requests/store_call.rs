@@ -7,7 +7,7 @@ use yunling_store::conversations::conversation_starts;
 use yunling_store::conversations::conversation_starts::ConversationStart;
 use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
-use yunling_store::requests::trace_contexts::platform_side::insert;
+use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{Lane, StoreError, attempts, requests};
 
 use super::idempotency;

@@ -35,6 +35,6 @@ pub async fn list_platform_audit(
     let reader = app.store().reader();
     Ok(match account {
         Some(account) => audit::search(reader, account, filter, page).await?,
-        None => audit::platform_side::search(reader, filter, page).await?,
+        None => audit::cross_tenant::search(reader, filter, page).await?,
     })
 }

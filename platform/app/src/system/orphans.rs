@@ -1,7 +1,7 @@
 //! Cancels the batches, campaigns and export schedules of deleted accounts. No user can cancel
 //! them, and they are never deleted unless they end.
 
-use yunling_store::accounts::deleted_accounts::platform_side::cancel_unfinished;
+use yunling_store::accounts::deleted_accounts::cross_tenant::cancel_unfinished;
 use yunling_store::{Lane, StoreError};
 
 use crate::App;

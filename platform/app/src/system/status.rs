@@ -48,7 +48,7 @@ pub async fn get_status(app: &App, _operator: &Operator) -> Result<PlatformStatu
         database,
         database_bytes,
         disk: disk.await.map_err(|error| StoreError::Statement(error.to_string()))?,
-        calls_now: attempts::platform_side::count_active_calls(store.reader()).await?,
+        calls_now: attempts::cross_tenant::count_active_calls(store.reader()).await?,
         config_version: app.directory().version(),
     })
 }

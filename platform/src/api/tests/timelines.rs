@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ConversationId};
 use yunling_store::Lane;
-use yunling_store::attempts::platform_side::{ClaimRequest, claim_due};
+use yunling_store::attempts::cross_tenant::{ClaimRequest, claim_due};
 
 use super::ctc;
 use super::support::fake_conversations::FakeConversations;

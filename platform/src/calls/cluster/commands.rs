@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use yunling_app::ports::{Command, Conversations};
-use yunling_store::attempts::platform_side::hangup_requests;
+use yunling_store::attempts::cross_tenant::hangup_requests;
 
 use crate::calls::context::CallContext;
 

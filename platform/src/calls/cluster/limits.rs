@@ -8,7 +8,7 @@ use futures_util::future::try_join_all;
 use yunling_domain::AccountId;
 use yunling_domain::admission::Ledger;
 use yunling_store::StoreError;
-use yunling_store::attempts::platform_side::{LineUsage, line_usage};
+use yunling_store::attempts::cross_tenant::{LineUsage, line_usage};
 use yunling_store::cluster::cluster_state::Versioned;
 
 use super::takeover::TAKEOVER;

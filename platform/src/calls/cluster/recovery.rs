@@ -13,7 +13,7 @@ use tracing::Instrument;
 use yunling_app::App;
 use yunling_app::recordings::{self, RepairedFile};
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
-use yunling_store::attempts::platform_side::{LostNode, OrphanScope, orphans, release};
+use yunling_store::attempts::cross_tenant::{LostNode, OrphanScope, orphans, release};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{Lane, StoreError};
 use yunling_switch_contract::{Command, DialogState, EventKind, LegId, Orphan, Owner, ReapOutcome};
@@ -76,7 +76,7 @@ pub(crate) async fn inherit(
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 let orphaned =
-                    attempts::platform_side::take_over(tx, &dead, node, expired_by).await?;
+                    attempts::cross_tenant::take_over(tx, &dead, node, expired_by).await?;
                 release(tx, node, &never_invited(&orphaned), ORIGINAL_DUE_TIME).await?;
                 *inherited_in_tx.lock() = orphaned;
                 Ok::<_, StoreError>(())

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 use yunling_store::StoreError;
-use yunling_store::attempts::platform_side::{LostNode, lost_nodes};
+use yunling_store::attempts::cross_tenant::{LostNode, lost_nodes};
 
 use super::recovery::{self, InDoubtCalls};
 use crate::calls::LEASE_MS;

@@ -14,11 +14,11 @@ use yunling_app::Directory;
 use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::event::EventBody;
 use yunling_domain::{Fault, Micros};
-use yunling_store::attempts::platform_side::{
+use yunling_store::attempts::cross_tenant::{
     Backlog, ClaimRequest, ClaimedAttempts, claim_from_backlog, read_backlog, release, renew_leases,
 };
 use yunling_store::attempts::{Attempt, AttemptLane};
-use yunling_store::batches::platform_side::park;
+use yunling_store::batches::cross_tenant::park;
 use yunling_store::config::resources;
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 

@@ -40,8 +40,8 @@ impl HaltedBatches {
     /// Must succeed once before the first call is dialled. Returns whether any batch or campaign is live.
     pub(crate) async fn refresh(&self, app: &App) -> Result<bool, StoreError> {
         let (reader, now) = (app.store().reader(), app.clock().now());
-        let batches = batches::platform_side::list_live(reader, None).await?;
-        let campaigns = campaigns::platform_side::list_live(reader, None).await?;
+        let batches = batches::cross_tenant::list_live(reader, None).await?;
+        let campaigns = campaigns::cross_tenant::list_live(reader, None).await?;
         let any_live = !batches.is_empty() || !campaigns.is_empty();
         let waiting: f64 = batches.iter().map(|live| f64::from(live.batch.unqueued)).sum();
         metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);

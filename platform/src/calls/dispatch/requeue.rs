@@ -24,8 +24,7 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         let released = writer
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
-                    let released =
-                        attempts::platform_side::release(tx, node, &[id], due_at).await?;
+                    let released = attempts::cross_tenant::release(tx, node, &[id], due_at).await?;
                     if let Some(home) = &home {
                         attempts::pin(tx, &row.account, &row.call_id, home).await?;
                     }

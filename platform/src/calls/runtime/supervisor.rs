@@ -142,7 +142,7 @@ pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &
         return;
     }
     let key = attempt.queued.request_id.as_str();
-    let parent = trace_contexts::platform_side::get(context.app.store().reader(), key).await;
+    let parent = trace_contexts::cross_tenant::get(context.app.store().reader(), key).await;
     let parent = parent.unwrap_or_else(|error| {
         tracing::warn!(%error, "failed to read a call's trace context; starting a new trace");
         None

@@ -140,7 +140,7 @@ async fn read(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{ConnectionTrait, EntityTrait};
 
     use super::{AuditFilter, Entity, StoredAuditEntry, read};

@@ -211,7 +211,7 @@ pub async fn list_keys(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{ColumnTrait, EntityTrait, FromQueryResult, QueryFilter};
 
     use super::{AccountId, Column, ConnectionTrait, Credential, Entity, Micros, StoreError};

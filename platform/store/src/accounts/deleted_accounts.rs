@@ -33,7 +33,7 @@ async fn find_orphaned(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use yunling_domain::Micros;
 
     use super::{ConnectionTrait, StoreError, find_orphaned};
@@ -47,7 +47,7 @@ pub mod platform_side {
         now: Micros,
         limit: u32,
     ) -> Result<u64, StoreError> {
-        let mut cancelled = export_schedules::platform_side::delete_orphaned(tx).await?;
+        let mut cancelled = export_schedules::cross_tenant::delete_orphaned(tx).await?;
         for (account, id) in find_orphaned(tx, "batch", limit).await? {
             let changed = batches::cancel(tx, &account, &id, now).await?;
             cancelled += u64::from(changed == Some(batches::BatchTransition::Applied));

@@ -154,7 +154,7 @@ pub async fn delete_by_inviter(
 }
 
 /// Lookups made before the account is known.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
     use super::{Column, ConnectionTrait, Entity, Invitation, Micros, StoreError};

@@ -176,7 +176,7 @@ pub async fn end_oldest(
 }
 
 /// Lookups made before the account is known.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::EntityTrait;
 
     use super::{ConnectionTrait, Entity, Session, StoreError};

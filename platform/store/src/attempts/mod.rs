@@ -39,7 +39,7 @@ use crate::db::{backend, compare};
 use crate::entity::attempt::{ActiveModel, Column, Entity, Model};
 
 /// Cross-tenant operations for the dispatcher.
-pub mod platform_side {
+pub mod cross_tenant {
     pub use super::active::count_active_calls;
     pub use super::backlog::{Backlog, read_backlog};
     pub use super::claim::{

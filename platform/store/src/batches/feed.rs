@@ -9,7 +9,7 @@ use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
 
 use super::{Batch, BatchNumber, BatchState};
 use crate::StoreError;
-use crate::attempts::platform_side::release;
+use crate::attempts::cross_tenant::release;
 use crate::db::backend;
 use crate::db::backend::with_read_timeout;
 use crate::entity::batches::batch::{Column, Entity};
@@ -44,7 +44,7 @@ pub async fn list_live(
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let queued = crate::campaigns::platform_side::queued_counts(connection, account).await?;
+    let queued = crate::campaigns::cross_tenant::queued_counts(connection, account).await?;
     rows.into_iter()
         .map(|row| {
             let queued = queued.get(&RequestId::new(row.request_id.as_str())).copied().unwrap_or(0);

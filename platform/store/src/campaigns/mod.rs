@@ -40,7 +40,7 @@ use crate::entity::campaigns::campaign::{Column, Entity, Model};
 use crate::{Cursor, Page, PageRequest, StoreError};
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     pub use super::feed::{
         DialDetails, NewCampaignCall, add_caller_id_usage, caller_id_calls, caller_id_usage, close,
         defer, dial_details, due, due_cutoff, has_due, insert_calls, list_live, lock_callees,

@@ -2,7 +2,7 @@
 //! consists of whole buckets.
 //!
 //! The transaction that ends a call appends a row to `call_tally`, so calls never contend for a
-//! row. These rows are periodically [rolled up](platform_side::roll_up) into `call_count`.
+//! row. These rows are periodically [rolled up](cross_tenant::roll_up) into `call_count`.
 use std::collections::BTreeMap;
 
 use sea_orm::ActiveValue::{NotSet, Set};
@@ -180,7 +180,7 @@ async fn sums<K: TryGetable>(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use std::collections::BTreeMap;
 
     use sea_orm::sea_query::{Expr, ExprTrait};

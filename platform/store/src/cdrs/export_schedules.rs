@@ -123,7 +123,7 @@ pub async fn delete(
 }
 
 /// Cross-tenant operations for the export worker.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::EntityTrait;
 
     use super::{

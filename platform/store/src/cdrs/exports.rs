@@ -330,7 +330,7 @@ pub async fn cancel(
 }
 
 /// Cross-tenant operations for the export worker.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{
         ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,
     };

@@ -29,7 +29,7 @@ use self::columns::COLUMNS;
 use crate::{Cursor, RequestKind, StoreError, TimeRange};
 
 /// Retention operations.
-pub mod platform_side {
+pub mod cross_tenant {
     pub use super::purge::{ExpiredCall, purge, purge_callbacks, started_before};
 }
 

@@ -330,7 +330,7 @@ pub async fn list(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::Select;
     use sea_orm::sea_query::ExprTrait as _;
 

@@ -88,7 +88,7 @@ pub async fn exists(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use super::{ConnectionTrait, Micros, StoreError};
 
     /// Deletes up to `limit` traces that started before `before`. Returns the number deleted.

@@ -173,13 +173,13 @@ pub async fn enable(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder};
 
     use super::{AccountId, Column, ConnectionTrait, Endpoint, Entity, Expr, Micros, StoreError};
 
     /// Disables a receiver or URL by row ID.
-    /// [`hold_back`](crate::deliveries::platform_side::hold_back) then holds back its pending
+    /// [`hold_back`](crate::deliveries::cross_tenant::hold_back) then holds back its pending
     /// deliveries.
     pub async fn disable(
         tx: &impl ConnectionTrait,

@@ -30,7 +30,7 @@ use crate::entity::deliveries::delivery_attempt;
 use crate::{Cursor, Page, PageRequest, StoreError, TimeRange};
 
 /// Cross-tenant operations for the deliverer.
-pub mod platform_side {
+pub mod cross_tenant {
     pub use super::acknowledge::{Acknowledged, acknowledge};
     pub use super::deliverer::{
         DeliveryAttempt, DueDeliveries, DueQuery, FailureAction, claim, due, due_at_endpoint,
@@ -231,7 +231,7 @@ pub async fn get(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &str,
-) -> Result<Option<(Delivery, Vec<platform_side::DeliveryAttempt>)>, StoreError> {
+) -> Result<Option<(Delivery, Vec<cross_tenant::DeliveryAttempt>)>, StoreError> {
     let row =
         Entity::find_by_id(id).filter(Column::Account.eq(account.as_str())).one(connection).await?;
     let Some(row) = row else { return Ok(None) };
@@ -269,7 +269,7 @@ pub async fn for_conversation(
     account: &AccountId,
     conversation: &ConversationId,
     extra_ids: &[String],
-) -> Result<Vec<(Delivery, Vec<platform_side::DeliveryAttempt>)>, StoreError> {
+) -> Result<Vec<(Delivery, Vec<cross_tenant::DeliveryAttempt>)>, StoreError> {
     let query = Entity::find().filter(Column::Account.eq(account.as_str()));
     let mut rows = query
         .clone()
@@ -287,7 +287,7 @@ pub async fn for_conversation(
         .order_by_asc(delivery_attempt::Column::N)
         .all(connection)
         .await?;
-    let mut attempts_by_delivery: HashMap<String, Vec<platform_side::DeliveryAttempt>> =
+    let mut attempts_by_delivery: HashMap<String, Vec<cross_tenant::DeliveryAttempt>> =
         HashMap::new();
     for attempt in attempts {
         attempts_by_delivery.entry(attempt.delivery_id.clone()).or_default().push(attempt.into());

@@ -177,7 +177,7 @@ async fn find_ids(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::{ConnectionTrait, EntityTrait};
     use yunling_domain::Micros;
 

@@ -132,7 +132,7 @@ pub async fn store_response(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use super::{ConnectionTrait, Micros, StoreError};
 
     /// Deletes up to `limit` keys older than `before`. Returns the number deleted.

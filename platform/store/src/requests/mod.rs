@@ -308,7 +308,7 @@ pub async fn list_live(
 }
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::EntityTrait;
 
     use super::{ConnectionTrait, Entity, Request, RequestId, StoreError};

@@ -4,7 +4,7 @@
 //! The keys are IDs that the platform generates, and tenants never read these rows.
 
 /// Cross-tenant operations.
-pub mod platform_side {
+pub mod cross_tenant {
     use sea_orm::ActiveValue::Set;
     use sea_orm::sea_query::OnConflict;
     use sea_orm::{ConnectionTrait, EntityTrait};

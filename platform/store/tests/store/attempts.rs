@@ -1,7 +1,7 @@
 //! An attempt's lifecycle from the queue to its end, and recovery after a crash.
 use serde_json::json;
 use yunling_domain::{Micros, RequestId};
-use yunling_store::attempts::platform_side::{
+use yunling_store::attempts::cross_tenant::{
     LostNode, OrphanScope, lost_nodes, orphans, purge_ended, release, renew_leases, take_over,
     unfinished,
 };
@@ -146,7 +146,7 @@ async fn only_uninvited_orphans_are_requeued() {
         queue(store, attempt("a", name)).await;
     }
     let wanted = claim(NOON, 10);
-    let all = write!(store, |tx| attempts::platform_side::claim_due(tx, &wanted)).unwrap().due;
+    let all = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
     let ids: Vec<i64> = all.iter().map(|attempt| attempt.id).collect();
     let (invited, ended) = (ids[1], ending(&all[2]));
     write!(store, |tx| async {
@@ -177,16 +177,15 @@ async fn only_uninvited_orphans_are_requeued() {
     assert_eq!(release_as(10_001).await, 0, "another node's are not given back");
     assert_eq!(release_as(10_000).await, 1);
     let early = claim(NOON.plus_ms(499), 10);
-    let none = write!(store, |tx| attempts::platform_side::claim_due(tx, &early)).unwrap();
+    let none = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &early)).unwrap();
     assert!(none.due.is_empty());
     let again = claim(NOON.plus_ms(500), 10);
-    let again = write!(store, |tx| attempts::platform_side::claim_due(tx, &again)).unwrap();
+    let again = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &again)).unwrap();
     assert_eq!(held(again.due), ids[..1]);
-    let old =
-        attempts::platform_side::ended_ids(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
+    let old = attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), 0, 10).await.unwrap();
     assert_eq!(old.len(), 1);
     assert!(
-        attempts::platform_side::ended_ids(reader, NOON.plus_ms(20_001), old[0], 10)
+        attempts::cross_tenant::ended_ids(reader, NOON.plus_ms(20_001), old[0], 10)
             .await
             .unwrap()
             .is_empty()
@@ -271,6 +270,6 @@ async fn a_request_moves_from_state_to_state() {
         requests::RequestState::Finished
     ))
     .unwrap();
-    let found = requests::platform_side::get(store.reader(), &id).await.unwrap().unwrap();
+    let found = requests::cross_tenant::get(store.reader(), &id).await.unwrap().unwrap();
     assert_eq!(found.state, requests::RequestState::Finished);
 }

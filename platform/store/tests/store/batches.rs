@@ -3,7 +3,7 @@ use yunling_domain::batch::{BatchOutcome, CANCELLED_RULE};
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::accounts::deleted_accounts;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::batches::platform_side::{
+use yunling_store::batches::cross_tenant::{
     LiveBatch, PARKED, finish, list_live, loading_on_node, park, roll_up, roll_up_status,
     take_numbers,
 };
@@ -188,7 +188,7 @@ async fn batch_of_deleted_account_is_cancelled() {
     insert_ready(store, "a", "2", 1).await;
     for expected in [1, 0] {
         let cancelled =
-            write!(store, |tx| deleted_accounts::platform_side::cancel_unfinished(tx, NOON, 10));
+            write!(store, |tx| deleted_accounts::cross_tenant::cancel_unfinished(tx, NOON, 10));
         assert_eq!(cancelled.unwrap(), expected);
     }
     assert_eq!(read(store, "a", "2").await.unwrap().batch.state, BatchState::Cancelled);
@@ -211,7 +211,7 @@ async fn later_batch_is_interleaved_with_its_accounts_queued_rows() {
     write!(store, |tx| attempts::interleave(tx, &tenant, later)).unwrap();
 
     let wanted = crate::rows::claim(later, 20);
-    let due = write!(store, |tx| attempts::platform_side::claim_due(tx, &wanted)).unwrap().due;
+    let due = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
     let (own, other): (Vec<_>, Vec<_>) =
         due.into_iter().map(|row| row.queued).partition(|row| row.account == account("a"));
     let order: Vec<_> = own.iter().map(|row| row.call_id.as_str()).collect();
@@ -229,7 +229,7 @@ async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
     let later = NOON.plus_ms(5_000);
     for (paused, due_at) in [(true, PARKED), (false, later)] {
         let wanted = crate::rows::claim(NOON.plus_ms(1), 1);
-        let held = write!(store, |tx| attempts::platform_side::claim_due(tx, &wanted)).unwrap().due;
+        let held = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap().due;
         assert_eq!(held.len(), 1);
         let (tenant, one, ids) = (account("a"), id("1"), [held[0].id]);
         if paused {

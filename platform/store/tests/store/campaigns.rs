@@ -10,7 +10,7 @@ use yunling_domain::campaign::{
 };
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::campaigns::platform_side::{
+use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, NewRun, NumberUpdate, add_caller_id_usage, add_counts, begin_run,
     caller_id_calls, caller_id_usage, close, close_waiting, copy_entries, defer, dial_details, due,
     end_recurring, finish, finish_copy, finished_before, has_due, has_unfinished_run,

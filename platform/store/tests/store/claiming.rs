@@ -2,7 +2,7 @@
 use std::collections::HashSet;
 
 use yunling_store::Store;
-use yunling_store::attempts::platform_side::{
+use yunling_store::attempts::cross_tenant::{
     Backlog, ClaimRequest, ClaimedAttempts, claim_due, queue_lengths, read_backlog, release,
 };
 use yunling_store::attempts::{self, AttemptLane, AttemptState, NewAttempt};

@@ -96,7 +96,7 @@ async fn credentials_are_created_and_revoked() {
     same.id = "key_2".to_owned();
     let refused = write!(store, |tx| credentials::insert(tx, &same));
     assert!(matches!(&refused, Err(StoreError::Conflict(_))), "{refused:?}");
-    let valid = credentials::platform_side::load_valid(store.reader()).await.unwrap();
+    let valid = credentials::cross_tenant::load_valid(store.reader()).await.unwrap();
     assert_eq!(valid, [new]);
     let keys = async || credentials::count_valid_keys(store.reader(), &account("a")).await.unwrap();
     assert_eq!(keys().await, 1);
@@ -108,7 +108,7 @@ async fn credentials_are_created_and_revoked() {
         credentials::revoke(tx, &account("a"), "key_1", NOON.plus_ms(3)).await
     })
     .unwrap();
-    assert!(credentials::platform_side::load_valid(store.reader()).await.unwrap().is_empty());
+    assert!(credentials::cross_tenant::load_valid(store.reader()).await.unwrap().is_empty());
     assert_eq!(keys().await, 0);
     let listed = credentials::list(store.reader(), &account("a")).await.unwrap();
     assert_eq!(listed[0].revoked_at, Some(NOON.plus_ms(2)));
@@ -116,7 +116,7 @@ async fn credentials_are_created_and_revoked() {
 
     let deleted = async |before_ms: i64| {
         let before = NOON.plus_ms(before_ms);
-        credentials::platform_side::deleted_accounts(store.reader(), before).await.unwrap()
+        credentials::cross_tenant::deleted_accounts(store.reader(), before).await.unwrap()
     };
     assert!(deleted(1).await.is_empty(), "not so long ago");
     assert_eq!(deleted(2).await, [account("a")], "its credentials tell of it");
@@ -211,9 +211,8 @@ async fn idempotency_key_replays_its_response() {
     let unknown_key = key("c", "notices");
     let missing = write!(store, |tx| idempotency::complete(tx, &unknown_key, 200, "{}"));
     assert!(matches!(&missing, Err(StoreError::NotFound(_))), "{missing:?}");
-    let purge = async |before| {
-        write!(store, |tx| idempotency::platform_side::purge(tx, before, 2)).unwrap()
-    };
+    let purge =
+        async |before| write!(store, |tx| idempotency::cross_tenant::purge(tx, before, 2)).unwrap();
     assert_eq!(purge(NOON).await, 0);
     assert_eq!(purge(NOON.plus_ms(1)).await, 2);
     assert_eq!(purge(NOON.plus_ms(1)).await, 1);

@@ -2,7 +2,7 @@
 use serde_json::json;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{CallId, RecordingId};
-use yunling_store::attempts::platform_side::{OrphanScope, claim_due, orphans};
+use yunling_store::attempts::cross_tenant::{OrphanScope, claim_due, orphans};
 use yunling_store::attempts::{Attempt, AttemptState, Invite, NewAttempt};
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
@@ -187,8 +187,7 @@ async fn cancelled_click_to_call_is_never_dialled() {
     let invited = write!(store, |tx| attempts::mark_invited(tx, &account("a"), id, &invite()));
     assert!(matches!(invited, Err(StoreError::Conflict(_))), "{invited:?}");
     let released =
-        write!(store, |tx| attempts::platform_side::release(tx, node(10_000), &[id], NOON))
-            .unwrap();
+        write!(store, |tx| attempts::cross_tenant::release(tx, node(10_000), &[id], NOON)).unwrap();
     assert_eq!(released, 1);
     let claim = crate::rows::claim(NOON, 1);
     let again = write!(store, |tx| claim_due(tx, &claim)).unwrap().due;

@@ -5,7 +5,7 @@ use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::{AuditEntry, AuditFilter};
 use yunling_store::attempts::{AccountLoad, finish_attempt};
 use yunling_store::cdrs::call_counts;
-use yunling_store::cdrs::call_counts::platform_side::roll_up;
+use yunling_store::cdrs::call_counts::cross_tenant::roll_up;
 use yunling_store::cdrs::call_counts::{CallCount, QUARTER_US};
 use yunling_store::requests::api_requests;
 use yunling_store::requests::api_requests::{ApiRequest, ApiRequestFilter};
@@ -44,7 +44,7 @@ async fn calls_are_counted_once_before_and_after_aggregation() {
     assert_eq!(list("a", TimeRange { from: Some(next), to: None }).await.len(), 1);
     assert_eq!(list("b", all).await, []);
     assert_eq!(query_i64(store, "SELECT COUNT(*) FROM call_tally").await, 1);
-    assert_eq!(write!(store, |tx| call_counts::platform_side::purge(tx, next, 10)).unwrap(), 1);
+    assert_eq!(write!(store, |tx| call_counts::cross_tenant::purge(tx, next, 10)).unwrap(), 1);
 }
 
 #[tokio::test]
@@ -68,7 +68,7 @@ async fn live_calls_are_found_by_account_and_conversation() {
     write!(store, |tx| attempts::mark_invited(tx, &tenant, id, &invite)).unwrap();
     assert_eq!(load("a").await, AccountLoad { conversations: 1, calls: 1, queued: 1 });
     assert_eq!(load("b").await, AccountLoad::default());
-    assert_eq!(attempts::platform_side::count_active_calls(reader).await.unwrap(), 1);
+    assert_eq!(attempts::cross_tenant::count_active_calls(reader).await.unwrap(), 1);
     for (tenant, conversation, found) in [
         ("a", one.queued.conversation_id.clone(), 1),
         ("a", attempt("a", "2").conversation_id, 1),
@@ -107,7 +107,7 @@ async fn requests_are_logged_once_found_and_expired() {
     let rows = [request("1", NOON), request("2", NOON.plus_ms(1)), request("3", NOON.plus_ms(2))];
     for _ in 0..2 {
         let rows = rows.clone();
-        write!(store, |tx| api_requests::platform_side::insert(tx, &rows)).unwrap();
+        write!(store, |tx| api_requests::cross_tenant::insert(tx, &rows)).unwrap();
     }
     let find = async |tenant: &str, filter: ApiRequestFilter, after: Option<Cursor>| {
         let page = PageRequest { after, limit: 2 };
@@ -143,7 +143,7 @@ async fn requests_are_logged_once_found_and_expired() {
     let wanted = ApiRequestFilter { path: some("/Accounts/a/Old"), ..any() };
     let old = ApiRequest { path: "/Accounts/a/Old".to_owned(), ..request("0", NOON.plus_ms(-1)) };
     let stored = [old.clone()];
-    write!(store, |tx| api_requests::platform_side::insert(tx, &stored)).unwrap();
+    write!(store, |tx| api_requests::cross_tenant::insert(tx, &stored)).unwrap();
     let (mut page, mut pages) = (PageRequest { after: None, limit: 2 }, Vec::new());
     loop {
         let tenant = account("a");
@@ -157,7 +157,7 @@ async fn requests_are_logged_once_found_and_expired() {
     assert_eq!(pages.concat(), [old]);
     assert!(pages[0].is_empty() && pages.len() <= 3, "{pages:?}");
     let until = NOON.plus_ms(2);
-    assert_eq!(write!(store, |tx| api_requests::platform_side::purge(tx, until, 500)).unwrap(), 3);
+    assert_eq!(write!(store, |tx| api_requests::cross_tenant::purge(tx, until, 500)).unwrap(), 3);
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! The callback outbox: at-least-once delivery per endpoint, with every attempt stored.
 use yunling_domain::{ConversationId, Micros};
-use yunling_store::deliveries::platform_side::{
+use yunling_store::deliveries::cross_tenant::{
     Acknowledged, DeliveryAttempt, DueQuery, FailureAction, PendingFilter, acknowledge, claim, due,
     first_of_round, hold_back, list_pending, next_due_at, postpone, record_failure,
 };
@@ -149,14 +149,14 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
     let a = account("a");
     assert_eq!(endpoints::list(store.reader(), &a).await.unwrap().len(), 1);
     let receiver = due_deliveries(store, NOON).await[0].endpoint_id;
-    write!(store, |tx| endpoints::platform_side::disable_url(tx, &a, urls[0], "410 Gone", NOON))
+    write!(store, |tx| endpoints::cross_tenant::disable_url(tx, &a, urls[0], "410 Gone", NOON))
         .unwrap()
         .unwrap();
     let scope = PendingFilter { endpoint_id: receiver, url: Some(urls[0].to_owned()) };
     assert_eq!(hold_all(store, &scope).await, 1);
     insert(store, "a", delivery("3", urls[0])).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_2"]);
-    let enabled = write!(store, |tx| endpoints::platform_side::enable_receiver_and_url(
+    let enabled = write!(store, |tx| endpoints::cross_tenant::enable_receiver_and_url(
         tx,
         &account("a"),
         receiver,
@@ -166,7 +166,7 @@ async fn paths_of_one_server_are_one_receiver_and_are_disabled_one_by_one() {
     assert_eq!(enabled.len(), 1);
     // The address's row is unreferenced, whereas the receiver's row has deliveries.
     let purge = async |before| {
-        write!(store, |tx| endpoints::platform_side::purge_idle(tx, before, 10)).unwrap()
+        write!(store, |tx| endpoints::cross_tenant::purge_idle(tx, before, 10)).unwrap()
     };
     assert_eq!(purge(NOON).await, 0, "not old enough");
     assert_eq!(purge(NOON.plus_ms(1)).await, 1);
@@ -320,11 +320,11 @@ async fn disabled_endpoint_holds_deliveries_and_loses_none() {
     insert(store, "b", delivery("foreign", DEAD)).await;
     let dead = due_deliveries(store, NOON).await;
     let dead = dead.iter().find(|delivery| delivery.event.id == "msg_before").unwrap().endpoint_id;
-    write!(store, |tx| endpoints::platform_side::disable(tx, dead, "410 Gone", NOON)).unwrap();
+    write!(store, |tx| endpoints::cross_tenant::disable(tx, dead, "410 Gone", NOON)).unwrap();
     assert_eq!(hold_all(store, &PendingFilter { endpoint_id: dead, url: None }).await, 1);
     insert(store, "a", delivery("after", DEAD)).await;
     assert_eq!(ids(&due_deliveries(store, NOON).await), ["msg_foreign", "msg_other"]);
-    let disabled = endpoints::platform_side::list_disabled(store.reader()).await.unwrap();
+    let disabled = endpoints::cross_tenant::list_disabled(store.reader()).await.unwrap();
     assert_eq!(disabled.len(), 1);
     assert_eq!(disabled[0].reason.as_deref(), Some("410 Gone"));
     let listed = endpoints::list(store.reader(), &account("a")).await.unwrap();

@@ -3,7 +3,7 @@ use serde_json::json;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Micros, NodeNumber, RequestId,
 };
-use yunling_store::attempts::platform_side::ClaimRequest;
+use yunling_store::attempts::cross_tenant::ClaimRequest;
 use yunling_store::attempts::{Attempt, AttemptEnding, AttemptLane, NewAttempt};
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::{EventLog, NewConversation};
@@ -86,7 +86,7 @@ pub(crate) fn claim(at: Micros, limit: u32) -> ClaimRequest {
 pub(crate) async fn claimed(store: &Store, account: &str, name: &str) -> Attempt {
     queue(store, attempt(account, name)).await;
     let wanted = claim(NOON, 1);
-    let mut claimed = write!(store, |tx| attempts::platform_side::claim_due(tx, &wanted)).unwrap();
+    let mut claimed = write!(store, |tx| attempts::cross_tenant::claim_due(tx, &wanted)).unwrap();
     claimed.due.pop().unwrap()
 }
 

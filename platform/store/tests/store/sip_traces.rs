@@ -3,7 +3,7 @@ use yunling_domain::sip_trace::{Direction, SipMessage, SipTrace, Transport};
 use yunling_domain::{AccountId, CallId, ConversationId, Micros};
 use yunling_store::conversations::sip_traces;
 use yunling_store::conversations::sip_traces::NewSipTrace;
-use yunling_store::requests::trace_contexts::platform_side::{get, insert, purge};
+use yunling_store::requests::trace_contexts::cross_tenant::{get, insert, purge};
 use yunling_store::{Lane, Store, StoreError};
 
 use crate::database::TestDatabase;
@@ -60,7 +60,7 @@ async fn trace_is_stored_per_account_until_purged() {
     let purged = store
         .writer()
         .write(Lane::Bulk, |tx| {
-            Box::pin(async move { sip_traces::platform_side::purge(tx, Micros(2_000), 10).await })
+            Box::pin(async move { sip_traces::cross_tenant::purge(tx, Micros(2_000), 10).await })
         })
         .await;
     assert_eq!(purged.unwrap(), 1);

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use yunling_store::cdrs::exports::{ExportState, platform_side};
+use yunling_store::cdrs::exports::{ExportState, cross_tenant};
 use yunling_store::{OpenOptions, Store};
 
 use crate::support::clients::operator::Operator;
@@ -29,7 +29,7 @@ const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(90);
 async fn exporting_node(store: &Store, id: &str) -> String {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        let export = platform_side::get(store.reader(), id).await.unwrap().unwrap();
+        let export = cross_tenant::get(store.reader(), id).await.unwrap().unwrap();
         assert_ne!(export.state, ExportState::Ready, "it was over at once: nothing is proven");
         if export.progress.records > 0 {
             return export.node.unwrap();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{SESSION_ENDED, UNAUTHORIZED};
 use yunling_store::StoreError;
-use yunling_store::accounts::sessions::platform_side;
+use yunling_store::accounts::sessions::cross_tenant;
 
 use super::access_token::{self, TokenError};
 use super::session::force_end;
@@ -36,8 +36,7 @@ pub async fn authenticate(app: &App, token: &str) -> Result<SignedIn, AppError> 
     match active_user(app, &account, &holder.email) {
         Some(user) => Ok(SignedIn { user, session: holder.session.into() }),
         None => {
-            if let Some(session) = platform_side::get(app.store().reader(), &holder.session).await?
-            {
+            if let Some(session) = cross_tenant::get(app.store().reader(), &holder.session).await? {
                 force_end(app, &session, "the user is no longer allowed to sign in").await;
             }
             Err(ended())
@@ -66,7 +65,7 @@ pub(crate) async fn is_session_live(app: &App, session: &str) -> Result<bool, St
     if let Some(is_live) = context.is_live(session, now) {
         return Ok(is_live);
     }
-    let row = platform_side::get(app.store().reader(), session).await?;
+    let row = cross_tenant::get(app.store().reader(), session).await?;
     let is_live = row.is_some_and(|session| session.is_live(now));
     context.cache_session(session, is_live, now);
     Ok(is_live)

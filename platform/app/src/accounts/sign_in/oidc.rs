@@ -15,7 +15,7 @@ use yunling_domain::error_code::{CHOOSE_ACCOUNT, INTERNAL, PROVIDER_REFUSED};
 use yunling_store::Lane;
 use yunling_store::accounts::audit::AuditEntry;
 use yunling_store::accounts::invitations::Invitation;
-use yunling_store::accounts::invitations::platform_side::find_by_email;
+use yunling_store::accounts::invitations::cross_tenant::find_by_email;
 use yunling_store::accounts::user_identities::{Binding, UserIdentity};
 use yunling_store::accounts::{audit, user_identities};
 

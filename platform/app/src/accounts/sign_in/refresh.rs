@@ -3,7 +3,7 @@
 use yunling_domain::error_code::SESSION_ENDED;
 use yunling_store::Lane;
 use yunling_store::accounts::sessions;
-use yunling_store::accounts::sessions::platform_side;
+use yunling_store::accounts::sessions::cross_tenant;
 
 use super::SessionTokens;
 use super::open::{issue_tokens, session_expiry, stored_hash};
@@ -28,7 +28,7 @@ pub async fn refresh(app: &App, presented: &PlainSecret) -> Result<SessionTokens
         app.keyring().all_hashes(presented).map(|hash| hex::encode(hash.as_bytes())).collect();
     for _ in 0..MAX_ATTEMPTS {
         let now = app.clock().now();
-        let row = platform_side::get(app.store().reader(), &token.session).await?;
+        let row = cross_tenant::get(app.store().reader(), &token.session).await?;
         let session = row.filter(|session| session.is_live(now)).ok_or_else(ended)?;
         let Some(user) = super::authenticate::active_user(app, &session.account, &session.email)
         else {

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use yunling_domain::error_code::{CONFLICT, INVITATION_INVALID};
-use yunling_store::accounts::invitations::platform_side::find_by_token;
+use yunling_store::accounts::invitations::cross_tenant::find_by_token;
 use yunling_store::accounts::invitations::{Invitation, InvitationPurpose};
 
 use super::edit::{Edit, EditTarget, NewPassword, edit, new_stored_doc, user_doc, user_not_found};

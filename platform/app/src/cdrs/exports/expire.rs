@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::exports::{Export, ExportFormat, platform_side};
+use yunling_store::cdrs::exports::{Export, ExportFormat, cross_tenant};
 use yunling_store::{Lane, StoreError};
 
 use super::file;
@@ -43,13 +43,13 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
 
 async fn expire_chunk(app: &App, node: &str, now: Micros) -> Result<u64, StoreError> {
     let mut expired = 0;
-    for export in platform_side::expired(app.store().reader(), node, now, CHUNK_SIZE).await? {
+    for export in cross_tenant::expired(app.store().reader(), node, now, CHUNK_SIZE).await? {
         if remove_file(app, &export).await {
             let id = export.request.id.clone();
             app.store()
                 .writer()
                 .write_with_backpressure(Lane::Bulk, move |tx| {
-                    Box::pin(async move { platform_side::mark_expired(tx, &id).await })
+                    Box::pin(async move { cross_tenant::mark_expired(tx, &id).await })
                 })
                 .await?;
             expired += 1;
@@ -68,7 +68,7 @@ async fn purge_rows(
         let account = account.cloned();
         let purging = app.store().writer().write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(
-                async move { platform_side::purge(tx, account.as_ref(), before, CHUNK_SIZE).await },
+                async move { cross_tenant::purge(tx, account.as_ref(), before, CHUNK_SIZE).await },
             )
         });
         if purging.await? < CHUNK_SIZE {
@@ -108,7 +108,7 @@ async fn remove_orphaned_files(app: &App, now: Micros) -> Result<(), StoreError>
         if !id.starts_with(yunling_domain::IdKind::Export.prefix()) {
             continue;
         }
-        let export = platform_side::get(app.store().reader(), id).await?;
+        let export = cross_tenant::get(app.store().reader(), id).await?;
         if export.is_none_or(|export| !file::is_needed(&export, now)) {
             file::discard(&entry.path()).await;
         }

@@ -7,7 +7,7 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 use yunling_domain::Micros;
 use yunling_store::cdrs::exports::{
-    Export, ExportFormat, ExportState, LeaseHolder, Progress, platform_side,
+    Export, ExportFormat, ExportState, LeaseHolder, Progress, cross_tenant,
 };
 use yunling_store::{Cursor, StoreError};
 
@@ -182,7 +182,7 @@ pub(super) fn is_needed(export: &Export, now: Micros) -> bool {
 
 /// Deletes the file of an export that this node has finished with, unless another node needs it.
 pub(super) async fn discard_if_unneeded(app: &App, export: &Export) {
-    match platform_side::get(app.store().reader(), &export.request.id).await {
+    match cross_tenant::get(app.store().reader(), &export.request.id).await {
         Ok(Some(current)) if is_needed(&current, app.clock().now()) => {}
         Ok(_) => discard(&path(app, export)).await,
         Err(error) => {

@@ -3,7 +3,7 @@
 use serde_json::json;
 use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};
 use yunling_domain::{IdKind, Micros};
-use yunling_store::cdrs::exports::platform_side::ExportEnd;
+use yunling_store::cdrs::exports::cross_tenant::ExportEnd;
 use yunling_store::cdrs::exports::{Export, ExportFormat, Progress};
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 

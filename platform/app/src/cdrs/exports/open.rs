@@ -8,7 +8,7 @@ use yunling_domain::Lang;
 use yunling_domain::error_code::{
     EXPORT_DELETED, EXPORT_NOT_READY, RANGE_NOT_SATISFIABLE, RECORDING_STORE_UNAVAILABLE,
 };
-use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState, platform_side};
+use yunling_store::cdrs::exports::{Export, ExportFormat, ExportState, cross_tenant};
 
 use super::{file, format, link, order};
 use crate::auth::{Granted, ScopeKind};
@@ -44,7 +44,7 @@ impl Download {
 /// # Errors
 /// `NOT_FOUND` if there is no such export, or its file has another name.
 pub async fn find_by_link(app: &App, id: &str, name: &str) -> Result<Export, AppError> {
-    let found = platform_side::get(app.store().reader(), id).await?;
+    let found = cross_tenant::get(app.store().reader(), id).await?;
     found
         .filter(|export| link::file_name(export) == name)
         .ok_or_else(|| order::export_not_found(id))

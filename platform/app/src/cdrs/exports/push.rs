@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use yunling_domain::records::cdr::CdrObject;
 use yunling_domain::{AccountId, ApplicationId, Micros};
-use yunling_store::cdrs::exports::{Export, LeaseHolder, Progress, platform_side};
+use yunling_store::cdrs::exports::{Export, LeaseHolder, Progress, cross_tenant};
 use yunling_store::deliveries::{self, DeliveryState, NewDelivery, UrlSource};
 use yunling_store::{Cursor, Lane, StoreError};
 
@@ -145,7 +145,7 @@ async fn save_checkpoint(
         .writer()
         .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                if !platform_side::save_progress(tx, &ordered.id, &holder, &progress).await? {
+                if !cross_tenant::save_progress(tx, &ordered.id, &holder, &progress).await? {
                     return Ok(false);
                 }
                 for callback in &callbacks {

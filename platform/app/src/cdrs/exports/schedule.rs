@@ -7,7 +7,7 @@ use yunling_domain::time::parse_zone;
 use yunling_domain::{IdKind, Micros};
 use yunling_store::accounts::audit;
 use yunling_store::accounts::audit::AuditEntry;
-use yunling_store::cdrs::export_schedules::{ExportSchedule, platform_side};
+use yunling_store::cdrs::export_schedules::{ExportSchedule, cross_tenant};
 use yunling_store::cdrs::exports::NewExport;
 use yunling_store::cdrs::{CdrFilter, export_schedules};
 use yunling_store::{Lane, StoreError, TimeRange};
@@ -189,7 +189,7 @@ fn schedule_not_found(id: &str) -> AppError {
 pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
     let now = app.clock().now();
     let mut fired = 0;
-    for schedule in platform_side::due(app.store().reader(), now, MAX_PER_POLL).await? {
+    for schedule in cross_tenant::due(app.store().reader(), now, MAX_PER_POLL).await? {
         let Some((covered_to, next_at)) = due_period(&schedule, now) else {
             tracing::error!(schedule = schedule.id, "invalid stored export schedule");
             continue;
@@ -215,7 +215,7 @@ pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
             .writer()
             .write_with_backpressure(Lane::Bulk, move |tx| {
                 Box::pin(async move {
-                    platform_side::fire(tx, &schedule, &export, covered_to, next_at).await
+                    cross_tenant::fire(tx, &schedule, &export, covered_to, next_at).await
                 })
             })
             .await?;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use serde_json::json;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::exports::platform_side::ExportEnd;
-use yunling_store::cdrs::exports::{Export, ExportFormat, LeaseHolder, Progress, platform_side};
+use yunling_store::cdrs::exports::cross_tenant::ExportEnd;
+use yunling_store::cdrs::exports::{Export, ExportFormat, LeaseHolder, Progress, cross_tenant};
 use yunling_store::jobs::JobInfo;
 use yunling_store::{ConnectionTrait, Lane, StoreError, attempts, cdrs, deliveries};
 
@@ -137,7 +137,7 @@ pub(super) async fn claim(app: &App) -> Result<Option<(Export, LeaseHolder)>, St
         .store()
         .writer()
         .write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(async move { platform_side::claim(tx, &claimant, now).await })
+            Box::pin(async move { cross_tenant::claim(tx, &claimant, now).await })
         })
         .await?;
     Ok(claimed.map(|export| (export, holder)))
@@ -216,7 +216,7 @@ async fn waits_for_calls(app: &App, export: &Export) -> Result<bool, StoreError>
         return Ok(false);
     };
     let (reader, before) = (app.store().reader(), to.plus_ms(REDIAL_WINDOW_MS));
-    attempts::platform_side::is_any_dialled_before(reader, &ordered.account, before).await
+    attempts::cross_tenant::is_any_dialled_before(reader, &ordered.account, before).await
 }
 
 async fn release(
@@ -229,7 +229,7 @@ async fn release(
     app.store()
         .writer()
         .write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(async move { platform_side::release(tx, &id, &holder, due_at).await })
+            Box::pin(async move { cross_tenant::release(tx, &id, &holder, due_at).await })
         })
         .await
 }
@@ -265,9 +265,9 @@ async fn finish(
         .write_with_backpressure(Lane::Bulk, move |tx| {
             Box::pin(async move {
                 if let Some(final_progress) = final_progress {
-                    platform_side::save_progress(tx, &id, &holder, &final_progress).await?;
+                    cross_tenant::save_progress(tx, &id, &holder, &final_progress).await?;
                 }
-                if !platform_side::end(tx, &id, &holder, &end).await? {
+                if !cross_tenant::end(tx, &id, &holder, &end).await? {
                     return Ok(false);
                 }
                 if let Some(callback) = &notification {
@@ -319,7 +319,7 @@ pub(super) async fn save_progress(
     app.store()
         .writer()
         .write_with_backpressure(Lane::Bulk, move |tx| {
-            Box::pin(async move { platform_side::save_progress(tx, &id, &holder, &progress).await })
+            Box::pin(async move { cross_tenant::save_progress(tx, &id, &holder, &progress).await })
         })
         .await
 }
@@ -331,7 +331,7 @@ pub(crate) async fn reopen(
     now: Micros,
 ) -> Result<(), StoreError> {
     if work.queue == QUEUE && !work.subject.is_empty() {
-        platform_side::reopen(tx, &work.subject, now).await?;
+        cross_tenant::reopen(tx, &work.subject, now).await?;
     }
     Ok(())
 }

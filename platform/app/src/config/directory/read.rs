@@ -51,7 +51,7 @@ async fn rows(app: &App) -> Result<(i64, Vec<StoredDoc>, Revisions), StoreError>
 /// Builds a fresh snapshot.
 pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
     let (version, docs, revisions) = rows(app).await?;
-    let credentials = credentials::platform_side::load_valid(app.store().reader()).await?;
+    let credentials = credentials::cross_tenant::load_valid(app.store().reader()).await?;
     let draining = trunk_states::list_draining(app.store().reader()).await?;
     let inputs = BuildInputs {
         version,

@@ -4,7 +4,7 @@ use yunling_store::attempts::{AttemptEnding, NewAttempt, finish_attempts};
 use yunling_store::centre::visits;
 use yunling_store::conversations::conversation_ends;
 use yunling_store::conversations::conversation_ends::ConversationEnd;
-use yunling_store::requests::trace_contexts::platform_side::insert;
+use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{DatabaseTransaction, Merge, StoreError, batches, campaigns, requests};
 
 use super::RequestResult;

@@ -25,7 +25,7 @@ pub(super) async fn records(
         RequestKind::Campaign => {
             let mut ended = campaign_result(facts, &call);
             let reader = app.store().reader();
-            if let Some(number) = campaigns::platform_side::dial_details(reader, &leg.call).await? {
+            if let Some(number) = campaigns::cross_tenant::dial_details(reader, &leg.call).await? {
                 if ended.result == CallResult::Refused
                     && has_other_caller_id(app, facts, &number.rules.caller_ids)
                 {

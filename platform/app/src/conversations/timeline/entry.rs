@@ -5,7 +5,7 @@ use yunling_domain::Micros;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::i18n::{self, LocalisedText};
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 
 use super::leg::Leg;
 use crate::conversations::follow::StopReason;

@@ -6,7 +6,7 @@ use yunling_store::attempts::{self, Attempt};
 use yunling_store::cdrs::calls::Cdr;
 use yunling_store::conversations::recordings::Recording;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 use yunling_store::requests::{self, NewRequest};
 use yunling_store::{RequestKind, StoreError};
 

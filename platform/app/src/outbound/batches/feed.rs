@@ -7,7 +7,7 @@ use yunling_domain::batch::{Backlog, CANCELLED_RULE, RATE_WINDOW_MS};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, batch};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::batches::platform_side::{
+use yunling_store::batches::cross_tenant::{
     LiveBatch, PARKED, finish, list_live, roll_up, roll_up_status, take_numbers, upcoming,
 };
 use yunling_store::batches::{Batch, BatchNumber, BatchState};

@@ -6,7 +6,7 @@ use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::error_code::TEXT_REJECTED;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::campaigns::platform_side::dial_details;
+use yunling_store::campaigns::cross_tenant::dial_details;
 use yunling_store::{RequestKind, batches, campaigns};
 
 use crate::centre::agents::flow_calls::FlowSpec;

@@ -3,7 +3,7 @@
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, QUEUE_FULL};
 use yunling_domain::time::cron::Cron;
 use yunling_domain::{Micros, RequestId};
-use yunling_store::campaigns::platform_side::advance_schedule;
+use yunling_store::campaigns::cross_tenant::advance_schedule;
 use yunling_store::campaigns::{self, Campaign, CampaignState, CampaignTransition};
 
 use super::not_found;

@@ -1,7 +1,7 @@
 //! Deletes old campaigns under the retention rule for CDRs. The do-not-call list never expires.
 
 use yunling_domain::{AccountId, Micros, RequestId};
-use yunling_store::campaigns::platform_side::{finished_before, purge, purge_rows};
+use yunling_store::campaigns::cross_tenant::{finished_before, purge, purge_rows};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use crate::{App, cdrs};

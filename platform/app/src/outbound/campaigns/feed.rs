@@ -12,7 +12,7 @@ use yunling_domain::campaign::{
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
-use yunling_store::campaigns::platform_side::{
+use yunling_store::campaigns::cross_tenant::{
     CountDelta, NewCampaignCall, add_caller_id_usage, add_counts, caller_id_calls, caller_id_usage,
     close, defer, due, due_cutoff, has_due, has_unsettled, insert_calls, list_live, lock_running,
     mark_dispatched, queued_counts,

@@ -2,7 +2,7 @@
 
 use yunling_domain::centre::acd::QueueView;
 use yunling_store::campaigns::Campaign;
-use yunling_store::campaigns::platform_side::list_live;
+use yunling_store::campaigns::cross_tenant::list_live;
 use yunling_store::{ConnectionTrait, StoreError, attempts};
 
 use crate::App;

@@ -12,7 +12,7 @@ use yunling_domain::error_code::{INTERNAL, UNSPEAKABLE};
 use yunling_domain::{Lang, Number};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::campaigns::CampaignState;
-use yunling_store::campaigns::platform_side::{caller_id_calls, dial_details};
+use yunling_store::campaigns::cross_tenant::{caller_id_calls, dial_details};
 use yunling_store::requests;
 
 use super::feed::apply_hours;

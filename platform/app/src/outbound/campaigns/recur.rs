@@ -3,7 +3,7 @@
 
 use yunling_domain::time::cron::Cron;
 use yunling_domain::{IdKind, Micros, RequestId};
-use yunling_store::campaigns::platform_side::{
+use yunling_store::campaigns::cross_tenant::{
     NewRun, begin_run, copy_entries, end_recurring, finish_copy, has_unfinished_run,
     skip_occurrence,
 };

@@ -4,7 +4,7 @@ use yunling_domain::campaign::{
     CallResult, FinishedCallback, FinishedFacts, NumberResult, RetryCounts, Rule, Rules,
 };
 use yunling_domain::{AccountId, Micros, RequestId};
-use yunling_store::campaigns::platform_side::{
+use yunling_store::campaigns::cross_tenant::{
     CountDelta, NumberUpdate, SettledCall, add_counts, close_waiting, finish, has_unsettled,
     take_ended,
 };

@@ -101,7 +101,7 @@ pub(super) async fn view_of(world: &World, id: &RequestId) -> CampaignView {
 
 pub(super) async fn run_feed(world: &World) -> CampaignFeedReport {
     // As in production, only accounts that are due are fed.
-    let live = yunling_store::campaigns::platform_side::list_live(world.app.store().reader(), None);
+    let live = yunling_store::campaigns::cross_tenant::list_live(world.app.store().reader(), None);
     let mut total = CampaignFeedReport { live: live.await.unwrap().len(), queued: 0 };
     for account in feed::accounts_due(&world.app).await.unwrap() {
         total.queued += feed::feed_campaigns(&world.app, Some(&account)).await.unwrap().queued;

@@ -3,9 +3,7 @@
 use yunling_domain::campaign::{CampaignContents, Roster, read_roster};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{AccountId, RequestId};
-use yunling_store::campaigns::{
-    self, CampaignState, ListCounts, ListMode, NewEntry, platform_side,
-};
+use yunling_store::campaigns::{self, CampaignState, ListCounts, ListMode, NewEntry, cross_tenant};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use super::not_found;
@@ -275,7 +273,7 @@ async fn abort_import(app: &App, account: &AccountId, id: &RequestId) {
 /// The database cannot be read.
 pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
     let interrupted =
-        platform_side::loading_on_node(app.store().reader(), app.settings().node.0).await?;
+        cross_tenant::loading_on_node(app.store().reader(), app.settings().node.0).await?;
     for (account, id) in &interrupted {
         abort_import(app, account, id).await;
     }
@@ -289,7 +287,7 @@ pub async fn reset_unfinished_lists(app: &App) -> Result<usize, StoreError> {
 /// The database cannot be read.
 pub async fn reset_lost_lists(app: &App) -> Result<usize, StoreError> {
     let before = app.clock().now().plus_ms(-DEAD_NODE_AFTER_MS);
-    let interrupted = platform_side::loading_on_lost_nodes(app.store().reader(), before).await?;
+    let interrupted = cross_tenant::loading_on_lost_nodes(app.store().reader(), before).await?;
     for (account, id) in &interrupted {
         tracing::info!(request = %id, "dropped a campaign list that a dead node was importing");
         abort_import(app, account, id).await;

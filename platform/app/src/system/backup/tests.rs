@@ -141,7 +141,7 @@ async fn queued_calls_are_held() {
     assert_eq!(rig.restore("new", false).await.unwrap().held, 2);
     let url = rig.settings("new").database.url;
     let store = Store::open(&url, OpenOptions::default()).await.unwrap();
-    let left = yunling_store::attempts::platform_side::unfinished(
+    let left = yunling_store::attempts::cross_tenant::unfinished(
         store.reader(),
         rig.settings("new").node.0,
     );

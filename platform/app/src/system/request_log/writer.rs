@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use yunling_store::requests::api_requests::ApiRequest;
-use yunling_store::requests::api_requests::platform_side::{insert, purge};
+use yunling_store::requests::api_requests::cross_tenant::{insert, purge};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 use super::rate_limit::{LogRateLimiter, RequestClass};

@@ -8,7 +8,7 @@ use yunling_app::auth::{ReadDeliveries, ResendDeliveries};
 use yunling_app::{App, AppError, callbacks};
 use yunling_domain::ConversationId;
 use yunling_domain::error_code::MISSING_PARAMETER;
-use yunling_store::deliveries::platform_side::DeliveryAttempt;
+use yunling_store::deliveries::cross_tenant::DeliveryAttempt;
 use yunling_store::deliveries::{Delivery, DeliveryFilter, DeliveryState, Resend};
 
 use crate::api::admin::Problem;

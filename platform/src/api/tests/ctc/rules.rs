@@ -7,7 +7,7 @@ use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::conversation::{AddRefusal, RecordMode, Ringback};
 use yunling_domain::error_code::NO_TRUNK;
 use yunling_domain::{AccountId, ConversationId, NodeNumber, RequestId};
-use yunling_store::attempts::platform_side::{ClaimRequest, claim_due};
+use yunling_store::attempts::cross_tenant::{ClaimRequest, claim_due};
 use yunling_store::attempts::{self, AttemptLane, Invite};
 use yunling_store::requests::{self, Request};
 use yunling_store::{Lane, StoreError};
@@ -372,11 +372,11 @@ async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
     let dialled = invite(row(&sids[0]), 1).await;
     assert!(matches!(dialled, Err(StoreError::Conflict(_))), "nobody is dialled: {dialled:?}");
     let reader = world.app.store().reader();
-    assert_eq!(attempts::platform_side::hangup_requests(reader, node).await.unwrap(), []);
+    assert_eq!(attempts::cross_tenant::hangup_requests(reader, node).await.unwrap(), []);
     for round in ["at first", "once more"] {
         let got = post(&world, &format!("{}/{}", path(), sids[1]), &cancel).await;
         assert_eq!(envelope(&got)[0], "00000", "{round}: {}", got.text);
-        let marked = attempts::platform_side::hangup_requests(reader, node).await.unwrap();
+        let marked = attempts::cross_tenant::hangup_requests(reader, node).await.unwrap();
         assert_eq!(marked, [(account.clone(), ConversationId::new(&*sids[1]))], "{round}");
     }
     // Until that node sees the mark, it may try the next trunk.

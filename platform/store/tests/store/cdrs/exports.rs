@@ -2,9 +2,9 @@
 use serde_json::json;
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::cdrs::export_schedules::ExportSchedule;
-use yunling_store::cdrs::exports::platform_side::ExportEnd;
+use yunling_store::cdrs::exports::cross_tenant::ExportEnd;
 use yunling_store::cdrs::exports::{
-    Export, ExportFormat, ExportState, LeaseHolder, NewExport, Progress, platform_side,
+    Export, ExportFormat, ExportState, LeaseHolder, NewExport, Progress, cross_tenant,
 };
 use yunling_store::cdrs::{CdrFilter, export_schedules, exports};
 use yunling_store::{PageRequest, Store, StoreError};
@@ -41,7 +41,7 @@ fn holder(node: &str, name: &str, until: Micros) -> LeaseHolder {
 
 async fn claim(store: &Store, owner: &LeaseHolder, now: Micros) -> Option<Export> {
     let owner = owner.clone();
-    write!(store, |tx| platform_side::claim(tx, &owner, now)).unwrap()
+    write!(store, |tx| cross_tenant::claim(tx, &owner, now)).unwrap()
 }
 
 async fn save_progress(
@@ -51,7 +51,7 @@ async fn save_progress(
     progress: Progress,
 ) -> bool {
     let owner = owner.clone();
-    write!(store, |tx| platform_side::save_progress(tx, id, &owner, &progress)).unwrap()
+    write!(store, |tx| cross_tenant::save_progress(tx, id, &owner, &progress)).unwrap()
 }
 
 fn id_of(export: Option<Export>) -> Option<String> {
@@ -71,7 +71,7 @@ async fn one_export_per_account_is_claimed_oldest_first() {
     assert_eq!(id_of(claim(store, &two, now).await), Some("3".to_owned()), "not one of a's");
     assert_eq!(claim(store, &three, now).await, None, "4 is not due");
     let id = "2".to_owned();
-    write!(store, |tx| platform_side::release(tx, &id, &one, now)).unwrap();
+    write!(store, |tx| cross_tenant::release(tx, &id, &one, now)).unwrap();
     let taken = claim(store, &three, now).await.unwrap();
     assert_eq!((taken.request, taken.state), (new_export("a", "1", 2), ExportState::Running));
 }
@@ -127,7 +127,7 @@ async fn node_without_workers_role_loses_its_export() {
         insert_exports(store, &[("a", id, 0)]).await;
         claim(store, &first, NOON).await.unwrap();
         let owner = first.clone();
-        write!(store, |tx| platform_side::release(tx, id, &owner, NOON)).unwrap();
+        write!(store, |tx| cross_tenant::release(tx, id, &owner, NOON)).unwrap();
         let insert_lease = format!(
             "INSERT INTO node_lease (node, holder, until, roles) VALUES ('10000', 'h', {}, '{roles}')",
             until.0
@@ -176,7 +176,7 @@ async fn an_export_ends_once_and_can_be_cancelled_until_then() {
     };
     let finish = async |owner: &LeaseHolder| {
         let (owner, end) = (owner.clone(), end.clone());
-        write!(store, |tx| platform_side::end(tx, "1", &owner, &end)).unwrap()
+        write!(store, |tx| cross_tenant::end(tx, "1", &owner, &end)).unwrap()
     };
     assert!(!finish(&holder("10000", "somebody", until)).await);
     assert!(finish(&owner).await);
@@ -196,14 +196,14 @@ async fn an_export_ends_once_and_can_be_cancelled_until_then() {
 
     let now = NOON.plus_ms(10_000);
     let reader = store.reader();
-    let expired = platform_side::expired(reader, "10000", now, 10).await.unwrap();
+    let expired = cross_tenant::expired(reader, "10000", now, 10).await.unwrap();
     let ids: Vec<_> = expired.iter().map(|export| export.request.id.as_str()).collect();
     assert_eq!(ids, ["2", "1"]);
-    assert_eq!(platform_side::expired(reader, "10001", now, 10).await.unwrap().len(), 1);
+    assert_eq!(cross_tenant::expired(reader, "10001", now, 10).await.unwrap().len(), 1);
     for id in ["1", "2"] {
-        write!(store, |tx| platform_side::mark_expired(tx, id)).unwrap();
+        write!(store, |tx| cross_tenant::mark_expired(tx, id)).unwrap();
     }
-    assert!(platform_side::expired(reader, "10000", now, 10).await.unwrap().is_empty());
+    assert!(cross_tenant::expired(reader, "10000", now, 10).await.unwrap().is_empty());
     for (tenant, id, state) in
         [("a", "1", ExportState::Expired), ("b", "2", ExportState::Cancelled)]
     {
@@ -238,7 +238,7 @@ async fn export_row_is_purged_once_its_file_is_gone() {
     }
     let purge = async |tenant: Option<&'static str>| {
         let tenant = tenant.map(account);
-        write!(store, |tx| platform_side::purge(tx, tenant.as_ref(), Micros(10), 10)).unwrap()
+        write!(store, |tx| cross_tenant::purge(tx, tenant.as_ref(), Micros(10), 10)).unwrap()
     };
     assert_eq!([purge(Some("a")).await, purge(None).await, purge(None).await], [2, 1, 0]);
 }
@@ -265,14 +265,14 @@ async fn schedule_fires_once_across_nodes() {
     let new = schedule.clone();
     write!(store, |tx| export_schedules::insert(tx, &new)).unwrap();
     let due = async |ms| {
-        export_schedules::platform_side::due(store.reader(), NOON.plus_ms(ms), 10).await.unwrap()
+        export_schedules::cross_tenant::due(store.reader(), NOON.plus_ms(ms), 10).await.unwrap()
     };
     assert!(due(4_999).await.is_empty());
     assert_eq!(due(5_000).await, std::slice::from_ref(&schedule));
     let fire = async |id: &'static str| {
         let (schedule, export) = (schedule.clone(), new_export("a", id, 0));
         let (covered_to, next_at) = (NOON.plus_ms(5_000), NOON.plus_ms(90_000));
-        write!(store, |tx| export_schedules::platform_side::fire(
+        write!(store, |tx| export_schedules::cross_tenant::fire(
             tx, &schedule, &export, covered_to, next_at
         ))
     };

@@ -12,7 +12,7 @@ use yunling_domain::records::call_quality::Mos;
 use yunling_domain::{ApplicationId, CallId, RequestId};
 use yunling_store::attempts::AttemptEnding;
 use yunling_store::cdrs::calls::{CallFilter, Cdr};
-use yunling_store::cdrs::{CdrFilter, SearchPage, SearchWindow, calls, platform_side};
+use yunling_store::cdrs::{CdrFilter, SearchPage, SearchWindow, calls, cross_tenant};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{
     Cursor, PageRequest, RequestKind, Store, TimeRange, attempts, cdrs, deliveries,
@@ -329,12 +329,12 @@ async fn purge_deletes_old_conversations_and_related_rows() {
     let (mut after, mut calls) = (None::<Cursor>, 0);
     loop {
         let reader = store.reader();
-        let old = platform_side::started_before(reader, &account("a"), before, after.as_ref(), 2)
+        let old = cross_tenant::started_before(reader, &account("a"), before, after.as_ref(), 2)
             .await
             .unwrap();
         let Some(last) = old.last() else { break };
         after = Some(last.cursor.clone());
-        calls += write!(store, |tx| platform_side::purge(tx, &account("a"), &old)).unwrap();
+        calls += write!(store, |tx| cross_tenant::purge(tx, &account("a"), &old)).unwrap();
     }
     assert!(calls >= old_ids.len() as u64);
     let left: BTreeSet<String> =
@@ -394,7 +394,7 @@ async fn callbacks_without_a_conversation_are_purged_by_age() {
     execute(store, click).await.unwrap();
     let purge = async || {
         let (tenant, before) = (account("a"), NOON.plus_ms(1));
-        write!(store, |tx| platform_side::purge_callbacks(tx, &tenant, before, 1)).unwrap()
+        write!(store, |tx| cross_tenant::purge_callbacks(tx, &tenant, before, 1)).unwrap()
     };
     assert_eq!([purge().await, purge().await, purge().await, purge().await], [1, 1, 1, 0]);
     for name in ["waits", "young", "begun", "foreign"] {

@@ -2,7 +2,7 @@
 use yunling_domain::ApplicationId;
 use yunling_store::attempts::finish_attempt;
 use yunling_store::cdrs::call_counts;
-use yunling_store::cdrs::call_counts::platform_side::roll_up;
+use yunling_store::cdrs::call_counts::cross_tenant::roll_up;
 use yunling_store::cdrs::call_counts::{Usage, UsageFilter};
 use yunling_store::{OpenOptions, RequestKind, Store, TimeRange};
 

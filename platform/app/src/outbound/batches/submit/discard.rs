@@ -1,7 +1,7 @@
 //! Discards partly written batches: at once after a failure, or at the next start after a crash.
 
 use yunling_domain::{AccountId, RequestId};
-use yunling_store::batches::platform_side::{loading_on_lost_nodes, loading_on_node};
+use yunling_store::batches::cross_tenant::{loading_on_lost_nodes, loading_on_node};
 use yunling_store::{BULK_ROWS, Lane, StoreError, batches};
 
 use crate::App;

@@ -7,7 +7,7 @@ use yunling_domain::{AccountId, IdKind, Micros, Number, RequestId};
 use yunling_store::batches::{self, BatchNumber, NewBatch};
 use yunling_store::requests::NewRequest;
 use yunling_store::requests::idempotency::{KeyState, StoredResponse, store_response};
-use yunling_store::requests::trace_contexts::platform_side::insert;
+use yunling_store::requests::trace_contexts::cross_tenant::insert;
 use yunling_store::{Lane, RequestKind, StoreError, requests};
 
 use super::numbers::Numbers;
