@@ -7,7 +7,8 @@ import { chromium } from "playwright-core";
 const [journey, url, pictures] = process.argv.slice(2);
 const flags =
   "--no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync --use-fake-device-for-media-stream --use-fake-ui-for-media-stream";
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: flags.split(" ") });
+// The headless shell is Chromium without its window and profile services, and needs half the CPU time.
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium-headless-shell", args: flags.split(" ") });
 const faults = [];
 
 const OWNER = { email: "admin@example.com", password: "change-me" };
