@@ -10,6 +10,35 @@ const VIEWS = [
   { name: "en-phone", lang: "en-GB", theme: "light", width: 390, height: 844 },
 ];
 
+/** The same period as Playwright's `networkidle`, which fires only once per document. */
+const IDLE_MS = 500;
+
+/** Returns a function that goes to a path without a reload, and waits until the network is idle. */
+const router = (page, until) => {
+  const pending = new Set();
+  let lastActive;
+  page.on("request", (request) => pending.add(request));
+  for (const event of ["requestfinished", "requestfailed"]) {
+    page.on(event, (request) => {
+      pending.delete(request);
+      lastActive = Date.now();
+    });
+  }
+  return async (path) => {
+    const before = await page.evaluate((path) => {
+      const text = document.querySelector("main").textContent;
+      history.pushState(null, "", path);
+      dispatchEvent(new PopStateEvent("popstate"));
+      return text;
+    }, path);
+    await page.waitForFunction((text) => document.querySelector("main").textContent !== text, before);
+    await page.locator("h1").waitFor();
+    lastActive = Date.now();
+    await until(`${path} has loaded`, () => !pending.size && Date.now() - lastActive >= IDLE_MS);
+    assert.equal(new URL(page.url()).pathname, path.split("?")[0]);
+  };
+};
+
 export default async ({ account, application, api, owner, operator, open, signIn, until, picture }) => {
   const notice = (to) => api(`/Accounts/${account}/VoiceNotices`, {
     method: "POST", body: { appid: application, to, finishkey: "1", contents: [{ type: "digits", content: "4826" }] },
@@ -32,16 +61,22 @@ export default async ({ account, application, api, owner, operator, open, signIn
   await details.context().close();
 
   const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new", "/message-templates/~new"];
-  const visits = VIEWS.flatMap((view) => [[view, owner, stories], [view, operator, []]]);
-  for (const [view, who, others] of visits) {
+  const visit = async (view, who, others) => {
     const page = await open(view);
     await signIn(page, who);
     const links = await page.locator("nav a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
     assert.ok(links.length > 5, `${view.name} ${who.email}: ${links}`);
+    let navigate;
     for (const path of [...links, ...others]) {
-      await page.goto(path);
-      await page.locator("h1").waitFor();
-      await page.waitForLoadState("networkidle");
+      if (navigate) {
+        await navigate(path);
+      } else {
+        await page.goto(path);
+        await page.locator("h1").waitFor();
+        await page.waitForLoadState("networkidle");
+        // Starting the console costs more than drawing a page, so only one view reloads for each.
+        if (view !== VIEWS[0]) navigate = router(page, until);
+      }
       await page.waitForFunction(() => !document.querySelector(".waiting"));
       const found = await page.evaluate(() => ({
         beyond: document.scrollingElement.scrollWidth - innerWidth,
@@ -55,5 +90,10 @@ export default async ({ account, application, api, owner, operator, open, signIn
       await picture(page, `${view.name}-${name}${path.includes("RQ") ? "-notice" : ""}`);
     }
     await page.context().close();
-  }
+  };
+  // A view mostly waits for the network to be idle, so the views overlap.
+  await Promise.all(VIEWS.map(async (view) => {
+    await visit(view, owner, stories);
+    await visit(view, operator, []);
+  }));
 };
