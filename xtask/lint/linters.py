@@ -27,9 +27,11 @@ def eslint(root: Path) -> str:
 
 def mypy(root: Path) -> str:
     """Checks each folder separately, because scripts in different folders can share a name."""
-    command = ["mypy", f"--config-file={HERE / 'mypy.ini'}"]
     folders = _group(new_sources(root, PYTHON), lambda path: path.parent)
-    return "".join(_run(root, command, files) for files in folders.values())
+    # The runs share a cache, so that the standard library is analysed once.
+    with tempfile.TemporaryDirectory() as cache:
+        command = ["mypy", f"--config-file={HERE / 'mypy.ini'}", f"--cache-dir={cache}"]
+        return "".join(_run(root, command, files) for files in folders.values())
 
 
 def tsc(root: Path) -> str:
