@@ -1,6 +1,8 @@
 """Collects the public surface of a binary and its source tree, one line per item."""
 
+import functools
 import json
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from processes import run
@@ -23,20 +25,29 @@ CORRECTED = {
 
 
 def runner(binary: Path) -> Runner:
-    return lambda arguments: run(binary, *arguments, check=False)
+    return lambda arguments: _output(binary, *arguments)
+
+
+@functools.cache
+def _output(binary: Path, *arguments: str) -> str:
+    """Cached, because the tests of the collectors repeat hundreds of probes."""
+    return run(binary, *arguments, check=False)
 
 
 def collect(binary: Path, root: Path) -> set[str]:
     sources = read_sources(root)
-    return {
-        *api_items(json.loads(run(binary, "openapi"))),
-        *error_items(json.loads(run(binary, "openapi", "--error-codes"))),
-        *command_items(runner(binary)),
-        *config_items(runner(binary)),
-        *cti_items(json.loads(record(binary))),
-        *source_items(sources),
-        *phonekit_items(sources),
-    }
+    with ThreadPoolExecutor() as pool:
+        # Most of the recording is a wait for a heartbeat, so the other collectors run meanwhile.
+        transcript = pool.submit(record, binary)
+        return {
+            *api_items(json.loads(run(binary, "openapi"))),
+            *error_items(json.loads(run(binary, "openapi", "--error-codes"))),
+            *command_items(runner(binary)),
+            *config_items(runner(binary)),
+            *source_items(sources),
+            *phonekit_items(sources),
+            *cti_items(json.loads(transcript.result())),
+        }
 
 
 def save(release: Path, items: set[str]) -> None:

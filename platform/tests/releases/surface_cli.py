@@ -1,5 +1,6 @@
 """Lists the commands, flags and configuration keys that a binary accepts."""
 
+import hashlib
 import json
 import re
 import tempfile
@@ -11,6 +12,8 @@ Runner = Callable[[list[str]], str]
 
 HIDDEN_COMMANDS = ["carrier-sim"]
 UNKNOWN = "no_such_name"
+#: Removed at exit. Its files are named by content, so equal arguments give equal output.
+PROBES = tempfile.TemporaryDirectory()
 
 
 def command_items(run: Runner, command: tuple[str, ...] = ()) -> Iterator[str]:
@@ -34,26 +37,24 @@ def command_items(run: Runner, command: tuple[str, ...] = ()) -> Iterator[str]:
 
 def config_items(run: Runner) -> Iterator[str]:
     """Lists the keys of node settings and of resource files."""
-    with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder, "probe.yaml")
-        # Neither command gets further than parsing: the settings are incomplete, and the data
-        # folder has no operator token.
-        settings = ["migrate", "--plan", "--config", str(file)]
-        resources = ["apply", "--plan", "--data", folder, "--file", str(file)]
-        yield from _key_items("config", lambda: run(settings), file, ())
-        yield from _key_items("resource", lambda: run(resources), file, ())
+    # Neither command gets further than parsing: the settings are incomplete, and the data folder
+    # has no operator token.
+    settings = ["migrate", "--plan", "--config"]
+    resources = ["apply", "--plan", "--data", PROBES.name, "--file"]
+    yield from _key_items("config", lambda file: run([*settings, file]), ())
+    yield from _key_items("resource", lambda file: run([*resources, file]), ())
 
 
-def _key_items(
-    kind: str, parse: Callable[[], str], file: Path, path: tuple[str, ...]
-) -> Iterator[str]:
+def _key_items(kind: str, parse: Callable[[str], str], path: tuple[str, ...]) -> Iterator[str]:
     """Puts an unknown name at `path` and reads the accepted names from the parser's error."""
 
     def probe(value: object) -> str:
         for key in reversed(path):
             value = [value] if key == "[]" else {key: value}
-        file.write_text(json.dumps(value))
-        return parse()
+        text = json.dumps(value).encode()
+        file = Path(PROBES.name, f"{hashlib.sha256(text).hexdigest()}.yaml")
+        file.write_bytes(text)
+        return parse(str(file))
 
     name = ".".join(path).replace(".[]", "[]")
     if path and path[-1] != "[]":
@@ -61,7 +62,7 @@ def _key_items(
     error = probe({UNKNOWN: 0})
     children = ["[]"] if "expected a sequence" in error else _expected(error, "field")
     for child in children:
-        yield from _key_items(kind, parse, file, (*path, child))
+        yield from _key_items(kind, parse, (*path, child))
     # The OpenAPI document already lists the enum values of resources.
     if not children and kind == "config":
         for value in _expected(probe(UNKNOWN), "variant"):
