@@ -58,9 +58,8 @@ class ClientTest(unittest.TestCase):
         source = self.folder / "main.mts"
         source.write_text((PROGRAMS / program).read_text("utf-8"), "utf-8")
         options = ["--strict", "--module", "nodenext", "--target", "es2022", "--types", "node"]
-        self.execute(
-            NODE_MODULES / ".bin/tsc", *options, "--typeRoots", NODE_MODULES / "@types", source
-        )
+        options += ["--typeRoots", str(NODE_MODULES / "@types"), "--skipDefaultLibCheck"]
+        self.execute(NODE_MODULES / ".bin/tsc", *options, source)
         return self.execute("node", "main.mjs", *arguments)
 
     def assert_calls_placed(self, output: str, numbers: list[str]) -> None:
