@@ -27,8 +27,8 @@ pub(crate) struct DevServer {
 
 impl DevServer {
     /// Starts `binary dev` on a port that the system picks, and waits until it is ready.
-    pub(crate) fn start(binary: &Path) -> Result<Self> {
-        let data = scratch::folder().join(format!("yunling-suite-{}", std::process::id()));
+    pub(crate) fn start(binary: &Path, suite: &str) -> Result<Self> {
+        let data = scratch::folder().join(format!("yunling-{suite}-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&data); // left by an earlier process with our PID
         std::fs::create_dir_all(&data)
             .with_context(|| format!("cannot create {}", data.display()))?;

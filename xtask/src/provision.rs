@@ -101,8 +101,14 @@ pub(crate) const NODE: Tool =
 const CHROMIUM: Tool =
     Tool::new("chromium", &["chromium", "fonts-noto-cjk"], "is the browser of the tests");
 
+const HEADLESS_SHELL: Tool = Tool::new(
+    "chromium-headless-shell",
+    &["chromium-headless-shell", "fonts-noto-cjk"],
+    "is the browser of the console's tests",
+);
+
 /// For the console's browser tests.
-pub(crate) const BROWSER: &[Tool] = &[CHROMIUM, NODE];
+pub(crate) const BROWSER: &[Tool] = &[HEADLESS_SHELL, NODE];
 
 /// For PhoneKit's tests with real calls.
 pub(crate) const WEBPHONE: &[Tool] = &[

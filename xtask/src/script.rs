@@ -16,6 +16,8 @@
 //! `xtask/python/checks.py` does this for Python tests, and `xtask/node/reporter.mjs` for Node.js.
 
 use std::ffi::OsString;
+use std::fs::File;
+use std::io::Write;
 use std::process::Command;
 use std::time::Duration;
 
@@ -48,6 +50,7 @@ const BUILD_SDK: &[&str] =
 pub(crate) const SCRIPTS: &[Script] = &[
     Script {
         name: "lint",
+        group: Some(Group::Tools),
         commands: &[&["python3", "-m", "checks", "xtask/lint"]],
         tools: &[PYTHON, NODE],
         npm: &["xtask/lint", "phonekit"],
@@ -56,6 +59,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "releases",
+        group: Some(Group::Sdk),
         commands: &[&["python3", "-m", "checks", "platform/tests/releases"]],
         tools: &[PYTHON],
         npm: &[],
@@ -64,6 +68,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "guides",
+        group: Some(Group::Tools),
         commands: &[&["python3", "-m", "checks", "docs"]],
         tools: &[PYTHON],
         npm: &[],
@@ -72,6 +77,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "description",
+        group: Some(Group::Api),
         commands: &[&["python3", "-m", "checks", "openapi/tests"]],
         tools: &[PYTHON],
         npm: &[],
@@ -80,6 +86,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "sdk",
+        group: Some(Group::Sdk),
         commands: &[
             &["python3", "-m", "checks", "openapi/sdk/python/tests"],
             BUILD_SDK,
@@ -97,6 +104,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "clients",
+        group: Some(Group::Tools),
         commands: &[&["python3", "-m", "checks", "openapi/clients/tests"]],
         tools: &[PYTHON, NODE, JAVA],
         npm: &["openapi/clients", "openapi/sdk/typescript"],
@@ -105,6 +113,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "phonekit",
+        group: Some(Group::Tools),
         commands: &[&[
             "node",
             "--test",
@@ -122,6 +131,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "webphone",
+        group: None,
         commands: &[&[
             "node",
             "--test",
@@ -135,6 +145,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "desk_phones",
+        group: None,
         commands: &[&["python3", "-m", "checks", "platform/tests/desk_phones"]],
         tools: &[PYTHON],
         npm: &[],
@@ -143,6 +154,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "cluster",
+        group: None,
         commands: &[&["python3", "-m", "checks", "platform/tests/cluster"]],
         tools: provision::CLUSTER_TESTS,
         npm: &["phonekit"],
@@ -151,6 +163,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "soak",
+        group: None,
         commands: &[&["python3", "-m", "checks", "platform/tests/soak"]],
         tools: &[PYTHON],
         npm: &[],
@@ -159,6 +172,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "speech",
+        group: None,
         commands: &[&["python3", "-m", "checks", "platform/tests/speech"]],
         tools: &[PYTHON],
         npm: &[],
@@ -167,6 +181,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
     },
     Script {
         name: "examples",
+        group: Some(Group::Sdk),
         commands: &[
             BUILD_SDK,
             &["npm", "--prefix", "examples/typescript", "run", "--silent", "build"],
@@ -184,11 +199,22 @@ pub fn python_path(workspace: &Workspace) -> Result<OsString> {
     Ok(std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?)
 }
 
+/// Groups run side by side, and the suites of a group in order. They take about equally long.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Group {
+    Api,
+    /// Includes every suite that runs [`BUILD_SDK`], because they share its output.
+    Sdk,
+    Tools,
+}
+
 /// A suite that consists of one or more external commands.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Script {
     /// The suite's name on the command line.
     pub(crate) name: &'static str,
+    /// `None` for a suite that judges audio in real time, and so needs the machine to itself.
+    pub(crate) group: Option<Group>,
     /// Programs with their arguments, run in order.
     commands: &'static [&'static [&'static str]],
     /// The system tools that it needs.
@@ -214,16 +240,22 @@ impl Script {
         Ok(())
     }
 
-    /// Runs the suite against a new server.
+    /// Runs the suite against `server`, and then stops that server.
     pub(crate) fn run(
         &self,
         workspace: &Workspace,
+        server: DevServer,
         env: &[(&str, String)],
         timeout: Duration,
     ) -> Result<Tally> {
-        let server = DevServer::start(&workspace.build_yunling()?)?;
         let python_path = python_path(workspace)?;
         let mut tally = Tally::default();
+        // The output of suites that run side by side is printed at their end, so it does not mix.
+        let log = server.output().with_file_name("suite.txt");
+        let heading = format!("\n── {}\n", self.name);
+        if self.group.is_none() {
+            print!("{heading}");
+        }
         for argv in self.commands {
             let (program, arguments) = argv.split_first().context("a command has a program")?;
             let mut command = Command::new(program);
@@ -241,7 +273,14 @@ impl Script {
                 command.env("PATH", packages::path_with(&packages.join("bin"))?);
             }
             command.envs(env.iter().cloned());
-            tally.add(&test_runner::run(&mut command, timeout, Tally::read_script_line)?);
+            let echo: Box<dyn Write + Send> = match self.group {
+                Some(_) => Box::new(File::options().create(true).append(true).open(&log)?),
+                None => Box::new(std::io::stdout()),
+            };
+            tally.add(&test_runner::run(&mut command, timeout, Tally::read_script_line, echo)?);
+        }
+        if self.group.is_some() {
+            print!("{heading}{}", String::from_utf8_lossy(&std::fs::read(&log)?));
         }
         if let Some(failure) = server.stop()? {
             tally.fail(failure);

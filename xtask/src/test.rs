@@ -1,10 +1,13 @@
 //! `cargo xtask test`: provisions, builds once, runs once per database and prints a summary.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 
+use crate::dev_server::DevServer;
 use crate::postgres::{self, Server};
+use crate::script::Script;
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
@@ -76,14 +79,7 @@ impl Test {
             rust.into_iter().partition(|suite| suite.on_postgres);
         let mut ran = self.run_rust(workspace, &on_sqlite, None)?;
         ran.extend(self.run_rust(workspace, &on_postgres, server.as_ref())?);
-        for suite in &suites {
-            let Some(script) = suite.script else { continue };
-            println!("\n── {}", suite.name);
-            let started = Instant::now();
-            let env = self.env(server.as_ref().filter(|_| suite.on_postgres));
-            let tally = script.run(workspace, &env, self.timeout())?;
-            ran.push(SuiteResult { suite: suite.clone(), tally, duration: started.elapsed() });
-        }
+        ran.extend(self.run_scripts(workspace, &suites, server.as_ref())?);
         println!("\nran the tests in {}", format_minutes(started.elapsed()));
         if let Some(filter) = &self.filter {
             ran.retain(|ran| ran.tally.ran() > 0);
@@ -124,7 +120,8 @@ impl Test {
         if self.soak {
             command.arg("--profile=soak");
         }
-        let combined = test_runner::run(&mut command, self.timeout(), Tally::read_line)?;
+        let combined =
+            test_runner::run(&mut command, self.timeout(), Tally::read_line, std::io::stdout())?;
         let result_for = |suite: &&Suite| {
             let mut tally = Tally::default();
             for test in combined.tests.iter().filter(|test| suite.contains(test)) {
@@ -141,6 +138,46 @@ impl Test {
             }
         }
         Ok(ran)
+    }
+
+    /// Runs the script suites among `suites`: first the groups, side by side, then the others.
+    fn run_scripts(
+        &self,
+        workspace: &Workspace,
+        suites: &[Suite],
+        postgres: Option<&Server>,
+    ) -> Result<Vec<SuiteResult>> {
+        let (grouped, alone): (Vec<_>, Vec<_>) = suites
+            .iter()
+            .filter_map(|suite| Some((suite, suite.script?)))
+            .partition(|(_, script)| script.group.is_some());
+        if grouped.is_empty() && alone.is_empty() {
+            return Ok(Vec::new());
+        }
+        let binary = workspace.build_yunling()?;
+        let run_suite = |(suite, script, server): (&Suite, &Script, DevServer)| {
+            let started = Instant::now();
+            let env = self.env(postgres.filter(|_| suite.on_postgres));
+            let tally = script.run(workspace, server, &env, self.timeout())?;
+            Ok(SuiteResult { suite: suite.clone(), tally, duration: started.elapsed() })
+        };
+        // Start the servers one by one, because two that start at once would choose the same ports.
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for (suite, script) in grouped {
+            let server = DevServer::start(&binary, script.name)?;
+            groups.entry(script.group).or_default().push((suite, script, server));
+        }
+        let mut results: Vec<Result<SuiteResult>> = std::thread::scope(|scope| {
+            let threads: Vec<_> = groups
+                .into_values()
+                .map(|group| scope.spawn(|| group.into_iter().map(run_suite).collect::<Vec<_>>()))
+                .collect();
+            threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
+        });
+        for (suite, script) in alone {
+            results.push(run_suite((suite, script, DevServer::start(&binary, script.name)?)));
+        }
+        results.into_iter().collect()
     }
 
     fn env(&self, server: Option<&Server>) -> Vec<(&'static str, String)> {

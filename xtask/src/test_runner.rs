@@ -19,17 +19,9 @@ const OUTPUT_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Adds a line of output to the tally.
 pub(crate) type LineParser = fn(&mut Tally, &str);
 
-/// Runs the command for at most `timeout`, passing each line of output to `parse_line`. A crash, a
-/// hang or a leftover process also counts as a failure.
+/// Runs the command for at most `timeout`, passing each line of output to `parse_line` and `echo`.
+/// A crash, a hang or a leftover process also counts as a failure.
 pub(crate) fn run(
-    command: &mut Command,
-    timeout: Duration,
-    parse_line: LineParser,
-) -> Result<Tally> {
-    run_echoing(command, timeout, parse_line, std::io::stdout())
-}
-
-fn run_echoing(
     command: &mut Command,
     timeout: Duration,
     parse_line: LineParser,
@@ -111,7 +103,7 @@ mod tests {
         // Do not echo to stdout: an xtask that runs these tests would count the results there.
         let mut command = Command::new("sh");
         command.args(["-c", script]);
-        run_echoing(&mut command, timeout, Tally::read_script_line, std::io::sink()).unwrap()
+        run(&mut command, timeout, Tally::read_script_line, std::io::sink()).unwrap()
     }
 
     const LONG_TIMEOUT: Duration = Duration::from_secs(60);
